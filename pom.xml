@@ -38,6 +38,7 @@
     <module>etcd-transport-jdk</module>
     <module>etcd-v2-names</module>
     <module>etcd-examples</module>
+    <module>etcd-tests</module>
   </modules>
 
   <properties>
@@ -419,7 +420,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <version>3.6.1</version>
         <configuration>
-          <!-- Unit tests reach into packages that no module exports; the module path is tried by a test of its own (etcd-examples). -->
+          <!-- Unit tests reach into packages that no module exports; the module path is tried by a test of its own (etcd-tests). -->
           <useModulePath>false</useModulePath>
           <includes>
             <include>**/*Test.java</include>
@@ -572,6 +573,7 @@
             <configuration>
               <excludeArtifacts>
                 <excludeArtifact>etcd-examples</excludeArtifact>
+                <excludeArtifact>etcd-tests</excludeArtifact>
                 <excludeArtifact>etcd-benchmarks</excludeArtifact>
               </excludeArtifacts>
             </configuration>

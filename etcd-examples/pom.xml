@@ -10,7 +10,7 @@
 
   <artifactId>etcd-examples</artifactId>
   <name>Pinwheel: examples</name>
-  <description>Runnable examples, the quickstart first; and the tests of the project as a whole.</description>
+  <description>Runnable examples, the quickstart first.</description>
 
   <dependencies>
     <dependency>
@@ -21,7 +21,7 @@
       <groupId>dev.pinwheel.etcd</groupId>
       <artifactId>etcd-embedded</artifactId>
     </dependency>
-    <!-- All of them, for bin/quickstart to choose from and for the tests of the whole client; a user declares one. -->
+    <!-- All of them, for bin/quickstart to choose from; a user declares one. -->
     <dependency>
       <groupId>dev.pinwheel.etcd</groupId>
       <artifactId>etcd-transport-apache</artifactId>
@@ -46,23 +46,6 @@
     <dependency>
       <groupId>org.jspecify</groupId>
       <artifactId>jspecify</artifactId>
-    </dependency>
-    <!-- For the tests that run on all transports for the v3 API. -->
-    <dependency>
-      <groupId>dev.pinwheel.etcd</groupId>
-      <artifactId>etcd-transport-jdk</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <!-- For the transport on java.net.http, which docs/writing-a-transport.md was tried with. -->
-    <dependency>
-      <groupId>dev.pinwheel.etcd</groupId>
-      <artifactId>etcd-tck</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>com.tngtech.archunit</groupId>
-      <artifactId>archunit</artifactId>
-      <scope>test</scope>
     </dependency>
   </dependencies>
 

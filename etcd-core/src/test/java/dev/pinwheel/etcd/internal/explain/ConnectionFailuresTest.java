@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Rule E11. AddressMistakesTest (module etcd-examples) checks the same against servers. */
+/** Rule E11. AddressMistakesTest (module etcd-tests) checks the same against servers. */
 class ConnectionFailuresTest {
     private static final URI PLAIN = URI.create("http://etcd-1:2379/v2/keys/foo");
     private static final URI SECURE = URI.create("https://etcd-1:2379/v2/keys/foo");

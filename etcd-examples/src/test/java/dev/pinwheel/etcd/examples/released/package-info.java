@@ -1,5 +1,0 @@
-/** Programs, data and commands of released versions, which every later version must accept. */
-@NullMarked
-package dev.pinwheel.etcd.examples.released;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,60 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+
+  <parent>
+    <groupId>dev.pinwheel.etcd</groupId>
+    <artifactId>etcd-parent</artifactId>
+    <version>0.2.0-SNAPSHOT</version>
+  </parent>
+
+  <artifactId>etcd-tests</artifactId>
+  <name>Pinwheel: integration tests</name>
+  <description>The tests of the project as a whole. Never published.</description>
+
+  <dependencies>
+    <!-- Brings the client, the embedded cluster and the transports. -->
+    <dependency>
+      <groupId>dev.pinwheel.etcd</groupId>
+      <artifactId>etcd-examples</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <!-- For the tests that run on all transports for the v3 API. -->
+    <dependency>
+      <groupId>dev.pinwheel.etcd</groupId>
+      <artifactId>etcd-transport-jdk</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <!-- For the transport on java.net.http, which docs/writing-a-transport.md was tried with. -->
+    <dependency>
+      <groupId>dev.pinwheel.etcd</groupId>
+      <artifactId>etcd-tck</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>com.tngtech.archunit</groupId>
+      <artifactId>archunit</artifactId>
+      <scope>test</scope>
+    </dependency>
+  </dependencies>
+
+  <build>
+    <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-install-plugin</artifactId>
+        <configuration>
+          <skip>true</skip>
+        </configuration>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-deploy-plugin</artifactId>
+        <configuration>
+          <skip>true</skip>
+        </configuration>
+      </plugin>
+    </plugins>
+  </build>
+</project>

@@ -1,0 +1,148 @@
+package dev.pinwheel.etcd.tests;
+
+import static com.tngtech.archunit.base.DescribedPredicate.not;
+import static com.tngtech.archunit.core.domain.JavaAccess.Predicates.target;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
+import static com.tngtech.archunit.core.domain.properties.HasOwner.Predicates.With.owner;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.domain.PackageMatcher;
+import com.tngtech.archunit.core.importer.ClassFileImporter;
+import com.tngtech.archunit.core.importer.ImportOption;
+import com.tngtech.archunit.lang.ArchRule;
+import dev.pinwheel.etcd.EndpointFailure;
+import java.lang.reflect.Constructor;
+import java.lang.reflect.Field;
+import java.lang.reflect.Method;
+import java.nio.channels.FileChannel;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.TestFactory;
+
+/** The allowed dependencies between modules and packages. */
+class ArchitectureTest {
+    private static final String ROOT = "dev.pinwheel.etcd";
+    private static final String SPI = ROOT + ".spi..";
+    private static final String V2 = ROOT + ".v2..";
+    private static final String V3 = ROOT + ".v3..";
+    private static final List<String> API_FOR_USERS = List.of(ROOT, ROOT + ".auth..", ROOT + ".provider..", V2, V3);
+    private static final String CORE = ROOT + ".internal..";
+    private static final String CORE_V2 = ROOT + ".internal.v2..";
+    private static final String CORE_V3 = ROOT + ".internal.v3..";
+    private static final String CLIENT = ROOT + ".internal.client..";
+    private static final String FAILOVER = ROOT + ".internal.failover..";
+    private static final String ENGINE = ROOT + ".internal.engine..";
+    private static final List<String> SHARED_CORE = List.of(
+            ENGINE, FAILOVER, ROOT + ".internal.cluster..", ROOT + ".internal.explain..", ROOT + ".internal.stream..");
+    private static final String EMBEDDED = ROOT + ".embedded..";
+    private static final String ADAPTERS = ROOT + ".transport..";
+    private static final String TCK = ROOT + ".tck..";
+    private static final String EXAMPLES = ROOT + ".examples..";
+
+    private static final JavaClasses CLASSES = new ClassFileImporter()
+            .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
+            .importPackages(ROOT);
+
+    @TestFactory
+    Stream<DynamicTest> dependencies() {
+        List<String> api = with(API_FOR_USERS, SPI);
+        return Stream.of(
+                        independent("API", api, List.of(CORE, EMBEDDED, ADAPTERS, TCK, EXAMPLES)),
+                        independent("core", List.of(CORE), List.of(EMBEDDED, ADAPTERS, TCK, EXAMPLES)),
+                        independent("embedded cluster", List.of(EMBEDDED), with(api, CORE, ADAPTERS, TCK, EXAMPLES)),
+                        independent("adapters", List.of(ADAPTERS), with(API_FOR_USERS, CORE, EMBEDDED, TCK, EXAMPLES)),
+                        independent("other modules", List.of(TCK, EXAMPLES), List.of(ADAPTERS)),
+                        independent("types that v2 and v3 share", List.of(ROOT, ROOT + ".auth", SPI), List.of(V2, V3)),
+                        independent("shared core", SHARED_CORE, List.of(V2, V3, CORE_V2, CORE_V3, CLIENT)),
+                        independent("v2", List.of(V2, CORE_V2), List.of(V3, CORE_V3)),
+                        independent("v3", List.of(V3, CORE_V3), List.of(V2, CORE_V2)),
+                        independent("failover", List.of(FAILOVER), List.of(ENGINE)),
+                        noClasses()
+                                .that()
+                                .resideInAnyPackage(array(SHARED_CORE))
+                                .should()
+                                .callMethod(EndpointFailure.ServerFailure.class, "status")
+                                .as("the shared core leaves the status of a failure to the protocol"),
+                        noClasses()
+                                .that()
+                                .resideInAPackage(FAILOVER)
+                                .should()
+                                .dependOnClassesThat()
+                                .resideInAnyPackage("java.io..", "java.util.concurrent")
+                                .orShould()
+                                .callMethod(System.class, "nanoTime")
+                                .orShould()
+                                .callMethod(System.class, "currentTimeMillis")
+                                .as("failover uses no I/O, clock or thread"),
+                        noClasses()
+                                .that()
+                                .resideInAnyPackage(array(api))
+                                .should()
+                                .dependOnClassesThat()
+                                .resideOutsideOfPackages(ROOT + "..", "java..", "javax.net.ssl..", "org.jspecify..")
+                                .as("the API uses only the JDK and JSpecify"),
+                        noClasses()
+                                .that()
+                                .resideInAPackage(CORE)
+                                .should()
+                                .dependOnClassesThat(resideInAnyPackage(
+                                                "java.net.http..",
+                                                "org.apache.hc..",
+                                                "okhttp3..",
+                                                "org.eclipse.jetty..",
+                                                "java.nio.channels..")
+                                        .and(not(belongToAnyOf(FileChannel.class))))
+                                .as("the core uses no HTTP stack and no socket"),
+                        noClasses()
+                                .that()
+                                .resideOutsideOfPackages(EXAMPLES, TCK)
+                                .and()
+                                // SLF4J cannot set a level, so this class calls the logging library by reflection.
+                                .doNotHaveSimpleName("QuietLoggers")
+                                .and()
+                                // OkHttp 4 and 5 have their version in different places.
+                                .doNotHaveSimpleName("OkHttpVersion")
+                                .should()
+                                .callMethodWhere(
+                                        target(owner(belongToAnyOf(Method.class, Constructor.class, Field.class))))
+                                .as("libraries use no reflection"),
+                        noClasses()
+                                .that()
+                                .resideOutsideOfPackages(EXAMPLES, TCK, ROOT + ".embedded.command..")
+                                .should()
+                                .accessField(System.class, "out")
+                                .orShould()
+                                .accessField(System.class, "err")
+                                .as("libraries print nothing"),
+                        slices().matching(ROOT + ".internal.(*)..").should().beFreeOfCycles())
+                .map(rule -> DynamicTest.dynamicTest(rule.getDescription(), () -> rule.check(CLASSES)));
+    }
+
+    /** Returns a rule that classes of {@code packages} do not use those of {@code others}; all of them must exist. */
+    private static ArchRule independent(String name, List<String> packages, List<String> others) {
+        assertThat(with(packages, array(others)))
+                .allSatisfy(pattern -> assertThat(CLASSES)
+                        .as(pattern)
+                        .anyMatch(type -> PackageMatcher.of(pattern).matches(type.getPackageName())));
+        return noClasses()
+                .that()
+                .resideInAnyPackage(array(packages))
+                .should()
+                .dependOnClassesThat()
+                .resideInAnyPackage(array(others))
+                .as(name + " does not use " + others);
+    }
+
+    private static List<String> with(List<String> packages, String... more) {
+        return Stream.concat(packages.stream(), Stream.of(more)).toList();
+    }
+
+    private static String[] array(List<String> packages) {
+        return packages.toArray(String[]::new);
+    }
+}

@@ -1,0 +1,58 @@
+package dev.pinwheel.etcd.tests;
+
+import dev.pinwheel.etcd.embedded.EmbeddedEtcd;
+import java.net.URI;
+import java.util.List;
+
+/** A running cluster, real or embedded. */
+interface Cluster extends AutoCloseable {
+
+    enum Kind {
+        EMBEDDED,
+        REAL;
+
+        /** Returns all kinds, or only the embedded one if the tag {@code real-etcd} is excluded. */
+        static List<Kind> all() {
+            return System.getProperty("excludedGroups", "").contains("real-etcd")
+                    ? List.of(EMBEDDED)
+                    : List.of(values());
+        }
+
+        Cluster start(int members) {
+            return this == REAL ? new Real(RealEtcd.start(members, "--enable-v2")) : new Embedded(members);
+        }
+    }
+
+    String[] endpoints();
+
+    @Override
+    void close();
+
+    record Real(RealEtcd etcd) implements Cluster {
+        @Override
+        public String[] endpoints() {
+            return etcd.endpoints();
+        }
+
+        @Override
+        public void close() {
+            etcd.close();
+        }
+    }
+
+    record Embedded(EmbeddedEtcd etcd) implements Cluster {
+        Embedded(int members) {
+            this(EmbeddedEtcd.start(members));
+        }
+
+        @Override
+        public String[] endpoints() {
+            return etcd.endpoints().stream().map(URI::toString).toArray(String[]::new);
+        }
+
+        @Override
+        public void close() {
+            etcd.close();
+        }
+    }
+}

@@ -1,0 +1,143 @@
+package dev.pinwheel.etcd.tests;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.io.StringWriter;
+import java.io.UncheckedIOException;
+import java.io.Writer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import javax.tools.JavaCompiler;
+import javax.tools.ToolProvider;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Every Java code block of the documentation compiles, if the variables exist that it uses. */
+class CodeBlocksTest {
+    private static final Pattern BLOCK = Pattern.compile("```java\n(.*?)```", Pattern.DOTALL);
+    private static final Pattern LAST_COLUMN = Pattern.compile("`([^`]+)` \\|\n");
+
+    /** What the blocks are about, with the variables that they use. */
+    private enum Subject {
+        V3(
+                "EtcdClient etcd; String[] endpoints; String endpoint; URI member; Path file, stored, dir;"
+                        + " interface Balancer { void use(List<KeyValue> entries); } Balancer balancer;"
+                        + " interface Printer { void print(String page, long token); } Printer printer;",
+                "v3",
+                "v3.admin",
+                "v3.admin.Members",
+                "v3.kv",
+                "v3.lease",
+                "v3.lease.Leases",
+                "v3.lock",
+                "v3.watch"),
+        V2("EtcdV2Client etcd; String[] endpoints; Path stored;", "v2", "v2.keys"),
+        EMBEDDED(
+                "EmbeddedEtcd etcd;",
+                "embedded",
+                "embedded.fault",
+                "embedded.journal",
+                "embedded.junit",
+                "embedded.request",
+                "v3",
+                "v3.kv"),
+        TRANSPORT(
+                "static class MyTransportFactory implements TransportFactory {"
+                        + " public Transport create(TransportConfig config) { throw new IllegalStateException(); }"
+                        + " public String name() { return \"mine\"; }"
+                        + " public Set<Capability> capabilities() { return Set.of(); } }",
+                "spi",
+                "tck");
+
+        private final String head;
+
+        Subject(String members, String... packages) {
+            head = Stream.concat(
+                                    Stream.of("java.io", "java.net", "java.time", "java.util"),
+                                    Stream.concat(
+                                                    Stream.of(""),
+                                                    Arrays.stream(packages).map(name -> "." + name))
+                                            .map(name -> "dev.pinwheel.etcd" + name))
+                            .map(name -> "import " + name + ".*;\n")
+                            .collect(Collectors.joining())
+                    + "import java.nio.file.Files;\nimport java.nio.file.Path;\n"
+                    + "import static org.assertj.core.api.Assertions.*;\nimport org.junit.jupiter.api.*;\n"
+                    + "import org.junit.jupiter.api.extension.*;\nclass Block {\n"
+                    + members + "\n";
+        }
+
+        String program(String block) {
+            boolean hasMembers = block.startsWith("@") || block.startsWith("class ");
+            return head + (hasMembers ? block : "void run() throws Exception {\n" + block + "}\n") + "}\n";
+        }
+    }
+
+    @TempDir
+    private Path dir;
+
+    static Stream<Path> pages() throws IOException {
+        try (Stream<Path> docs = Files.list(Path.of("../docs"))) {
+            return Stream.concat(
+                    Stream.of(Path.of("../README.md")),
+                    docs.filter(Files::isRegularFile).sorted())
+                    .toList()
+                    .stream();
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("pages")
+    void everyBlock_compiles(Path page) throws IOException {
+        Matcher blocks = BLOCK.matcher(Files.readString(page));
+        for (String block : blocks.results().map(result -> result.group(1)).toList()) {
+            if (block.contains("jetcd") || block.contains("ByteSequence")) {
+                continue; // Its test belongs to the embedded cluster.
+            }
+            Stream<String> programs = block.startsWith("import ")
+                    ? Stream.of(block.replace("public class", "class"))
+                    : Arrays.stream(Subject.values()).map(subject -> subject.program(block));
+            StringWriter errors = new StringWriter();
+            assertThat(programs.anyMatch(program -> compiles(program, errors)))
+                    .as("%s%n%s", block, errors)
+                    .isTrue();
+        }
+    }
+
+    @Test
+    void everyCallInTheTableOfOtherClients_compiles() throws IOException {
+        Matcher calls = LAST_COLUMN.matcher(Files.readString(Path.of("../docs/from-v3-clients.md")));
+        String statements = calls.results().map(call -> call.group(1) + ";\n").collect(Collectors.joining());
+
+        StringWriter errors = new StringWriter();
+        assertThat(statements).contains("kv.put(");
+        assertThat(compiles(Subject.V3.program("Kv kv = etcd.kv();\n" + statements), errors))
+                .as("%s", errors)
+                .isTrue();
+    }
+
+    private boolean compiles(String program, Writer errors) {
+        JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
+        try {
+            Path source = Files.writeString(dir.resolve("Block.java"), program);
+            return compiler.getTask(
+                            errors,
+                            null,
+                            null,
+                            List.of("-proc:none", "-nowarn", "-d", dir.toString()),
+                            null,
+                            compiler.getStandardFileManager(null, null, null).getJavaFileObjects(source))
+                    .call();
+        } catch (IOException failure) {
+            throw new UncheckedIOException(failure);
+        }
+    }
+}

@@ -1,0 +1,53 @@
+package dev.pinwheel.etcd.tests;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class DocumentationTest {
+
+    @ParameterizedTest
+    @CsvSource({
+        "../docs/administration.md, administration.md, AdministrationExample",
+        "../docs/exactly-once.md, exactly-once.md, ExactlyOnceExample",
+        "../docs/keys-and-values.md, keys-and-values.md, KeysAndValuesExample",
+        "../docs/leases-and-locks.md, leases-and-locks.md, LocksExample",
+        "../docs/tls.md, tls.md, TlsExample",
+        "../docs/v2.md, v2.md, V2Example",
+        "../docs/watches.md, watches.md, WatchesExample",
+        "../docs/watches.md, watches.md, WatchesV3Example"
+    })
+    void document_containsExampleThatRuns(Path document, String marker, String example) throws IOException {
+        assertContains(
+                document,
+                marker,
+                Path.of("../etcd-examples/src/main/java/dev/pinwheel/etcd/examples", example + ".java"));
+    }
+
+    @Test
+    void guideToEmbeddedCluster_containsTestThatRuns() throws IOException {
+        Path test = Path.of("../etcd-embedded/src/test/java/dev/pinwheel/etcd/embedded/v3/JetcdTest.java");
+        assertContains(Path.of("../docs/embedded.md"), "embedded.md", test);
+    }
+
+    private static void assertContains(Path document, String marker, Path program) throws IOException {
+        String source = Files.readString(program);
+        String begin = "// " + marker + " begins";
+        String code =
+                source.substring(source.indexOf(begin) + begin.length(), source.indexOf("// " + marker + " ends"));
+
+        assertThat(document).content().contains("```java\n" + code.stripIndent().strip() + "\n```");
+    }
+
+    @Test
+    void readme_beginsWithAProgramThatRuns() throws IOException {
+        String program = Files.readString(Path.of("src/test/resources/v3-programs/Hello.java"));
+
+        assertThat(Path.of("../README.md")).content().contains("```java\n" + program + "```");
+    }
+}

@@ -1,0 +1,84 @@
+package dev.pinwheel.etcd.tests;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionTimeoutException;
+
+/** A dnsmasq process on loopback that serves SRV records. */
+record NameServer(Process process, InetSocketAddress address) implements AutoCloseable {
+    private static final int ATTEMPTS = 3;
+
+    /** Starts a name server. Each record has the form "name,target,port,priority,weight". */
+    static NameServer start(String... records) {
+        for (int attempt = 1; ; attempt++) {
+            NameServer server = launch(records);
+            try {
+                server.awaitReady();
+                return server;
+            } catch (ConditionTimeoutException notReady) {
+                // Another process may have taken the port before dnsmasq did.
+                server.close();
+                if (attempt == ATTEMPTS) {
+                    throw new IllegalStateException("dnsmasq did not start", notReady);
+                }
+            }
+        }
+    }
+
+    private static NameServer launch(String... records) {
+        try {
+            InetSocketAddress address = new InetSocketAddress(
+                    InetAddress.getLoopbackAddress(), RealEtcd.freePorts(1).get(0));
+            // On Debian, dnsmasq is in /usr/sbin, which is only on the PATH of root.
+            List<String> command = new ArrayList<>(List.of(
+                    "sh",
+                    "-c",
+                    "PATH=$PATH:/usr/sbin exec dnsmasq \"$@\"",
+                    "dnsmasq",
+                    "--no-daemon",
+                    "--conf-file=/dev/null",
+                    "--listen-address=127.0.0.1",
+                    "--bind-interfaces",
+                    "--port=" + address.getPort(),
+                    "--no-resolv",
+                    "--no-hosts",
+                    "--local=/example.test/"));
+            for (String record : records) {
+                command.add("--srv-host=" + record);
+            }
+            Process process = new ProcessBuilder(command)
+                    .redirectErrorStream(true)
+                    .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+                    .start();
+            return new NameServer(process, address);
+        } catch (IOException e) {
+            throw new IllegalStateException(
+                    "dnsmasq cannot be run; install it (on Debian: apt-get install dnsmasq-base), or leave these tests"
+                            + " out with -DexcludedGroups=real-dns",
+                    e);
+        }
+    }
+
+    private void awaitReady() {
+        Awaitility.await().atMost(Duration.ofSeconds(10)).ignoreExceptions().until(() -> {
+            if (!process.isAlive()) {
+                throw new ConditionTimeoutException("dnsmasq has ended; is it installed?");
+            }
+            try (Socket ready = new Socket(address.getAddress(), address.getPort())) {
+                return ready.isConnected();
+            }
+        });
+    }
+
+    @Override
+    public void close() {
+        process.destroyForcibly();
+        process.onExit().join();
+    }
+}

@@ -1,0 +1,125 @@
+package dev.pinwheel.etcd.tests;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.pinwheel.etcd.ClientListener;
+import dev.pinwheel.etcd.EndpointEvent;
+import dev.pinwheel.etcd.embedded.EmbeddedEtcd;
+import dev.pinwheel.etcd.embedded.EmbeddedMember;
+import dev.pinwheel.etcd.v2.EtcdV2Client;
+import dev.pinwheel.etcd.v2.keys.GetOptions;
+import dev.pinwheel.etcd.v2.keys.KeysResponse;
+import java.net.URI;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Probes of paused members (F13). The response timeout is so long that only a probe can detect the pause in time. */
+@Timeout(60)
+class ProbesTest {
+    private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(50);
+    private static final Duration WELL_BEFORE = Duration.ofSeconds(20);
+
+    private final EmbeddedEtcd cluster = EmbeddedEtcd.start(3);
+    private final List<String> events = new CopyOnWriteArrayList<>();
+    private final EtcdV2Client etcd = Transports.client()
+            .endpoints(cluster.endpoints())
+            .responseTimeout(RESPONSE_TIMEOUT)
+            .quorumProbeInterval(Duration.ofMillis(100))
+            .listener(new Listener())
+            .build();
+    private final EmbeddedMember pinned = pinnedAfterAWrite();
+
+    private final class Listener implements ClientListener {
+        @Override
+        public void endpointSuspected(EndpointEvent event) {
+            events.add("suspect " + event.endpoint());
+        }
+
+        @Override
+        public void endpointRecovered(EndpointEvent event) {
+            events.add("recovered " + event.endpoint());
+        }
+    }
+
+    /** Returns the member that receives the calls, after another one has become leader: a pause needs no election. */
+    private EmbeddedMember pinnedAfterAWrite() {
+        etcd.keys().set("/foo", "bar");
+        events.clear();
+        EmbeddedMember member = cluster.member(etcd.keys().get("/foo").endpoint());
+        cluster.members().stream()
+                .filter(other -> other != member)
+                .findFirst()
+                .orElseThrow()
+                .becomeLeader();
+        return member;
+    }
+
+    @AfterEach
+    void close() {
+        etcd.close();
+        cluster.close();
+    }
+
+    @Test
+    void readOnPausedMember_movesOnBeforeResponseTimeout() { // F13
+        pinned.pause();
+
+        Instant before = Instant.now();
+        assertThat(etcd.keys().get("/foo").endpoint()).isNotEqualTo(pinned.uri());
+
+        assertThat(Duration.between(before, Instant.now())).isLessThan(WELL_BEFORE);
+        assertThat(etcd.endpoints().get(0)).isNotEqualTo(pinned.uri());
+        await().until(() -> events.contains("suspect " + pinned.uri()));
+    }
+
+    @Test
+    void thousandReadsOnPausedMember_moveOnTogether() { // F13
+        pinned.pause();
+
+        Instant before = Instant.now();
+        List<CompletableFuture<KeysResponse>> reads = Stream.generate(
+                        () -> etcd.async().keys().get("/foo"))
+                .limit(1_000)
+                .toList();
+
+        assertThat(reads).allSatisfy(read -> assertThat(read.join().endpoint()).isNotEqualTo(pinned.uri()));
+        assertThat(Duration.between(before, Instant.now())).isLessThan(RESPONSE_TIMEOUT);
+        await().until(() -> events.contains("suspect " + pinned.uri()));
+    }
+
+    @Test
+    void resumedMember_recovers_butReceivesNoCalls() { // F13
+        pinned.pause();
+        URI second = etcd.keys().get("/foo").endpoint();
+        pinned.resume();
+
+        await().until(() -> {
+            etcd.keys().get("/foo");
+            return events.contains("recovered " + pinned.uri());
+        });
+        assertThat(etcd.endpoints().get(0)).isEqualTo(second);
+    }
+
+    @Test
+    void createInOrder_onSuspect_isNotRepeated() { // F6
+        pinned.pause();
+        CompletableFuture<KeysResponse> waiting = etcd.async().keys().createInOrder("/queue", "job");
+        await().until(() -> events.contains("suspect " + pinned.uri()));
+
+        assertThat(etcd.keys().createInOrder("/queue", "another").endpoint()).isNotEqualTo(pinned.uri());
+        assertThat(waiting).isNotDone();
+        pinned.resume();
+
+        assertThat(waiting.join().endpoint()).isEqualTo(pinned.uri());
+        assertThat(etcd.keys().get("/queue", GetOptions.quorum()).node().nodes())
+                .hasSize(2);
+    }
+}

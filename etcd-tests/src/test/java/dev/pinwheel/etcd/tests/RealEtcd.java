@@ -1,0 +1,382 @@
+package dev.pinwheel.etcd.tests;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionTimeoutException;
+
+/** A real etcd cluster on loopback. */
+public final class RealEtcd implements AutoCloseable {
+    /** The versions to test: 3.4, or those in the system property {@code etcd.versions}, separated by commas. */
+    static final List<String> VERSIONS =
+            List.of(System.getProperty("etcd.versions", "3.4").split(",", -1));
+
+    /** In an option, stands for the client URL of the member. */
+    static final String CLIENT_URL = "{client-url}";
+
+    /** A file system in memory, so that writes do not wait for the disk. */
+    private static final Path MEMORY = Path.of("/dev/shm");
+
+    private static final long MEMORY_NEEDED = 4L << 30;
+    private static final int ATTEMPTS = 3;
+
+    private final String program;
+    private final Path dir;
+    private final List<Member> members;
+    private final PeerNetwork network;
+
+    private RealEtcd(String program, Path dir, List<Member> members, PeerNetwork network) {
+        this.program = program;
+        this.dir = dir;
+        this.members = members;
+        this.network = network;
+    }
+
+    /** One process of the cluster. */
+    public static final class Member {
+        private final ProcessBuilder command;
+        private final URI endpoint;
+        private final URI peer;
+        private final PeerNetwork network;
+        private Process process;
+
+        private Member(ProcessBuilder command, URI endpoint, URI peer, PeerNetwork network) throws IOException {
+            this.command = command;
+            this.endpoint = endpoint;
+            this.peer = peer;
+            this.network = network;
+            this.process = command.start();
+        }
+
+        public URI endpoint() {
+            return endpoint;
+        }
+
+        /** The URL for the other members. */
+        URI peer() {
+            return peer;
+        }
+
+        boolean isAlive() {
+            return process.isAlive();
+        }
+
+        public void kill() {
+            process.destroyForcibly();
+            process.onExit().join();
+        }
+
+        /** Lets the member end by itself, as a restart of its machine does. */
+        public void terminate() {
+            process.destroy();
+            process.onExit().join();
+        }
+
+        /** Starts the process again with its old data. */
+        public void restart() {
+            try {
+                process = command.start();
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
+
+        /** Returns when the process does nothing any more: the signal reaches its threads one after the other. */
+        public void pause() {
+            signal("-STOP");
+            Awaitility.await().ignoreExceptions().until(this::isStopped);
+        }
+
+        private boolean isStopped() throws IOException {
+            Path threads = Path.of("/proc", Long.toString(process.pid()), "task");
+            if (!Files.exists(threads)) {
+                return true; // Only Linux says so.
+            }
+            try (Stream<Path> all = Files.list(threads)) {
+                for (Path thread : all.toList()) {
+                    if (!Files.readString(thread.resolve("stat")).contains(") T ")) {
+                        return false;
+                    }
+                }
+                return true;
+            }
+        }
+
+        public void resume() {
+            signal("-CONT");
+        }
+
+        /** Cuts the member off from the others. Only for a cluster that {@link #startWithNetwork} has started. */
+        public void isolate() {
+            network.isolate(peer);
+        }
+
+        public void heal() {
+            network.heal();
+        }
+
+        private void signal(String signal) {
+            try {
+                int code = new ProcessBuilder("kill", signal, Long.toString(process.pid()))
+                        .start()
+                        .waitFor();
+                if (code != 0) {
+                    throw new IllegalStateException("kill " + signal + " ended with " + code);
+                }
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            } catch (InterruptedException e) {
+                throw new IllegalStateException(e);
+            }
+        }
+    }
+
+    /** Starts the etcd of the PATH, which is 3.4 or 3.5. */
+    static RealEtcd start(int members, String... options) {
+        return startProgram("etcd", members, false, options);
+    }
+
+    /** Starts an etcd of a version, such as 3.6. The first call builds it. */
+    public static RealEtcd startVersion(String version, int members, String... options) {
+        return startProgram(RealEtcdCommand.program("etcd", version), members, false, options);
+    }
+
+    /** Starts a cluster whose members can be cut off from each other. */
+    public static RealEtcd startWithNetwork(String version, int members, String... options) {
+        return startProgram(RealEtcdCommand.program("etcd", version), members, true, options);
+    }
+
+    /** Starts a cluster of one member with the data of a snapshot. */
+    static RealEtcd restore(String version, Path snapshot) throws IOException, InterruptedException {
+        String tool = version.equals("3.4") ? "etcdctl" : "etcdutl";
+        Path dir = newDirectory();
+        List<Integer> ports = freePorts(2);
+        URI peer = URI.create("http://127.0.0.1:" + ports.get(1));
+        Process restore = new ProcessBuilder(
+                        RealEtcdCommand.program(tool, version),
+                        "snapshot",
+                        "restore",
+                        snapshot.toString(),
+                        "--data-dir=" + dir.resolve("m1"),
+                        "--name=m1",
+                        "--initial-cluster=m1=" + peer,
+                        "--initial-advertise-peer-urls=" + peer)
+                .redirectErrorStream(true)
+                .redirectOutput(dir.resolve("restore.log").toFile())
+                .start();
+        if (restore.waitFor() != 0) {
+            throw new IllegalStateException("no restore: " + Files.readString(dir.resolve("restore.log")));
+        }
+        String program = RealEtcdCommand.program("etcd", version);
+        PeerNetwork network = new PeerNetwork();
+        Member member = launch(program, dir, "m1", ports.get(0), peer, "m1=" + peer, network);
+        RealEtcd etcd = new RealEtcd(program, dir, List.of(member), network);
+        etcd.awaitReady();
+        return etcd;
+    }
+
+    /** Starts the process of a member that was added to this cluster. */
+    Member join(URI peer) throws IOException {
+        StringBuilder cluster = new StringBuilder("joined=" + peer);
+        for (int i = 0; i < members.size(); i++) {
+            cluster.append(",m").append(i + 1).append('=').append(members.get(i).peer());
+        }
+        String all = cluster.toString();
+        int port = freePorts(1).get(0);
+        Member joined = launch(program, dir, "joined", port, peer, all, network, "--initial-cluster-state=existing");
+        members.add(joined);
+        return joined;
+    }
+
+    /** Starts a member that other members reach directly. */
+    private static Member launch(
+            String program,
+            Path dir,
+            String name,
+            int port,
+            URI peer,
+            String cluster,
+            PeerNetwork network,
+            String... options)
+            throws IOException {
+        ProcessBuilder command = command(program, dir, name, port, peer.toString(), peer, cluster, options);
+        return new Member(command, URI.create("http://127.0.0.1:" + port), peer, network);
+    }
+
+    private static RealEtcd startProgram(String program, int members, boolean hasNetwork, String... options) {
+        for (int attempt = 1; ; attempt++) {
+            RealEtcd etcd = launch(program, members, hasNetwork, options);
+            try {
+                etcd.awaitReady();
+                return etcd;
+            } catch (ConditionTimeoutException notReady) {
+                // Another process may have taken a port before etcd did.
+                String logs = etcd.logs();
+                etcd.close();
+                if (attempt == ATTEMPTS) {
+                    throw new IllegalStateException("etcd did not start:\n" + logs, notReady);
+                }
+            }
+        }
+    }
+
+    public List<Member> members() {
+        return members;
+    }
+
+    public String[] endpoints() {
+        return members.stream().map(member -> member.endpoint().toString()).toArray(String[]::new);
+    }
+
+    public Member member(URI endpoint) {
+        return members.stream()
+                .filter(member -> member.endpoint().equals(endpoint))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    @Override
+    public void close() {
+        members.forEach(Member::kill);
+        network.close();
+        delete(dir);
+    }
+
+    /** Deletes a directory with all its files. */
+    public static void delete(Path dir) {
+        try (Stream<Path> files = Files.walk(dir)) {
+            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+                Files.deleteIfExists(file);
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private static RealEtcd launch(String program, int count, boolean hasNetwork, String... options) {
+        try {
+            Path dir = newDirectory();
+            List<Integer> ports = freePorts(2 * count);
+            PeerNetwork network = new PeerNetwork();
+            List<URI> peers = ports.subList(count, 2 * count).stream()
+                    .map(port -> URI.create("http://127.0.0.1:" + port))
+                    .map(listening -> hasNetwork ? network.link(listening) : listening)
+                    .toList();
+            String cluster = IntStream.range(0, count)
+                    .mapToObj(i -> "m" + (i + 1) + "=" + peers.get(i))
+                    .collect(Collectors.joining(","));
+            List<Member> members = new ArrayList<>();
+            for (int i = 0; i < count; i++) {
+                String listening = "http://127.0.0.1:" + ports.get(count + i);
+                ProcessBuilder command =
+                        command(program, dir, "m" + (i + 1), ports.get(i), listening, peers.get(i), cluster, options);
+                URI endpoint = URI.create("http://127.0.0.1:" + ports.get(i));
+                members.add(new Member(command, endpoint, peers.get(i), network));
+            }
+            return new RealEtcd(program, dir, members, network);
+        } catch (IOException e) {
+            throw new IllegalStateException(
+                    "etcd cannot be run; install it (on Debian: apt-get install etcd-server), or leave these tests out"
+                            + " with -DexcludedGroups=real-etcd",
+                    e);
+        }
+    }
+
+    private static Path newDirectory() throws IOException {
+        boolean inMemory =
+                Files.isWritable(MEMORY) && Files.getFileStore(MEMORY).getUsableSpace() > MEMORY_NEEDED;
+        return inMemory ? Files.createTempDirectory(MEMORY, "etcd") : Files.createTempDirectory("etcd");
+    }
+
+    private static ProcessBuilder command(
+            String program,
+            Path dir,
+            String name,
+            int clientPort,
+            String listening,
+            URI peer,
+            String cluster,
+            String... options) {
+        String client = "http://127.0.0.1:" + clientPort;
+        List<String> command = new ArrayList<>(List.of(
+                program,
+                "--name=" + name,
+                "--data-dir=" + dir.resolve(name),
+                "--listen-client-urls=" + client,
+                "--advertise-client-urls=" + client,
+                "--listen-peer-urls=" + listening,
+                "--initial-advertise-peer-urls=" + peer,
+                "--initial-cluster=" + cluster,
+                "--heartbeat-interval=50",
+                "--election-timeout=500",
+                // Else members refuse changes of the cluster until they have been connected for 5 s.
+                "--strict-reconfig-check=false"));
+        // etcd uses the last value if an option is repeated.
+        Stream.of(options).map(option -> option.replace(CLIENT_URL, client)).forEach(command::add);
+        return new ProcessBuilder(command)
+                .redirectErrorStream(true)
+                .redirectOutput(ProcessBuilder.Redirect.appendTo(
+                        dir.resolve(name + ".log").toFile()));
+    }
+
+    private void awaitReady() {
+        HttpClient http = HttpClient.newHttpClient();
+        for (Member member : members) {
+            Awaitility.await().atMost(Duration.ofSeconds(30)).ignoreExceptions().until(() -> isHealthy(http, member));
+        }
+    }
+
+    private static boolean isHealthy(HttpClient http, Member member) throws IOException, InterruptedException {
+        if (!member.isAlive()) {
+            throw new ConditionTimeoutException("etcd has ended");
+        }
+        HttpRequest health = HttpRequest.newBuilder(member.endpoint().resolve("/health"))
+                .timeout(Duration.ofSeconds(2))
+                .build();
+        return http.send(health, HttpResponse.BodyHandlers.ofString()).body().contains("true");
+    }
+
+    private String logs() {
+        StringBuilder text = new StringBuilder();
+        try (Stream<Path> files = Files.list(dir)) {
+            for (Path log :
+                    files.filter(file -> file.toString().endsWith(".log")).toList()) {
+                text.append(Files.readString(log, UTF_8));
+            }
+        } catch (IOException e) {
+            text.append(e);
+        }
+        return text.toString();
+    }
+
+    static List<Integer> freePorts(int count) throws IOException {
+        List<ServerSocket> sockets = new ArrayList<>();
+        try {
+            for (int i = 0; i < count; i++) {
+                sockets.add(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()));
+            }
+            return sockets.stream().map(ServerSocket::getLocalPort).toList();
+        } finally {
+            for (ServerSocket socket : sockets) {
+                socket.close();
+            }
+        }
+    }
+}

@@ -1,0 +1,71 @@
+package dev.pinwheel.etcd.tests;
+
+import dev.pinwheel.etcd.Credentials;
+import dev.pinwheel.etcd.v2.EtcdV2Client;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** A combination of server, transport and API (blocking or asynchronous) for tests that run with several. */
+record Setup(Cluster.Kind servers, String transport, Face face) {
+    /** By default, each kind of server and each API once. */
+    private static final List<Setup> SELECTED = List.of(
+            new Setup(Cluster.Kind.EMBEDDED, "okhttp", Face.BLOCKING),
+            new Setup(Cluster.Kind.REAL, "jetty", Face.ASYNCHRONOUS));
+
+    /** Returns the setups, each with a cluster of one member. JUnit closes the cluster after the tests. */
+    static Stream<Running> ofOne() {
+        return all().map(setup -> new Running(setup, setup.servers().start(1)));
+    }
+
+    /** Returns the setups, each with a cluster of three members. */
+    static Stream<Running> ofThree() {
+        return all().map(setup -> new Running(setup, setup.servers().start(3)));
+    }
+
+    private static Stream<Setup> all() {
+        List<Setup> setups = new ArrayList<>();
+        for (Cluster.Kind servers : Cluster.Kind.all()) {
+            for (String transport : Transports.ALL) {
+                for (Face face : Face.values()) {
+                    setups.add(new Setup(servers, transport, face));
+                }
+            }
+        }
+        return setups.stream().filter(setup -> Transports.EVERY_COMBINATION || SELECTED.contains(setup));
+    }
+
+    /** A setup and its cluster. */
+    record Running(Setup setup, Cluster cluster) implements AutoCloseable {
+        Face face() {
+            return setup.face();
+        }
+
+        String[] endpoints() {
+            return cluster.endpoints();
+        }
+
+        EtcdV2Client.Builder client() {
+            // etcd needs up to 7 s to report a lost quorum.
+            return EtcdV2Client.builder()
+                    .endpoints(cluster.endpoints())
+                    .transport(setup.transport())
+                    .responseTimeout(Duration.ofSeconds(20));
+        }
+
+        EtcdV2Client client(String userName, String password) {
+            return client().credentials(new Credentials(userName, password)).build();
+        }
+
+        @Override
+        public void close() {
+            cluster.close();
+        }
+
+        @Override
+        public String toString() {
+            return setup.toString();
+        }
+    }
+}

@@ -1,0 +1,23 @@
+package dev.pinwheel.etcd.tests;
+
+import dev.pinwheel.etcd.v2.EtcdV2Client;
+import java.util.List;
+
+/** The transports on the class path of these tests. An application has one. */
+final class Transports {
+    static final List<String> ALL = List.of("apache", "okhttp", "jetty");
+
+    /** Whether to test every combination of a matrix: only if the tag {@code full} is not excluded. */
+    static final boolean EVERY_COMBINATION =
+            !System.getProperty("excludedGroups", "full").contains("full");
+
+    /** One transport, or all if the tag {@code full} is not excluded. */
+    static final List<String> SELECTED = EVERY_COMBINATION ? ALL : List.of("jetty");
+
+    private Transports() {}
+
+    /** Returns a builder with the transport in the system property {@code transport}; Jetty by default. */
+    static EtcdV2Client.Builder client() {
+        return EtcdV2Client.builder().transport(System.getProperty("transport", "jetty"));
+    }
+}

@@ -1,0 +1,183 @@
+package dev.pinwheel.etcd.tests.jdkhttp;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.pinwheel.etcd.spi.Headers;
+import dev.pinwheel.etcd.spi.HttpRequest;
+import dev.pinwheel.etcd.spi.ResponseHead;
+import dev.pinwheel.etcd.spi.TransportException;
+import dev.pinwheel.etcd.spi.TransportException.Kind;
+import dev.pinwheel.etcd.spi.support.SerialExchange;
+import java.net.http.HttpClient;
+import java.net.http.HttpResponse;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Flow;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+
+/** One exchange: passes demand and cancellation to java.net.http, and the response to {@link SerialExchange}. */
+final class JdkExchange implements SerialExchange.Stack, HttpResponse.BodySubscriber<Void> {
+    private static final Object END = new Object();
+
+    private final HttpClient client;
+    private final ExchangeLimiter limiter;
+    private final String origin;
+    private final java.net.http.HttpRequest request;
+    private final SerialExchange exchange;
+    private final Runnable start = this::begin;
+    private final AtomicBoolean ended = new AtomicBoolean();
+    private final Queue<Object> arrived = new ConcurrentLinkedQueue<>();
+    private final AtomicBoolean wanted = new AtomicBoolean();
+    private final AtomicBoolean requested = new AtomicBoolean();
+    private volatile boolean sending;
+    private volatile @Nullable TransportException aborted;
+    private volatile @Nullable CompletableFuture<?> response;
+    private volatile Flow.@Nullable Subscription body;
+
+    private JdkExchange(HttpClient client, ExchangeLimiter limiter, HttpRequest wanted, SerialExchange exchange) {
+        this.client = client;
+        this.limiter = limiter;
+        this.origin = wanted.uri().getScheme() + "://" + wanted.uri().getRawAuthority();
+        this.request = NativeRequest.of(wanted, () -> sending = true);
+        this.exchange = exchange;
+    }
+
+    /** Sends the request of an exchange that has started. Every failure is reported to the exchange (T2.2). */
+    static void send(HttpClient client, ExchangeLimiter limiter, HttpRequest wanted, SerialExchange exchange) {
+        try {
+            JdkExchange stack = new JdkExchange(client, limiter, wanted, exchange);
+            exchange.attach(stack);
+            limiter.start(stack.origin, stack.start);
+        } catch (RuntimeException | Error refused) {
+            exchange.fail(new TransportException(Kind.OTHER, true, "the request cannot be sent: " + refused, refused));
+        }
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // onError() handles failures.
+    private void begin() {
+        if (aborted != null) {
+            end(() -> exchange.fail(requireNonNull(aborted)));
+            return;
+        }
+        CompletableFuture<HttpResponse<Void>> future = client.sendAsync(request, this::onHead);
+        response = future;
+        future.whenComplete((response, failure) -> {
+            if (failure != null) {
+                onError(failure);
+            }
+        });
+        if (aborted != null) {
+            future.cancel(true);
+        }
+    }
+
+    private HttpResponse.BodySubscriber<Void> onHead(HttpResponse.ResponseInfo info) {
+        List<Headers.Field> fields = new ArrayList<>();
+        info.headers().map().forEach((name, values) -> {
+            if (!name.startsWith(":")) {
+                values.forEach(value -> fields.add(new Headers.Field(name, value)));
+            }
+        });
+        String protocol = info.version() == HttpClient.Version.HTTP_2 ? "HTTP/2.0" : "HTTP/1.1";
+        exchange.headers(new ResponseHead(info.statusCode(), protocol, new Headers(fields)));
+        return this;
+    }
+
+    @Override
+    public void read() {
+        wanted.set(true);
+        deliver();
+    }
+
+    /** Answers a read with the oldest part of the body or its end, or requests more from the client. */
+    private void deliver() {
+        while (wanted.compareAndSet(true, false)) {
+            Object first = arrived.poll();
+            if (first instanceof ByteBuffer chunk) {
+                exchange.data(chunk);
+                return;
+            }
+            if (first != null) {
+                end(exchange::complete);
+                return;
+            }
+            wanted.set(true);
+            if (arrived.isEmpty()) {
+                requestMore();
+                return;
+            }
+        }
+    }
+
+    private void requestMore() {
+        Flow.Subscription subscription = body;
+        if (subscription != null && requested.compareAndSet(false, true)) {
+            subscription.request(1);
+        }
+    }
+
+    @Override
+    public void abort(TransportException reason) {
+        aborted = reason;
+        if (limiter.remove(origin, start)) {
+            exchange.fail(new TransportException(reason.kind(), true, String.valueOf(reason.getMessage()), reason));
+            return;
+        }
+        Flow.Subscription subscription = body;
+        CompletableFuture<?> future = response;
+        if (subscription != null) {
+            subscription.cancel();
+            onError(reason); // A cancelled subscription receives no more signals.
+        } else if (future != null) {
+            future.cancel(true);
+        }
+    }
+
+    /** Completes at once, so that the response does not wait for its body. */
+    @Override
+    public CompletionStage<Void> getBody() {
+        return CompletableFuture.completedStage(null);
+    }
+
+    @Override
+    public void onSubscribe(Flow.Subscription subscription) {
+        body = subscription;
+        if (aborted != null) {
+            subscription.cancel();
+            onError(requireNonNull(aborted));
+        } else {
+            deliver();
+        }
+    }
+
+    @Override
+    public void onNext(List<ByteBuffer> buffers) {
+        buffers.stream().filter(ByteBuffer::hasRemaining).forEach(arrived::add);
+        requested.set(false);
+        deliver();
+    }
+
+    @Override
+    public void onComplete() {
+        arrived.add(END);
+        deliver();
+    }
+
+    @Override
+    public void onError(Throwable failure) {
+        end(() -> exchange.fail(Failures.classify(failure, sending)));
+    }
+
+    private void end(Runnable report) {
+        if (ended.compareAndSet(false, true)) {
+            limiter.ended(origin);
+            report.run();
+        }
+    }
+}

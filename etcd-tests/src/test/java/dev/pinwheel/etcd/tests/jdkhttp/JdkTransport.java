@@ -1,0 +1,36 @@
+package dev.pinwheel.etcd.tests.jdkhttp;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.pinwheel.etcd.spi.HttpRequest;
+import dev.pinwheel.etcd.spi.ResponseListener;
+import dev.pinwheel.etcd.spi.Transport;
+import dev.pinwheel.etcd.spi.support.OpenExchanges;
+import java.net.http.HttpClient;
+
+/** One HttpClient and its open exchanges. */
+final class JdkTransport implements Transport {
+    private final HttpClient client;
+    private final ExchangeLimiter limiter;
+    private final OpenExchanges open = new OpenExchanges();
+
+    JdkTransport(HttpClient client, ExchangeLimiter limiter) {
+        this.client = client;
+        this.limiter = limiter;
+    }
+
+    @Override
+    public void execute(HttpRequest request, ResponseListener listener) {
+        requireNonNull(request, "request");
+        open.start(listener).ifPresent(exchange -> JdkExchange.send(client, limiter, request, exchange));
+    }
+
+    /**
+     * Idle connections stay open until the garbage collector frees the client, which has no close method before Java
+     * 21.
+     */
+    @Override
+    public void close() {
+        open.close();
+    }
+}

@@ -1,0 +1,176 @@
+package dev.pinwheel.etcd.tests.released;
+
+import java.lang.reflect.AnnotatedType;
+import java.lang.reflect.Executable;
+import java.lang.reflect.Field;
+import java.lang.reflect.GenericDeclaration;
+import java.lang.reflect.Member;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.lang.reflect.ParameterizedType;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Describes what the source or the class file of a program can depend on in a public type.
+ *
+ * <p>Each fact has restrictions: "abstract", "final" and "sealed". A program can break if a fact disappears, or if it
+ * gets another restriction.
+ */
+final class TypeSignature {
+    private static final String ROOT = "dev.pinwheel.etcd.";
+    private static final Set<String> OF_OBJECT = Set.of("equals", "hashCode", "toString");
+
+    private final Class<?> type;
+    private final Map<String, String> facts = new TreeMap<>();
+
+    private TypeSignature(Class<?> type) {
+        this.type = type;
+    }
+
+    /** Returns the facts with their restrictions. They include the members that the type inherits. */
+    static Map<String, String> of(Class<?> type) {
+        TypeSignature signature = new TypeSignature(type);
+        signature.describeType();
+        signature.describeMembers();
+        return signature.facts;
+    }
+
+    /** Returns whether programs can use this type or member. */
+    static boolean isAccessible(int modifiers) {
+        return Modifier.isPublic(modifiers) || Modifier.isProtected(modifiers);
+    }
+
+    private void describeType() {
+        boolean isClass = !type.isInterface() && !type.isEnum() && !type.isRecord();
+        String restrictions = isClass ? restrictions(type.getModifiers()) + (type.isSealed() ? " sealed" : "") : "";
+        facts.put(kind() + typeParameters(type), restrictions);
+        if (type.isMemberClass()) {
+            facts.put(Modifier.isStatic(type.getModifiers()) ? "static" : "inner", "");
+        }
+        if (type.isSealed()) {
+            facts.put("permits " + list(Stream.of(type.getPermittedSubclasses()).map(Class::getName)), "");
+        }
+        if (type.isEnum()) {
+            facts.put("constants " + list(Stream.of(type.getEnumConstants()).map(each -> ((Enum<?>) each).name())), "");
+        }
+        if (type.isRecord()) {
+            facts.put(
+                    "components "
+                            + list(Stream.of(type.getRecordComponents())
+                                    .map(part -> part.getAnnotatedType() + " " + part.getName())),
+                    "");
+        }
+        supertypes(type)
+                .filter(supertype -> isAccessible(erase(supertype).getModifiers()))
+                .forEach(supertype -> facts.put("is a " + supertype, ""));
+    }
+
+    private String kind() {
+        if (type.isAnnotation()) {
+            return "annotation";
+        }
+        return type.isInterface() ? "interface" : type.isEnum() ? "enum" : type.isRecord() ? "record" : "class";
+    }
+
+    private static Stream<AnnotatedType> supertypes(Class<?> type) {
+        Class<?> superclass = type.getSuperclass();
+        Stream<AnnotatedType> parents = Stream.concat(
+                superclass == null || superclass == Object.class
+                        ? Stream.empty()
+                        : Stream.of(type.getAnnotatedSuperclass()),
+                Stream.of(type.getAnnotatedInterfaces()));
+        return parents.flatMap(parent -> Stream.concat(Stream.of(parent), supertypes(erase(parent))));
+    }
+
+    private static Class<?> erase(AnnotatedType type) {
+        return (Class<?>) (type.getType() instanceof ParameterizedType generic ? generic.getRawType() : type.getType());
+    }
+
+    private void describeMembers() {
+        Stream.of(type.getDeclaredConstructors())
+                .filter(TypeSignature::isPartOfApi)
+                .forEach(constructor -> facts.put("new" + parameters(constructor), ""));
+        // A method that a subclass overrides is described first as it is there.
+        Stream.of(type.getMethods()).filter(TypeSignature::isPartOfApi).forEach(this::describe);
+        for (Class<?> each = type; each != null; each = each.getSuperclass()) {
+            Stream.of(each.getDeclaredMethods())
+                    .filter(TypeSignature::isPartOfApi)
+                    .forEach(this::describe);
+            Stream.of(each.getDeclaredFields())
+                    .filter(TypeSignature::isPartOfApi)
+                    .forEach(this::describe);
+        }
+        Stream.of(type.getFields()).filter(TypeSignature::isPartOfApi).forEach(this::describe);
+    }
+
+    /** Leaves out what the JDK has implemented, and the methods that every object has. */
+    private static boolean isPartOfApi(Member member) {
+        boolean isOurs = member.getDeclaringClass().getName().startsWith(ROOT);
+        return isAccessible(member.getModifiers())
+                && !member.isSynthetic()
+                && !OF_OBJECT.contains(member.getName())
+                && (isOurs || Modifier.isAbstract(member.getModifiers()));
+    }
+
+    private void describe(Method method) {
+        boolean hasDefault = method.getDefaultValue() != null;
+        facts.putIfAbsent(
+                prefix(method) + (typeParameters(method) + " ").stripLeading() + method.getAnnotatedReturnType() + " "
+                        + method.getName() + parameters(method),
+                hasDefault ? "" : restrictions(method.getModifiers()));
+    }
+
+    private void describe(Field field) {
+        if (!field.isEnumConstant()) {
+            facts.putIfAbsent(
+                    prefix(field) + field.getAnnotatedType() + " " + field.getName() + constantValue(field), "");
+        }
+    }
+
+    /** The compiler copies the values of such constants into programs. */
+    private static String constantValue(Field field) {
+        boolean isCopied = field.getType().isPrimitive() || field.getType() == String.class;
+        if (!isCopied || !Modifier.isStatic(field.getModifiers()) || !Modifier.isFinal(field.getModifiers())) {
+            return "";
+        }
+        try {
+            return " = " + field.get(null);
+        } catch (IllegalAccessException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    private static String prefix(Member member) {
+        return (Modifier.isProtected(member.getModifiers()) ? "protected " : "")
+                + (Modifier.isStatic(member.getModifiers()) ? "static " : "");
+    }
+
+    private static String restrictions(int modifiers) {
+        return Modifier.toString(modifiers & (Modifier.ABSTRACT | Modifier.FINAL));
+    }
+
+    private static String parameters(Executable executable) {
+        String parameters = list(Stream.of(executable.getAnnotatedParameterTypes()));
+        String exceptions = list(Stream.of(executable.getExceptionTypes())
+                .filter(each -> !RuntimeException.class.isAssignableFrom(each))
+                .map(Class::getName));
+        return "(" + parameters + ")"
+                + (executable.isVarArgs() ? " varargs" : "")
+                + (exceptions.isEmpty() ? "" : " throws " + exceptions);
+    }
+
+    private static String typeParameters(GenericDeclaration declaration) {
+        String parameters = list(Stream.of(declaration.getTypeParameters())
+                .map(each -> each + " extends " + list(Arrays.stream(each.getAnnotatedBounds()))));
+        return parameters.isEmpty() ? "" : "<" + parameters + ">";
+    }
+
+    private static String list(Stream<?> parts) {
+        return parts.map(Object::toString).collect(Collectors.joining(", "));
+    }
+}

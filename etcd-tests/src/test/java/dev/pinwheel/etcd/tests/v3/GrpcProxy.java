@@ -1,0 +1,56 @@
+package dev.pinwheel.etcd.tests.v3;
+
+import static org.awaitility.Awaitility.await;
+
+import dev.pinwheel.etcd.tests.RealEtcd;
+import dev.pinwheel.etcd.tests.RealEtcdCommand;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/** A real {@code etcd grpc-proxy}. It merges the watches and the renewals of its clients. */
+record GrpcProxy(Process process, URI endpoint, Path dir) implements AutoCloseable {
+
+    static GrpcProxy start(List<URI> members) {
+        try {
+            Path dir = Files.createTempDirectory("grpc-proxy");
+            String address = "127.0.0.1:" + freePort();
+            Process process = new ProcessBuilder(
+                            RealEtcdCommand.program("etcd", V3Clients.VERSION),
+                            "grpc-proxy",
+                            "start",
+                            "--endpoints="
+                                    + members.stream().map(URI::getAuthority).collect(Collectors.joining(",")),
+                            "--listen-addr=" + address,
+                            "--advertise-client-url=" + address, // The proxy ends if it cannot reach itself.
+                            "--data-dir=" + dir)
+                    .redirectErrorStream(true)
+                    .redirectOutput(dir.resolve("log").toFile())
+                    .start();
+            GrpcProxy proxy = new GrpcProxy(process, URI.create("http://" + address), dir);
+            await().until(() -> V3Clients.isHealthy(proxy.endpoint()));
+            return proxy;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private static int freePort() throws IOException {
+        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            return socket.getLocalPort();
+        }
+    }
+
+    @Override
+    public void close() {
+        process.destroyForcibly();
+        process.onExit().join();
+        RealEtcd.delete(dir);
+    }
+}

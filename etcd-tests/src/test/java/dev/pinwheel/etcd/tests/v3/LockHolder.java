@@ -1,0 +1,56 @@
+package dev.pinwheel.etcd.tests.v3;
+
+import dev.pinwheel.etcd.v3.EtcdClient;
+import dev.pinwheel.etcd.v3.lock.Lock;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.locks.LockSupport;
+
+/** A process that holds a lock, and prints again and again whether it believes that it does. */
+final class LockHolder {
+    private LockHolder() {}
+
+    static Process start(String lock, String... endpoints) throws IOException {
+        List<String> command = new ArrayList<>(List.of(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-XX:TieredStopAtLevel=1",
+                "-cp",
+                System.getProperty("java.class.path"),
+                LockHolder.class.getName(),
+                lock));
+        command.addAll(List.of(endpoints));
+        return new ProcessBuilder(command)
+                .redirectError(ProcessBuilder.Redirect.INHERIT)
+                .start();
+    }
+
+    static void signal(Process process, String signal) throws IOException, InterruptedException {
+        int code = new ProcessBuilder("kill", "-" + signal, Long.toString(process.pid()))
+                .start()
+                .waitFor();
+        if (code != 0) {
+            throw new IllegalStateException("kill ended with " + code);
+        }
+    }
+
+    /**
+     * Runs until it has lost the lock.
+     *
+     * @param arguments the name of the lock, and the endpoints
+     */
+    public static void main(String... arguments) {
+        String[] endpoints = Arrays.copyOfRange(arguments, 1, arguments.length);
+        try (EtcdClient client = V3Clients.builder().endpoints(endpoints).build();
+                Lock lock = client.locks().withTtl(Duration.ofSeconds(3)).acquire(arguments[0])) {
+            while (lock.isHeld()) {
+                System.out.println("held");
+                LockSupport.parkNanos(Duration.ofMillis(1).toNanos());
+            }
+            System.out.println("lost");
+        }
+    }
+}

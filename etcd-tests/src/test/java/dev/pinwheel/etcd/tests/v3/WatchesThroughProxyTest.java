@@ -1,0 +1,108 @@
+package dev.pinwheel.etcd.tests.v3;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.pinwheel.etcd.InvalidResponseException;
+import dev.pinwheel.etcd.v3.EtcdClient;
+import dev.pinwheel.etcd.v3.kv.KeyRange;
+import dev.pinwheel.etcd.v3.kv.Kv;
+import dev.pinwheel.etcd.v3.watch.Mirror;
+import dev.pinwheel.etcd.v3.watch.WatchEvent;
+import dev.pinwheel.etcd.v3.watch.WatchOptions;
+import dev.pinwheel.etcd.v3.watch.Watcher;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/**
+ * Watches behind etcd's own proxy, which merges those of a range, and says neither the cluster nor how far they are.
+ */
+@Tag("real-etcd")
+class WatchesThroughProxyTest {
+    private static final Duration SOON = Duration.ofSeconds(10);
+
+    @RegisterExtension
+    static final SharedEtcd SERVER = new SharedEtcd();
+
+    private static GrpcProxy proxy;
+    private EtcdClient client;
+
+    @BeforeAll
+    static void start() {
+        proxy = GrpcProxy.start(SERVER.command().endpoints());
+    }
+
+    @AfterAll
+    static void stop() {
+        proxy.close();
+    }
+
+    @BeforeEach
+    void connect() {
+        client = V3Clients.builder().endpoints(proxy.endpoint().toString()).build();
+    }
+
+    @AfterEach
+    void close() {
+        client.close();
+    }
+
+    private static String value(Watcher watcher) {
+        return ((WatchEvent.Put) watcher.next(SOON).orElseThrow()).entry().value();
+    }
+
+    @Test // V1, V4
+    void laterWatchesOfARange_haveNoGap() {
+        Kv direct = SERVER.client().kv();
+        try (Watcher first = client.kv().watch(KeyRange.prefix("same/"))) {
+            direct.put("same/a", "1");
+            assertThat(value(first)).isEqualTo("1");
+            try (Watcher second = client.kv().watch(KeyRange.prefix("same/"))) {
+                direct.put("same/a", "2");
+                assertThat(List.of(value(first), value(second))).containsOnly("2");
+            }
+        }
+    }
+
+    @Test // V1
+    void watchesThatBeginTogether_getTheirOwnChanges() {
+        Kv direct = SERVER.client().kv();
+        for (int round = 0; round < 5; round++) {
+            long before = direct.put("together", "").header().revision();
+            List<Watcher> watchers = new ArrayList<>();
+            try {
+                for (int i = 0; i < 40; i++) {
+                    direct.put("together/" + i, round + "/" + i);
+                    watchers.add(client.kv().watch(KeyRange.key("together/" + i), WatchOptions.after(before)));
+                }
+                for (int i = 0; i < watchers.size(); i++) {
+                    assertThat(value(watchers.get(i))).isEqualTo(round + "/" + i);
+                }
+            } finally {
+                watchers.forEach(Watcher::close);
+            }
+        }
+    }
+
+    @Test // V5
+    void mirror_reachesChangesElsewhere() {
+        try (Mirror mirror = client.kv().mirror(KeyRange.prefix("mirror/"))) {
+            mirror.await(SERVER.client().kv().put("mirror/a", "1").position());
+            assertThat(mirror.entries()).hasSize(1);
+            mirror.await(SERVER.client().kv().put("elsewhere", "1").position());
+        }
+    }
+
+    @Test // C1, C8
+    void sync_saysThatThereAreNoMembers() {
+        assertThatThrownBy(client::sync).isInstanceOf(InvalidResponseException.class);
+    }
+}
