@@ -13,11 +13,11 @@ module dev.pinwheel.etcd.embedded {
     exports dev.pinwheel.etcd.embedded.command;
     exports dev.pinwheel.etcd.embedded.fault;
     exports dev.pinwheel.etcd.embedded.journal;
-    exports dev.pinwheel.etcd.embedded.http2 to
+    exports dev.pinwheel.etcd.embedded.wire.http2 to
             dev.pinwheel.etcd.tck;
     exports dev.pinwheel.etcd.embedded.junit;
     exports dev.pinwheel.etcd.embedded.request;
-    exports dev.pinwheel.etcd.embedded.server to
+    exports dev.pinwheel.etcd.embedded.wire.server to
             dev.pinwheel.etcd.tck;
     exports dev.pinwheel.etcd.embedded.tls;
     exports dev.pinwheel.etcd.embedded.version to

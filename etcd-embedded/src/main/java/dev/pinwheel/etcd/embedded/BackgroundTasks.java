@@ -1,6 +1,6 @@
 package dev.pinwheel.etcd.embedded;
 
-import dev.pinwheel.etcd.embedded.replication.Scheduler;
+import dev.pinwheel.etcd.embedded.cluster.Scheduler;
 import java.time.Duration;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;

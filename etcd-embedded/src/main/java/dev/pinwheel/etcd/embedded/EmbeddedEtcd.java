@@ -1,13 +1,13 @@
 package dev.pinwheel.etcd.embedded;
 
-import dev.pinwheel.etcd.embedded.http.Cluster;
-import dev.pinwheel.etcd.embedded.injection.ActiveFaults;
+import dev.pinwheel.etcd.embedded.api.v2.V2Cluster;
+import dev.pinwheel.etcd.embedded.cluster.Replication;
+import dev.pinwheel.etcd.embedded.cluster.Timeouts;
+import dev.pinwheel.etcd.embedded.cluster.members.Member;
+import dev.pinwheel.etcd.embedded.cluster.members.Membership;
+import dev.pinwheel.etcd.embedded.control.ActiveFaults;
+import dev.pinwheel.etcd.embedded.control.RequestJournal;
 import dev.pinwheel.etcd.embedded.journal.Journal;
-import dev.pinwheel.etcd.embedded.members.Member;
-import dev.pinwheel.etcd.embedded.members.Membership;
-import dev.pinwheel.etcd.embedded.recording.RequestJournal;
-import dev.pinwheel.etcd.embedded.replication.Replication;
-import dev.pinwheel.etcd.embedded.replication.Timeouts;
 import dev.pinwheel.etcd.embedded.tls.ServerTls;
 import dev.pinwheel.etcd.embedded.version.EtcdVersion;
 import java.io.UncheckedIOException;
@@ -57,7 +57,8 @@ public final class EmbeddedEtcd implements AutoCloseable {
     private final Replication replication;
     private final BackgroundTasks tasks;
 
-    private EmbeddedEtcd(Cluster cluster, Optional<ServerTls> tls, List<PortReservation> ports, BackgroundTasks tasks) {
+    private EmbeddedEtcd(
+            V2Cluster cluster, Optional<ServerTls> tls, List<PortReservation> ports, BackgroundTasks tasks) {
         this.replication = cluster.replication();
         this.tasks = tasks;
         this.members = new EmbeddedMembers(cluster, tls, journal, activeFaults, tasks);
@@ -238,7 +239,7 @@ public final class EmbeddedEtcd implements AutoCloseable {
                     .toList());
             BackgroundTasks tasks = new BackgroundTasks();
             Timeouts timeouts = new Timeouts(requestTimeout, electionTimeout, followerLag);
-            Cluster cluster = Cluster.of(
+            V2Cluster cluster = V2Cluster.of(
                             CLUSTER_ID, version.orElse(EtcdVersion.V3_6), membership, clock, timeouts, tasks)
                     .withProgressInterval(progressInterval);
             if (version.filter(chosen -> chosen.isAtLeast(EtcdVersion.V3_6)).isPresent()) {

@@ -1,9 +1,9 @@
 package dev.pinwheel.etcd.embedded;
 
-import dev.pinwheel.etcd.embedded.http.Api;
-import dev.pinwheel.etcd.embedded.http.MemberConfig;
-import dev.pinwheel.etcd.embedded.replication.MemberControl;
-import dev.pinwheel.etcd.embedded.server.HttpServer;
+import dev.pinwheel.etcd.embedded.api.v2.MemberConfig;
+import dev.pinwheel.etcd.embedded.api.v2.V2Api;
+import dev.pinwheel.etcd.embedded.cluster.MemberControl;
+import dev.pinwheel.etcd.embedded.wire.server.HttpServer;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
@@ -43,13 +43,13 @@ public final class EmbeddedMember {
     private final MemberConfig config;
     private final InetSocketAddress address;
     private final MemberControl control;
-    private final Api api;
+    private final V2Api api;
     private State state;
     /** Reserves the port while a fault refuses connections. */
     private Optional<PortReservation> refusedPort = Optional.empty();
 
     /** Creates a member that has not started. */
-    EmbeddedMember(MemberConfig config, PortReservation port, MemberControl control, Api api) {
+    EmbeddedMember(MemberConfig config, PortReservation port, MemberControl control, V2Api api) {
         this.name = config.name();
         this.config = config;
         this.address = port.address();

@@ -1,11 +1,11 @@
 package dev.pinwheel.etcd.embedded;
 
-import dev.pinwheel.etcd.embedded.http.Api;
-import dev.pinwheel.etcd.embedded.http.Cluster;
-import dev.pinwheel.etcd.embedded.http.MemberConfig;
-import dev.pinwheel.etcd.embedded.injection.ActiveFaults;
-import dev.pinwheel.etcd.embedded.members.Member;
-import dev.pinwheel.etcd.embedded.recording.RequestJournal;
+import dev.pinwheel.etcd.embedded.api.v2.MemberConfig;
+import dev.pinwheel.etcd.embedded.api.v2.V2Api;
+import dev.pinwheel.etcd.embedded.api.v2.V2Cluster;
+import dev.pinwheel.etcd.embedded.cluster.members.Member;
+import dev.pinwheel.etcd.embedded.control.ActiveFaults;
+import dev.pinwheel.etcd.embedded.control.RequestJournal;
 import dev.pinwheel.etcd.embedded.tls.ServerTls;
 import java.util.Collections;
 import java.util.List;
@@ -16,7 +16,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 final class EmbeddedMembers {
     private static final long FIRST_ID = 0x1d_0f_ae_3b_e0_00_01L;
 
-    private final Cluster cluster;
+    private final V2Cluster cluster;
     private final Optional<ServerTls> tls;
     private final RequestJournal journal;
     private final ActiveFaults faults;
@@ -24,7 +24,7 @@ final class EmbeddedMembers {
     private final List<EmbeddedMember> all = new CopyOnWriteArrayList<>();
 
     EmbeddedMembers(
-            Cluster cluster,
+            V2Cluster cluster,
             Optional<ServerTls> tls,
             RequestJournal journal,
             ActiveFaults faults,
@@ -57,7 +57,7 @@ final class EmbeddedMembers {
                 new MemberConfig(member.name(), tls, journal, faults),
                 port,
                 cluster.replication().control(member.id()),
-                new Api(cluster, member, this::closeRemoved));
+                new V2Api(cluster, member, this::closeRemoved));
         all.add(added);
         return added;
     }

@@ -1,9 +1,9 @@
 package dev.pinwheel.etcd.embedded;
 
+import dev.pinwheel.etcd.embedded.control.ActiveFaults;
+import dev.pinwheel.etcd.embedded.control.FaultTarget;
 import dev.pinwheel.etcd.embedded.fault.Fault;
 import dev.pinwheel.etcd.embedded.fault.Injection;
-import dev.pinwheel.etcd.embedded.injection.ActiveFaults;
-import dev.pinwheel.etcd.embedded.injection.FaultTarget;
 import dev.pinwheel.etcd.embedded.request.Requests;
 import java.util.List;
 import java.util.Optional;

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pinwheel.etcd.embedded.fault.Fault;
 import dev.pinwheel.etcd.embedded.request.Requests;
-import dev.pinwheel.etcd.embedded.server.RawClient;
 import dev.pinwheel.etcd.embedded.tls.CertificateAuthority;
 import dev.pinwheel.etcd.embedded.tls.CertificateSpec;
 import dev.pinwheel.etcd.embedded.tls.ServerTls;
+import dev.pinwheel.etcd.embedded.wire.server.RawClient;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;

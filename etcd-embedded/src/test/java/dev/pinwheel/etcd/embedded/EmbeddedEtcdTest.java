@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.pinwheel.etcd.embedded.fault.Fault;
-import dev.pinwheel.etcd.embedded.server.RawClient;
+import dev.pinwheel.etcd.embedded.wire.server.RawClient;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;

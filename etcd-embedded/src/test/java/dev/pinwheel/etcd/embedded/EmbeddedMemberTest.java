@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import dev.pinwheel.etcd.embedded.server.RawClient;
+import dev.pinwheel.etcd.embedded.wire.server.RawClient;
 import java.net.ConnectException;
 import java.net.URI;
 import java.net.http.HttpResponse;

@@ -12,7 +12,7 @@ import dev.pinwheel.etcd.embedded.fault.Fault.BodyFraming;
 import dev.pinwheel.etcd.embedded.fault.Injection;
 import dev.pinwheel.etcd.embedded.request.Headers;
 import dev.pinwheel.etcd.embedded.request.Requests;
-import dev.pinwheel.etcd.embedded.server.RawClient;
+import dev.pinwheel.etcd.embedded.wire.server.RawClient;
 import java.net.ConnectException;
 import java.net.Socket;
 import java.net.URI;

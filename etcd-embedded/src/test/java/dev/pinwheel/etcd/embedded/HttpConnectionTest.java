@@ -3,7 +3,7 @@ package dev.pinwheel.etcd.embedded;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pinwheel.etcd.embedded.request.Requests;
-import dev.pinwheel.etcd.embedded.server.RawClient;
+import dev.pinwheel.etcd.embedded.wire.server.RawClient;
 import java.net.URI;
 import java.net.http.HttpResponse;
 import java.util.ArrayList;

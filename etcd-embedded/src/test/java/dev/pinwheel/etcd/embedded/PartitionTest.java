@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.awaitility.Awaitility.await;
 
-import dev.pinwheel.etcd.embedded.server.RawClient;
+import dev.pinwheel.etcd.embedded.wire.server.RawClient;
 import java.io.BufferedReader;
 import java.net.URI;
 import java.net.http.HttpResponse;

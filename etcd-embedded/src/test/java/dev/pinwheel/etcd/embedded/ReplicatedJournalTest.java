@@ -9,7 +9,7 @@ import dev.pinwheel.etcd.embedded.journal.Effect;
 import dev.pinwheel.etcd.embedded.journal.Entry;
 import dev.pinwheel.etcd.embedded.journal.Journal;
 import dev.pinwheel.etcd.embedded.request.Requests;
-import dev.pinwheel.etcd.embedded.server.RawClient;
+import dev.pinwheel.etcd.embedded.wire.server.RawClient;
 import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.Optional;

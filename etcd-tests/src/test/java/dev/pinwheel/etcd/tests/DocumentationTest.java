@@ -31,7 +31,7 @@ class DocumentationTest {
 
     @Test
     void guideToEmbeddedCluster_containsTestThatRuns() throws IOException {
-        Path test = Path.of("../etcd-embedded/src/test/java/dev/pinwheel/etcd/embedded/v3/JetcdTest.java");
+        Path test = Path.of("../etcd-embedded/src/test/java/dev/pinwheel/etcd/embedded/api/v3/JetcdTest.java");
         assertContains(Path.of("../docs/embedded.md"), "embedded.md", test);
     }
 

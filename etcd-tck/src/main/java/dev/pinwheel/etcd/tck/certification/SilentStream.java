@@ -1,9 +1,9 @@
 package dev.pinwheel.etcd.tck.certification;
 
-import static dev.pinwheel.etcd.embedded.http2.Frame.ACK;
-import static dev.pinwheel.etcd.embedded.http2.Frame.END_STREAM;
+import static dev.pinwheel.etcd.embedded.wire.http2.Frame.ACK;
+import static dev.pinwheel.etcd.embedded.wire.http2.Frame.END_STREAM;
 
-import dev.pinwheel.etcd.embedded.http2.Frame;
+import dev.pinwheel.etcd.embedded.wire.http2.Frame;
 import dev.pinwheel.etcd.spi.Http2;
 import dev.pinwheel.etcd.spi.HttpRequest;
 import dev.pinwheel.etcd.spi.Transport;

@@ -2,13 +2,13 @@ package dev.pinwheel.etcd.tck.server;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import dev.pinwheel.etcd.embedded.http2.Frame;
-import dev.pinwheel.etcd.embedded.http2.FrameReader;
-import dev.pinwheel.etcd.embedded.http2.HpackDecoder;
-import dev.pinwheel.etcd.embedded.http2.HpackEncoder;
-import dev.pinwheel.etcd.embedded.http2.Preface;
-import dev.pinwheel.etcd.embedded.http2.SendWindow;
 import dev.pinwheel.etcd.embedded.request.Header;
+import dev.pinwheel.etcd.embedded.wire.http2.Frame;
+import dev.pinwheel.etcd.embedded.wire.http2.FrameReader;
+import dev.pinwheel.etcd.embedded.wire.http2.HpackDecoder;
+import dev.pinwheel.etcd.embedded.wire.http2.HpackEncoder;
+import dev.pinwheel.etcd.embedded.wire.http2.Preface;
+import dev.pinwheel.etcd.embedded.wire.http2.SendWindow;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;

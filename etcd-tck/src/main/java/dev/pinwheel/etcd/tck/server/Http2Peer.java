@@ -1,17 +1,17 @@
 package dev.pinwheel.etcd.tck.server;
 
-import static dev.pinwheel.etcd.embedded.http2.Frame.ACK;
-import static dev.pinwheel.etcd.embedded.http2.Frame.CONNECTION;
-import static dev.pinwheel.etcd.embedded.http2.Frame.END_HEADERS;
+import static dev.pinwheel.etcd.embedded.wire.http2.Frame.ACK;
+import static dev.pinwheel.etcd.embedded.wire.http2.Frame.CONNECTION;
+import static dev.pinwheel.etcd.embedded.wire.http2.Frame.END_HEADERS;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
-import dev.pinwheel.etcd.embedded.http2.Frame;
-import dev.pinwheel.etcd.embedded.http2.FrameReader;
-import dev.pinwheel.etcd.embedded.http2.HpackDecoder;
-import dev.pinwheel.etcd.embedded.http2.HpackEncoder;
-import dev.pinwheel.etcd.embedded.http2.SendWindow;
 import dev.pinwheel.etcd.embedded.request.Header;
+import dev.pinwheel.etcd.embedded.wire.http2.Frame;
+import dev.pinwheel.etcd.embedded.wire.http2.FrameReader;
+import dev.pinwheel.etcd.embedded.wire.http2.HpackDecoder;
+import dev.pinwheel.etcd.embedded.wire.http2.HpackEncoder;
+import dev.pinwheel.etcd.embedded.wire.http2.SendWindow;
 import java.io.ByteArrayOutputStream;
 import java.io.EOFException;
 import java.io.IOException;

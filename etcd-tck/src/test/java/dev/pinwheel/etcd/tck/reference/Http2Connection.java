@@ -2,11 +2,11 @@ package dev.pinwheel.etcd.tck.reference;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
-import dev.pinwheel.etcd.embedded.http2.Frame;
-import dev.pinwheel.etcd.embedded.http2.FrameReader;
-import dev.pinwheel.etcd.embedded.http2.HpackDecoder;
-import dev.pinwheel.etcd.embedded.http2.SendWindow;
 import dev.pinwheel.etcd.embedded.request.Header;
+import dev.pinwheel.etcd.embedded.wire.http2.Frame;
+import dev.pinwheel.etcd.embedded.wire.http2.FrameReader;
+import dev.pinwheel.etcd.embedded.wire.http2.HpackDecoder;
+import dev.pinwheel.etcd.embedded.wire.http2.SendWindow;
 import dev.pinwheel.etcd.spi.HttpRequest;
 import dev.pinwheel.etcd.spi.TransportConfig;
 import dev.pinwheel.etcd.spi.TransportException.Kind;

@@ -1,8 +1,8 @@
 package dev.pinwheel.etcd.tck.reference;
 
-import dev.pinwheel.etcd.embedded.http2.Frame;
-import dev.pinwheel.etcd.embedded.http2.HpackEncoder;
 import dev.pinwheel.etcd.embedded.request.Header;
+import dev.pinwheel.etcd.embedded.wire.http2.Frame;
+import dev.pinwheel.etcd.embedded.wire.http2.HpackEncoder;
 import dev.pinwheel.etcd.spi.Headers;
 import dev.pinwheel.etcd.spi.HttpRequest;
 import dev.pinwheel.etcd.spi.ResponseHead;

@@ -3,8 +3,8 @@ package dev.pinwheel.etcd.transport.jdk;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-import dev.pinwheel.etcd.embedded.http2.HpackEncoder;
 import dev.pinwheel.etcd.embedded.request.Header;
+import dev.pinwheel.etcd.embedded.wire.http2.HpackEncoder;
 import dev.pinwheel.etcd.spi.Headers;
 import dev.pinwheel.etcd.transport.jdk.HeaderDecoder.Block;
 import java.nio.ByteBuffer;

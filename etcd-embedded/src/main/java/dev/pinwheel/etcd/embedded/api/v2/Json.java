@@ -1,0 +1,60 @@
+package dev.pinwheel.etcd.embedded.api.v2;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * A JSON value that a client has sent. As in Go, the names of fields ignore case, unknown fields are ignored, and null
+ * stands for a missing value.
+ */
+sealed interface Json {
+
+    record Null() implements Json {}
+
+    /** A number or boolean, whose value no request needs. */
+    record Scalar() implements Json {}
+
+    record Text(String value) implements Json {}
+
+    record Array(List<Json> values) implements Json {}
+
+    record Fields(Map<String, Json> byName) implements Json {}
+
+    /** Returns a field of this object, or null if it is missing. */
+    default Json field(String name) throws MalformedInputException {
+        if (this instanceof Fields fields) {
+            return fields.byName().entrySet().stream()
+                    .filter(field -> field.getKey().equalsIgnoreCase(name))
+                    .map(Map.Entry::getValue)
+                    .reduce((first, last) -> last)
+                    .orElseGet(Null::new);
+        }
+        return require(this instanceof Null, this);
+    }
+
+    /** Returns this string, or an empty one for null. */
+    default String text() throws MalformedInputException {
+        return this instanceof Text text ? text.value() : require(this instanceof Null, "");
+    }
+
+    /** Returns this array of strings; empty for null. */
+    default Optional<List<String>> texts() throws MalformedInputException {
+        if (!(this instanceof Array array)) {
+            return require(this instanceof Null, Optional.empty());
+        }
+        List<String> texts = new ArrayList<>();
+        for (Json value : array.values()) {
+            texts.add(value.text());
+        }
+        return Optional.of(List.copyOf(texts));
+    }
+
+    private static <T> T require(boolean valid, T value) throws MalformedInputException {
+        if (!valid) {
+            throw new MalformedInputException("JSON of an unexpected type");
+        }
+        return value;
+    }
+}

@@ -1,0 +1,17 @@
+package dev.pinwheel.etcd.embedded.api.v2;
+
+import java.io.Serial;
+
+/** Reports JSON or a percent encoding that cannot be read. */
+final class MalformedInputException extends Exception {
+    @Serial
+    private static final long serialVersionUID = 1;
+
+    MalformedInputException(String message) {
+        super(message, null, false, false);
+    }
+
+    String message() {
+        return String.valueOf(getMessage());
+    }
+}

@@ -1,0 +1,13 @@
+package dev.pinwheel.etcd.embedded.api.v2;
+
+import java.io.Serial;
+
+/** Reports that a change found no quorum. */
+final class NoQuorumException extends Exception {
+    @Serial
+    private static final long serialVersionUID = 1;
+
+    NoQuorumException() {
+        super("no majority of the members, or no leader", null, false, false);
+    }
+}

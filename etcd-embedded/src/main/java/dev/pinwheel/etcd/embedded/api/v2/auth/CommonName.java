@@ -1,0 +1,26 @@
+package dev.pinwheel.etcd.embedded.api.v2.auth;
+
+import java.security.cert.X509Certificate;
+import java.util.List;
+import java.util.Optional;
+import javax.naming.InvalidNameException;
+import javax.naming.ldap.LdapName;
+import javax.naming.ldap.Rdn;
+
+/** Reads the common name of a certificate, which etcd uses as the user name. */
+public final class CommonName {
+    private CommonName() {}
+
+    /** Returns the last common name, like etcd; empty if there is none. */
+    public static Optional<String> of(X509Certificate certificate) {
+        try {
+            List<Rdn> names = new LdapName(certificate.getSubjectX500Principal().getName()).getRdns();
+            return names.stream()
+                    .filter(name -> name.getType().equalsIgnoreCase("CN"))
+                    .map(name -> name.getValue().toString())
+                    .reduce((earlier, later) -> later);
+        } catch (InvalidNameException impossible) {
+            throw new IllegalStateException("the JDK cannot read its own form of a name", impossible);
+        }
+    }
+}

@@ -1,0 +1,71 @@
+package dev.pinwheel.etcd.embedded.api.v2.auth;
+
+import dev.pinwheel.etcd.embedded.state.v2.Bytes;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+final class Users {
+    private final Map<String, User> byName =
+            new TreeMap<>(Comparator.comparing((String name) -> Bytes.utf8(name).octets()));
+
+    /** Returns the users by name, without those that start with an underscore. */
+    List<User> listed() {
+        return byName.values().stream()
+                .filter(user -> !user.name().startsWith("_"))
+                .map(User::withRootRole)
+                .toList();
+    }
+
+    boolean has(String name) {
+        return byName.containsKey(name);
+    }
+
+    User existing(String name) throws AuthException {
+        User user = byName.get(name);
+        if (user == null) {
+            throw new AuthException(404, "User " + name + " does not exist.");
+        }
+        return user.withRootRole();
+    }
+
+    /** Returns the user if the password is right, or if the certificate names one. */
+    Optional<User> authenticated(Caller caller) {
+        if (caller instanceof Caller.Certified certified) {
+            return Optional.ofNullable(byName.get(certified.commonName()));
+        }
+        return caller instanceof Caller.Named named
+                ? Optional.ofNullable(byName.get(named.name()))
+                        .filter(user -> user.password().is(named.secret()))
+                : Optional.empty();
+    }
+
+    User add(UserChange change) throws AuthException {
+        if (has(change.name())) {
+            throw new AuthException(409, "User " + change.name() + " already exists.");
+        }
+        Optional<List<String>> given = Optional.of(change.roles()).filter(list -> !list.isEmpty());
+        User user = new User(change.name(), Password.of(change.password()), given).withRootRole();
+        byName.put(user.name(), user);
+        return user;
+    }
+
+    User change(UserChange change) throws AuthException {
+        User old = existing(change.name());
+        User changed = old.changedBy(change);
+        if (changed.equals(old)) {
+            throw new AuthException(400, "User not updated. Use grant/revoke/password to update the user.");
+        }
+        byName.put(changed.name(), changed);
+        return changed;
+    }
+
+    void remove(String name) throws AuthException {
+        if (!has(name)) {
+            throw new AuthException(404, "User " + name + " does not exist");
+        }
+        byName.remove(name);
+    }
+}

@@ -1,0 +1,177 @@
+package dev.pinwheel.etcd.embedded.api.v3;
+
+import dev.pinwheel.etcd.embedded.api.v2.auth.CommonName;
+import dev.pinwheel.etcd.embedded.api.v3.auth.AccessCheck;
+import dev.pinwheel.etcd.embedded.api.v3.auth.Accounts;
+import dev.pinwheel.etcd.embedded.api.v3.auth.Caller;
+import dev.pinwheel.etcd.embedded.control.RequestRecord;
+import dev.pinwheel.etcd.embedded.request.Headers;
+import dev.pinwheel.etcd.embedded.version.EtcdVersion;
+import dev.pinwheel.etcd.embedded.wire.grpc.GrpcCall;
+import dev.pinwheel.etcd.embedded.wire.grpc.GrpcStatus;
+import dev.pinwheel.etcd.embedded.wire.proto.ProtoWriter;
+import dev.pinwheel.etcd.embedded.wire.proto.ProtoWriter.Content;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+
+/** A call of a client to one member. All methods run on the server's thread. */
+final class Call {
+    private static final String BEARER = "Bearer ";
+
+    private final GrpcCall grpc;
+    private final V3Member member;
+    private final List<Runnable> onEnd = new ArrayList<>();
+    private Runnable onIdle = () -> {};
+    private RequestRecord record = RequestRecord.unrecorded();
+    private int messageSize;
+    private boolean ended;
+
+    Call(GrpcCall grpc, V3Member member) {
+        this.grpc = grpc;
+        this.member = member;
+    }
+
+    /** Starts to handle a message of the client. */
+    void received(RequestRecord newRecord, int size) {
+        record = newRecord;
+        messageSize = size;
+    }
+
+    /** Returns the journal's record of the current message. */
+    RequestRecord record() {
+        return record;
+    }
+
+    int messageSize() {
+        return messageSize;
+    }
+
+    /** Returns what the sender may do now. Refuses an invalid token. */
+    AccessCheck access() {
+        Accounts accounts = member.cluster().accounts();
+        Headers metadata = grpc.metadata();
+        Optional<String> token = metadata.first("token").or(() -> metadata.first("authorization"));
+        boolean checksToken = accounts.isEnabled() || !member.isAtLeast(EtcdVersion.V3_5);
+        if (token.isPresent() && checksToken) {
+            return new AccessCheck(accounts, identify(token.get()));
+        }
+        return new AccessCheck(
+                accounts,
+                grpc.connection()
+                        .clientCertificate()
+                        .map(certificate -> Caller.of(CommonName.of(certificate).orElse("")))
+                        .orElse(Caller.NONE));
+    }
+
+    /** Returns whether the client wants an error instead of old data. */
+    boolean requiresLeader() {
+        return grpc.metadata().first("hasleader").filter("true"::equals).isPresent();
+    }
+
+    /** Continues on the server's thread when there is a result. Ends the call if there is an error. */
+    <T> void await(CompletableFuture<T> result, Consumer<T> action) {
+        await(result, action, this::fail);
+    }
+
+    <T> void await(CompletableFuture<T> result, Consumer<T> action, Consumer<Throwable> onFailure) {
+        CompletableFuture<T> unused = result.whenComplete((value, failure) -> schedule(Duration.ZERO, () -> {
+            if (failure == null) {
+                action.accept(value);
+            } else {
+                onFailure.accept(failure);
+            }
+        }));
+    }
+
+    /** Runs a task on the server's thread, unless the call has ended by then. */
+    void schedule(Duration delay, Runnable task) {
+        grpc.schedule(delay, () -> run(task));
+    }
+
+    /** Runs a task on the server's thread, even if the call has ended, but not if the member has stopped. */
+    void scheduleOnServer(Runnable task) {
+        grpc.connection().schedule(Duration.ZERO, task);
+    }
+
+    /** Runs a task, unless the call has ended. Ends the call if the task fails. */
+    void run(Runnable task) {
+        if (ended) {
+            return;
+        }
+        try {
+            task.run();
+        } catch (RuntimeException | Error failure) {
+            fail(failure);
+        }
+    }
+
+    /** Sets the task that passes on the messages of the client that had to wait. */
+    void onIdle(Runnable task) {
+        onIdle = task;
+    }
+
+    /** Continues with the messages of the client that had to wait for the service. */
+    void becomeIdle() {
+        onIdle.run();
+    }
+
+    /** Runs a task when the call has ended, for whatever reason. */
+    void onEnd(Runnable task) {
+        onEnd.add(task);
+    }
+
+    boolean isCongested() {
+        return grpc.isCongested();
+    }
+
+    /** Runs a task when the client has read enough messages. */
+    void whenReady(Runnable task) {
+        grpc.whenReady(() -> run(task));
+    }
+
+    void send(Content message) {
+        record.changedNothing();
+        record.answered(GrpcStatus.OK.code());
+        grpc.send(ProtoWriter.encode(message));
+    }
+
+    void end() {
+        end(GrpcStatus.OK);
+    }
+
+    void fail(Throwable failure) {
+        GrpcStatus status = Failures.status(failure);
+        if (Failures.isRefusal(status)) {
+            record.refused();
+        }
+        record.answered(status.code());
+        end(status);
+    }
+
+    void end(GrpcStatus status) {
+        grpc.end(status);
+        ended();
+    }
+
+    /** Releases what the call uses. */
+    void ended() {
+        if (!ended) {
+            ended = true;
+            onEnd.forEach(Runnable::run);
+        }
+    }
+
+    private Caller identify(String token) {
+        boolean hasPrefix = token.startsWith(BEARER) && member.isAtLeast(EtcdVersion.V3_5);
+        return member.cluster()
+                .accounts()
+                .identify(
+                        hasPrefix ? token.substring(BEARER.length()) : token,
+                        member.id(),
+                        member.cluster().clock().instant());
+    }
+}

@@ -1,0 +1,93 @@
+package dev.pinwheel.etcd.embedded.api.v3;
+
+import dev.pinwheel.etcd.embedded.control.RequestJournal;
+import dev.pinwheel.etcd.embedded.control.RequestRecord;
+import dev.pinwheel.etcd.embedded.request.ReceivedRequest;
+import dev.pinwheel.etcd.embedded.state.v2.Bytes;
+import dev.pinwheel.etcd.embedded.state.v3.DeleteRange;
+import dev.pinwheel.etcd.embedded.state.v3.Put;
+import dev.pinwheel.etcd.embedded.state.v3.RequestException;
+import dev.pinwheel.etcd.embedded.state.v3.Transaction;
+import dev.pinwheel.etcd.embedded.state.v3.TxnOperation;
+import dev.pinwheel.etcd.embedded.wire.proto.MalformedMessageException;
+import dev.pinwheel.etcd.embedded.wire.proto.ProtoReader;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Records the messages that clients send in gRPC calls to one member. The journal contains no passwords. */
+record CallRecorder(String member, RequestJournal journal) {
+    private static final int BYTES_PER_RECORD = 256;
+    /** The names of the parameters, from field 1 of the message on. */
+    private static final Map<String, List<String>> FIELDS = Map.of(
+            "etcdserverpb.KV/Range", List.of("key", "rangeEnd"),
+            "etcdserverpb.KV/RangeStream", List.of("key", "rangeEnd"),
+            "etcdserverpb.KV/Put", List.of("key", "value", "lease"),
+            "etcdserverpb.KV/DeleteRange", List.of("key", "rangeEnd"),
+            "etcdserverpb.Lease/LeaseGrant", List.of("ttl", "lease"),
+            "etcdserverpb.Lease/LeaseRevoke", List.of("lease"),
+            "etcdserverpb.Lease/LeaseKeepAlive", List.of("lease"),
+            "etcdserverpb.Lease/LeaseTimeToLive", List.of("lease"),
+            "v3lockpb.Lock/Lock", List.of("key", "lease"),
+            "v3lockpb.Lock/Unlock", List.of("key"));
+
+    RequestRecord record(String method, byte[] message) {
+        return journal.received(
+                () -> new ReceivedRequest(member, "POST", "/" + method, parameters(method, message)),
+                BYTES_PER_RECORD + message.length);
+    }
+
+    private static Map<String, String> parameters(String method, byte[] message) {
+        try {
+            return switch (method) {
+                case "etcdserverpb.KV/Txn" -> ofTransaction(KvRequests.transaction(new ProtoReader(message)));
+                case "etcdserverpb.Watch/Watch" -> ofWatch(new ProtoReader(message));
+                default -> read(new ProtoReader(message), FIELDS.getOrDefault(method, List.of()));
+            };
+        } catch (MalformedMessageException | RequestException refused) {
+            return Map.of();
+        }
+    }
+
+    private static Map<String, String> ofTransaction(Transaction transaction) {
+        String keys = writtenKeys(transaction).distinct().collect(Collectors.joining(","));
+        return keys.isEmpty() ? Map.of() : Map.of("key", keys);
+    }
+
+    private static Stream<String> writtenKeys(TxnOperation<?> operation) {
+        if (operation instanceof Transaction transaction) {
+            return Stream.concat(transaction.success().stream(), transaction.failure().stream())
+                    .flatMap(CallRecorder::writtenKeys);
+        }
+        if (operation instanceof Put put) {
+            return Stream.of(put.key().toString());
+        }
+        return operation instanceof DeleteRange deletion
+                ? Stream.of(deletion.key().toString())
+                : Stream.empty();
+    }
+
+    private static Map<String, String> ofWatch(ProtoReader message) {
+        while (message.next()) {
+            if (message.field() == 1) {
+                return read(message.message(), List.of("key", "rangeEnd"));
+            }
+        }
+        return Map.of();
+    }
+
+    private static Map<String, String> read(ProtoReader message, List<String> names) {
+        Map<String, String> parameters = new HashMap<>();
+        while (message.next()) {
+            if (message.field() <= names.size()) {
+                String name = names.get(message.field() - 1);
+                boolean isNumber = name.equals("lease") || name.equals("ttl");
+                Bytes text = isNumber ? Bytes.utf8(Long.toString(message.number())) : message.bytes();
+                parameters.put(name, text.toString());
+            }
+        }
+        return parameters;
+    }
+}

@@ -1,0 +1,36 @@
+package dev.pinwheel.etcd.embedded.api.v3;
+
+import dev.pinwheel.etcd.embedded.cluster.Applied;
+import dev.pinwheel.etcd.embedded.control.RequestRecord;
+import dev.pinwheel.etcd.embedded.state.v3.DeleteRangeResult;
+import dev.pinwheel.etcd.embedded.state.v3.PutResult;
+import dev.pinwheel.etcd.embedded.state.v3.RangeResult;
+import dev.pinwheel.etcd.embedded.state.v3.TransactionResult;
+import java.util.concurrent.CompletableFuture;
+
+/** Tells the journal what writes have changed, even if the client gets no response. */
+final class Effects {
+    private Effects() {}
+
+    /** Records the effect before the caller sees the result. */
+    static <R> CompletableFuture<Applied<R>> record(CompletableFuture<Applied<R>> result, RequestRecord record) {
+        return result.thenApply(applied -> {
+            if (isChange(applied.result())) {
+                record.applied(applied.position().revision());
+            } else if (applied.result() instanceof TransactionResult transaction && !transaction.succeeded()) {
+                record.refused();
+            }
+            return applied;
+        });
+    }
+
+    private static boolean isChange(Object result) {
+        if (result instanceof TransactionResult transaction) {
+            return transaction.results().stream().anyMatch(Effects::isChange);
+        }
+        if (result instanceof DeleteRangeResult deletion) {
+            return deletion.deleted() > 0;
+        }
+        return result instanceof PutResult || !(result instanceof RangeResult);
+    }
+}

@@ -1,0 +1,44 @@
+package dev.pinwheel.etcd.embedded.api.v3;
+
+import dev.pinwheel.etcd.embedded.api.v3.status.StatusException;
+import dev.pinwheel.etcd.embedded.state.v3.RequestException;
+import dev.pinwheel.etcd.embedded.wire.grpc.GrpcStatus;
+import dev.pinwheel.etcd.embedded.wire.proto.MalformedMessageException;
+import java.util.Set;
+import java.util.concurrent.CompletionException;
+
+/** Converts exceptions to the statuses that clients see. */
+final class Failures {
+    private static final int UNKNOWN = 2;
+    private static final int INTERNAL = 13;
+    /** The request may have been applied: cancelled, unknown, deadline exceeded, aborted, internal, unavailable. */
+    private static final Set<Integer> UNCERTAIN = Set.of(1, UNKNOWN, 4, 10, INTERNAL, 14);
+
+    private Failures() {}
+
+    static GrpcStatus status(Throwable failure) {
+        if (failure instanceof CompletionException wrapper && wrapper.getCause() != null) {
+            return status(wrapper.getCause());
+        }
+        if (failure instanceof StatusException known) {
+            return known.status();
+        }
+        if (failure instanceof RequestException refused) {
+            return new GrpcStatus(refused.error().grpcCode(), refused.error().text());
+        }
+        if (failure instanceof MalformedMessageException malformed) {
+            return new GrpcStatus(INTERNAL, "grpc: error unmarshalling request: " + malformed.text());
+        }
+        return new GrpcStatus(UNKNOWN, "the embedded etcd has failed, please report this: " + failure);
+    }
+
+    /** Returns whether a status proves that the request changed nothing. */
+    static boolean isRefusal(GrpcStatus status) {
+        return !UNCERTAIN.contains(status.code());
+    }
+
+    /** Returns the error as the services for locks and elections report it: always with the code 2. */
+    static GrpcStatus withoutCode(Throwable failure) {
+        return new GrpcStatus(UNKNOWN, status(failure).message());
+    }
+}

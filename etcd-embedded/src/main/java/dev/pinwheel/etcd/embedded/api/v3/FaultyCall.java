@@ -1,0 +1,180 @@
+package dev.pinwheel.etcd.embedded.api.v3;
+
+import dev.pinwheel.etcd.embedded.control.ActiveFaults;
+import dev.pinwheel.etcd.embedded.control.FaultHit;
+import dev.pinwheel.etcd.embedded.control.RequestRecord;
+import dev.pinwheel.etcd.embedded.fault.Fault;
+import dev.pinwheel.etcd.embedded.request.Headers;
+import dev.pinwheel.etcd.embedded.wire.grpc.GrpcCall;
+import dev.pinwheel.etcd.embedded.wire.grpc.GrpcStatus;
+import dev.pinwheel.etcd.embedded.wire.server.ServerConnection;
+import dev.pinwheel.etcd.embedded.wire.server.ServerStream;
+import java.time.Duration;
+import java.util.Optional;
+
+/** A gRPC call to which faults apply. Used on the server's thread only. */
+final class FaultyCall implements GrpcCall {
+    private static final int CANCEL = 8;
+
+    private final GrpcCall call;
+    private final ActiveFaults faults;
+    private Optional<FaultHit> responseFault = Optional.empty();
+    private Duration delay = Duration.ZERO;
+    private Runnable onEnd = () -> {};
+
+    FaultyCall(GrpcCall call, ActiveFaults faults) {
+        this.call = call;
+        this.faults = faults;
+    }
+
+    /** Applies a fault to a message of the client. Returns whether that replaces the execution of the request. */
+    boolean failsInstead(RequestRecord record) {
+        Optional<FaultHit> hit = faults.hit(record::request);
+        if (hit.isEmpty()) {
+            return false;
+        }
+        record.hitBy(hit.get().fault());
+        if (hit.get().fault() instanceof Fault.AfterRequest) {
+            responseFault = hit;
+            return false;
+        }
+        record.changedNothing();
+        respondInstead(hit.get());
+        return true;
+    }
+
+    /** Forgets a stalled call that the client has ended. */
+    void ended() {
+        onEnd.run();
+    }
+
+    @Override
+    public ServerConnection connection() {
+        return call.connection();
+    }
+
+    @Override
+    public String method() {
+        return call.method();
+    }
+
+    @Override
+    public Headers metadata() {
+        return call.metadata();
+    }
+
+    @Override
+    public Optional<Duration> timeout() {
+        return call.timeout();
+    }
+
+    @Override
+    public void schedule(Duration after, Runnable task) {
+        call.schedule(after, task);
+    }
+
+    @Override
+    public void send(byte[] message) {
+        if (!failsResponse(Optional.of(message))) {
+            later(() -> call.send(message));
+        }
+    }
+
+    @Override
+    public boolean isCongested() {
+        return call.isCongested();
+    }
+
+    @Override
+    public void whenReady(Runnable task) {
+        call.whenReady(task);
+    }
+
+    @Override
+    public void end(GrpcStatus status) {
+        if (!failsResponse(Optional.empty())) {
+            later(() -> call.end(status));
+        }
+    }
+
+    @Override
+    public void reset(int errorCode) {
+        call.reset(errorCode);
+    }
+
+    @Override
+    public void stall() {
+        call.stall();
+    }
+
+    @Override
+    public ServerStream stream() {
+        return call.stream();
+    }
+
+    private void respondInstead(FaultHit hit) {
+        Fault fault = hit.fault();
+        if (fault instanceof Fault.Status status) {
+            call.end(new GrpcStatus(status.code(), status.message()));
+        } else if (fault instanceof Fault.CompactedWatch watch) {
+            CompactedWatch.answer(call, watch.revision());
+        } else if (fault instanceof Fault.StallBeforeHead) {
+            stall(hit);
+        } else if (fault instanceof Fault.Answer answer) {
+            RawResponse.send(call, answer);
+        } else if (fault instanceof Fault.HugeBody huge) {
+            RawResponse.send(call, huge);
+        } else if (fault instanceof Fault.Garbage garbage) {
+            connection().writeRaw(RawResponse.octets(garbage.bytes()));
+            connection().close();
+        } else {
+            connection().reset();
+        }
+    }
+
+    /** Applies a fault to the first response after a request. Returns whether the client gets nothing more. */
+    private boolean failsResponse(Optional<byte[]> message) {
+        Optional<FaultHit> hit = responseFault;
+        responseFault = Optional.empty();
+        if (hit.isEmpty()) {
+            return false;
+        }
+        Fault fault = hit.get().fault();
+        if (fault instanceof Fault.Delay later) {
+            delay = later.time();
+            return false;
+        }
+        if (fault instanceof Fault.GoAway) {
+            connection().goAway();
+            return false;
+        }
+        if (fault instanceof Fault.SlowDrip drip) {
+            connection().slowDown(drip.bytes(), drip.interval());
+            return false;
+        }
+        if (fault instanceof Fault.TruncateBody) {
+            RawResponse.sendHalf(call, message.orElse(new byte[0]));
+        } else if (fault instanceof Fault.ResetAfterApplying) {
+            connection().reset();
+        } else {
+            if (fault instanceof Fault.StallInHead) {
+                RawResponse.sendHead(call);
+            }
+            stall(hit.get());
+        }
+        return true;
+    }
+
+    private void stall(FaultHit hit) {
+        call.stall();
+        onEnd = hit.stall(() -> call.reset(CANCEL));
+    }
+
+    private void later(Runnable send) {
+        if (delay.isZero()) {
+            send.run();
+        } else {
+            connection().schedule(delay, send);
+        }
+    }
+}

@@ -1,0 +1,40 @@
+package dev.pinwheel.etcd.embedded.api.v3;
+
+import dev.pinwheel.etcd.embedded.api.v3.status.EtcdError;
+import dev.pinwheel.etcd.embedded.cluster.members.Member;
+import dev.pinwheel.etcd.embedded.version.EtcdVersion;
+import dev.pinwheel.etcd.embedded.wire.proto.ProtoReader;
+
+/** Knows which requests members without a vote answer. */
+final class Learners {
+    private static final int UNAVAILABLE = 14;
+    private static final int FAILED_PRECONDITION = 9;
+
+    private Learners() {}
+
+    static boolean isLearner(V3Member member) {
+        return member.cluster()
+                .members()
+                .find(member.id())
+                .filter(Member::isLearner)
+                .isPresent();
+    }
+
+    /** Refuses a request that a learner cannot answer. */
+    static void check(V3Member member, String method, byte[] message) {
+        if (isLearner(member) && !isSupported(method, message)) {
+            throw EtcdError.exception(
+                    member.isAtLeast(EtcdVersion.V3_6) ? FAILED_PRECONDITION : UNAVAILABLE,
+                    "etcdserver: rpc not supported for learner");
+        }
+    }
+
+    private static boolean isSupported(String method, byte[] message) {
+        return switch (method) {
+            case "etcdserverpb.Maintenance/Status", "etcdserverpb.Maintenance/Snapshot" -> true;
+            case "etcdserverpb.KV/Range" ->
+                KvRequests.range(new ProtoReader(message)).isSerializable();
+            default -> false;
+        };
+    }
+}

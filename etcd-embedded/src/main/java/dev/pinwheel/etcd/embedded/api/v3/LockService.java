@@ -1,0 +1,99 @@
+package dev.pinwheel.etcd.embedded.api.v3;
+
+import dev.pinwheel.etcd.embedded.state.v2.Bytes;
+import dev.pinwheel.etcd.embedded.state.v3.DeleteRange;
+import dev.pinwheel.etcd.embedded.state.v3.KeyValue;
+import dev.pinwheel.etcd.embedded.state.v3.Put;
+import dev.pinwheel.etcd.embedded.state.v3.Range;
+import dev.pinwheel.etcd.embedded.state.v3.RangeResult;
+import dev.pinwheel.etcd.embedded.state.v3.Transaction;
+import dev.pinwheel.etcd.embedded.state.v3.TransactionResult;
+import dev.pinwheel.etcd.embedded.version.EtcdVersion;
+import dev.pinwheel.etcd.embedded.wire.proto.ProtoReader;
+import java.util.List;
+
+/** Gives out locks. */
+final class LockService {
+    private final V3Member member;
+    private final GuardedStore store;
+
+    LockService(V3Member member, GuardedStore store) {
+        this.member = member;
+        this.store = store;
+    }
+
+    void addTo(Methods methods) {
+        methods.service("v3lockpb.Lock").stream("Lock", call -> new SingleRequest(call, request -> lock(call, request)))
+                .stream("Unlock", call -> new SingleRequest(call, request -> unlock(call, request)));
+    }
+
+    private void lock(Call call, ProtoReader request) {
+        Bytes name = Bytes.EMPTY;
+        long lease = 0;
+        while (request.next()) {
+            switch (request.field()) {
+                case 1 -> name = request.bytes();
+                case 2 -> lease = request.number();
+                default -> {}
+            }
+        }
+        Bytes lock = name;
+        Recipe recipe = new Recipe(call, member, store);
+        recipe.withLease(lease, id -> {
+            Bytes key = Recipe.key(lock, id);
+            recipe.execute(acquisition(lock, key, id), result -> acquired(call, recipe, lock, key, result));
+        });
+    }
+
+    /** Puts the key into the queue unless it is there, and reads the oldest one. */
+    private static Transaction acquisition(Bytes lock, Bytes key, long lease) {
+        Range owner = Recipe.oldest(lock);
+        return new Transaction(
+                List.of(Recipe.createdAt(key, 0)),
+                List.of(new Put(key, Bytes.EMPTY, lease, false, false, false), owner),
+                List.of(Range.of(key), owner));
+    }
+
+    private void acquired(Call call, Recipe recipe, Bytes lock, Bytes key, TransactionResult result) {
+        long created = result.succeeded() ? result.revision() : createRevision(result, 0);
+        if (createRevision(result, 1) == created) {
+            respond(call, result.revision(), key);
+            return;
+        }
+        Runnable stopWaiting = recipe.resignAtEnd(new DeleteRange(key, Bytes.EMPTY, false));
+        recipe.awaitOlder(
+                lock,
+                created,
+                () -> recipe.execute(Range.of(key), own -> {
+                    stopWaiting.run();
+                    if (own.keyValues().isEmpty() && member.isAtLeast(EtcdVersion.V3_5)) {
+                        recipe.fail("mutex: session is expired");
+                    } else {
+                        respond(call, own.revision(), key);
+                    }
+                }));
+    }
+
+    private void unlock(Call call, ProtoReader request) {
+        Bytes key = Bytes.EMPTY;
+        while (request.next()) {
+            if (request.field() == 1) {
+                key = request.bytes();
+            }
+        }
+        new Recipe(call, member, store).execute(new DeleteRange(key, Bytes.EMPTY, false), deleted -> {
+            call.send(response -> response.message(1, member.header(deleted.revision())));
+            call.end();
+        });
+    }
+
+    private void respond(Call call, long revision, Bytes key) {
+        call.send(response -> response.message(1, member.header(revision)).bytes(2, key));
+        call.end();
+    }
+
+    private static long createRevision(TransactionResult result, int index) {
+        List<KeyValue> found = ((RangeResult) result.results().get(index)).keyValues();
+        return found.get(0).createRevision();
+    }
+}

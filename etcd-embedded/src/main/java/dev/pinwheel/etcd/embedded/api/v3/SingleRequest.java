@@ -1,0 +1,39 @@
+package dev.pinwheel.etcd.embedded.api.v3;
+
+import dev.pinwheel.etcd.embedded.state.v3.RequestException;
+import dev.pinwheel.etcd.embedded.wire.grpc.GrpcStatus;
+import dev.pinwheel.etcd.embedded.wire.proto.ProtoReader;
+
+/** Handles the only message of a client, and ignores more. */
+final class SingleRequest implements Methods.Messages {
+    private static final int INTERNAL = 13;
+
+    private final Call call;
+    private final Action action;
+    private boolean received;
+
+    SingleRequest(Call call, Action action) {
+        this.call = call;
+        this.action = action;
+    }
+
+    @FunctionalInterface
+    interface Action {
+        void handle(ProtoReader request) throws RequestException;
+    }
+
+    @Override
+    public void receive(ProtoReader message) throws RequestException {
+        if (!received) {
+            received = true;
+            action.handle(message);
+        }
+    }
+
+    @Override
+    public void finish() {
+        if (!received) {
+            call.end(new GrpcStatus(INTERNAL, "the request has no message; send one, even if it is empty"));
+        }
+    }
+}

@@ -1,0 +1,54 @@
+package dev.pinwheel.etcd.embedded.api.v3;
+
+import dev.pinwheel.etcd.embedded.api.v3.auth.Accounts;
+import dev.pinwheel.etcd.embedded.cluster.Replication;
+import dev.pinwheel.etcd.embedded.cluster.Timeouts;
+import dev.pinwheel.etcd.embedded.cluster.members.Membership;
+import dev.pinwheel.etcd.embedded.version.EtcdVersion;
+import java.time.Duration;
+import java.time.InstantSource;
+
+/**
+ * The state that the v3 services of all members share.
+ *
+ * @param progressInterval how often watches that want it report their progress
+ */
+public record V3Cluster(
+        long id,
+        EtcdVersion version,
+        Membership members,
+        Replication replication,
+        Timeouts timeouts,
+        Duration progressInterval,
+        InstantSource clock,
+        Accounts accounts,
+        Alarms alarms,
+        Downgrade downgrade) {
+    private static final Duration DEFAULT_PROGRESS_INTERVAL = Duration.ofMinutes(10);
+
+    /** Creates the state of a new cluster. */
+    public static V3Cluster of(
+            long id,
+            EtcdVersion version,
+            Membership members,
+            Replication replication,
+            Timeouts timeouts,
+            InstantSource clock) {
+        return new V3Cluster(
+                id,
+                version,
+                members,
+                replication,
+                timeouts,
+                DEFAULT_PROGRESS_INTERVAL,
+                clock,
+                new Accounts(),
+                new Alarms(),
+                new Downgrade(version));
+    }
+
+    /** Returns this state with another interval between the reports of quiet watches. */
+    public V3Cluster withProgressInterval(Duration interval) {
+        return new V3Cluster(id, version, members, replication, timeouts, interval, clock, accounts, alarms, downgrade);
+    }
+}

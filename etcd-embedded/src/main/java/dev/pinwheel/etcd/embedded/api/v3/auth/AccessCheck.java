@@ -1,0 +1,76 @@
+package dev.pinwheel.etcd.embedded.api.v3.auth;
+
+import dev.pinwheel.etcd.embedded.api.v3.status.EtcdError;
+import dev.pinwheel.etcd.embedded.state.v2.Bytes;
+import dev.pinwheel.etcd.embedded.state.v3.Interval;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/** Refuses what the sender of a request may not do. Permits everything while authentication is disabled. */
+public record AccessCheck(Accounts accounts, Caller identity) {
+
+    /** Returns whether the sender needs permissions for keys. */
+    public boolean isRestricted() {
+        return accounts.isEnabled()
+                && !identity.user().flatMap(accounts::find).map(User::isRoot).orElse(false);
+    }
+
+    /** Requires a token or a certificate. */
+    public void requireIdentity() {
+        if (accounts.isEnabled() && identity.user().isEmpty()) {
+            throw EtcdError.USER_NAME_EMPTY.exception();
+        }
+    }
+
+    public void requireRoot() {
+        if (!accounts.isEnabled()) {
+            return;
+        }
+        String name = identity.user().filter(user -> !user.isEmpty()).orElseThrow(EtcdError.USER_NAME_EMPTY::exception);
+        User user = accounts.find(name).orElseThrow(EtcdError.PERMISSION_DENIED::exception);
+        if (!user.isRoot()) {
+            throw EtcdError.PERMISSION_DENIED.exception();
+        }
+    }
+
+    /** Requires the user itself, or root. */
+    public void requireUser(String name) {
+        if (!identity.user().equals(Optional.of(name))) {
+            requireRoot();
+        }
+    }
+
+    /** Requires a user with this role, or root. */
+    public void requireRole(String role) {
+        if (identity.user()
+                .flatMap(accounts::find)
+                .filter(user -> user.roles().contains(role))
+                .isEmpty()) {
+            requireRoot();
+        }
+    }
+
+    public void requireRead(Bytes key, Bytes rangeEnd) {
+        require(Permission::reads, key, rangeEnd);
+    }
+
+    public void requireWrite(Bytes key, Bytes rangeEnd) {
+        require(Permission::writes, key, rangeEnd);
+    }
+
+    private void require(Predicate<Permission> kind, Bytes key, Bytes rangeEnd) {
+        if (!accounts.isEnabled()) {
+            return;
+        }
+        String name = identity.user().orElseThrow(EtcdError.USER_NAME_EMPTY::exception);
+        User user = accounts.find(name).orElseThrow(EtcdError.PERMISSION_DENIED::exception);
+        List<Interval> permitted = accounts.permissions(user).stream()
+                .filter(kind)
+                .map(Permission::interval)
+                .toList();
+        if (!user.isRoot() && !Interval.of(key, rangeEnd).isCoveredBy(permitted)) {
+            throw EtcdError.PERMISSION_DENIED.exception();
+        }
+    }
+}

@@ -1,0 +1,6 @@
+package dev.pinwheel.etcd.embedded.api.v3.snapshot;
+
+import dev.pinwheel.etcd.embedded.state.v2.Bytes;
+
+/** A key of a bucket and its value. */
+record BucketEntry(Bytes key, Bytes value) {}

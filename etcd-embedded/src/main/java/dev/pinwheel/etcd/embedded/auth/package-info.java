@@ -1,5 +1,0 @@
-/** Users, roles and permissions of the v2 API. */
-@NullMarked
-package dev.pinwheel.etcd.embedded.auth;
-
-import org.jspecify.annotations.NullMarked;

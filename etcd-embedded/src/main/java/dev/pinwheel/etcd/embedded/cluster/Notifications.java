@@ -1,0 +1,28 @@
+package dev.pinwheel.etcd.embedded.cluster;
+
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Collects listeners under the cluster's lock, to call them when the lock is free. Calls each listener for news once.
+ */
+final class Notifications {
+    private final Set<Announcer> announcers = new LinkedHashSet<>();
+    private final List<Runnable> tasks = new ArrayList<>();
+
+    void announce(Announcer announcer) {
+        announcers.add(announcer);
+    }
+
+    void add(Runnable task) {
+        tasks.add(task);
+    }
+
+    /** Calls the listeners. The caller must not hold the lock. */
+    void send() {
+        announcers.forEach(Announcer::announce);
+        tasks.forEach(Runnable::run);
+    }
+}

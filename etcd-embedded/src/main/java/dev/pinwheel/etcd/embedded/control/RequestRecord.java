@@ -1,0 +1,85 @@
+package dev.pinwheel.etcd.embedded.control;
+
+import dev.pinwheel.etcd.embedded.fault.Fault;
+import dev.pinwheel.etcd.embedded.journal.Effect;
+import dev.pinwheel.etcd.embedded.journal.Entry;
+import dev.pinwheel.etcd.embedded.request.ReceivedRequest;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import java.util.function.Supplier;
+
+/**
+ * The journal's record of one request. Thread-safe.
+ *
+ * <p>The cluster can apply a change after the client got a timeout, so the effect can change after the response.
+ */
+public final class RequestRecord {
+    private final long number;
+    private final int size;
+    private final Supplier<ReceivedRequest> request;
+    private Effect effect = Effect.PENDING;
+    private OptionalLong appliedIndex = OptionalLong.empty();
+    private OptionalInt status = OptionalInt.empty();
+    private Optional<Fault> fault = Optional.empty();
+
+    RequestRecord(long number, int size, Supplier<ReceivedRequest> request) {
+        this.number = number;
+        this.size = size;
+        this.request = request;
+    }
+
+    /** Returns a record that is in no journal. */
+    public static RequestRecord unrecorded() {
+        return new RequestRecord(0, 0, () -> {
+            throw new IllegalStateException("no member has received this request");
+        });
+    }
+
+    /** Decodes the request. */
+    public ReceivedRequest request() {
+        return request.get();
+    }
+
+    /** Records a change of keys, which has an index. */
+    public synchronized void applied(long index) {
+        effect = Effect.APPLIED;
+        appliedIndex = OptionalLong.of(index);
+    }
+
+    /** Records a change of users, roles or members. */
+    public synchronized void applied() {
+        effect = Effect.APPLIED;
+    }
+
+    public synchronized void refused() {
+        end(Effect.REFUSED);
+    }
+
+    public synchronized void changedNothing() {
+        end(Effect.NONE);
+    }
+
+    public synchronized void answered(int responseStatus) {
+        status = OptionalInt.of(responseStatus);
+    }
+
+    public synchronized void hitBy(Fault injected) {
+        fault = Optional.of(injected);
+    }
+
+    int size() {
+        return size;
+    }
+
+    synchronized Entry entry() {
+        return new Entry(number, request.get(), effect, appliedIndex, status, fault);
+    }
+
+    /** Does nothing if a change has been applied. */
+    private void end(Effect newEffect) {
+        if (effect == Effect.PENDING) {
+            effect = newEffect;
+        }
+    }
+}

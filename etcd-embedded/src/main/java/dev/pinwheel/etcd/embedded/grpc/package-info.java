@@ -1,5 +1,0 @@
-/** gRPC calls over HTTP/2, without their protobuf messages. */
-@NullMarked
-package dev.pinwheel.etcd.embedded.grpc;
-
-import org.jspecify.annotations.NullMarked;

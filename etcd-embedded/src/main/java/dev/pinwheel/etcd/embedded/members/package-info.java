@@ -1,5 +1,0 @@
-/** The list of members and its changes. */
-@NullMarked
-package dev.pinwheel.etcd.embedded.members;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,9 +1,0 @@
-package dev.pinwheel.etcd.embedded.mvcc;
-
-/**
- * The hash of a store.
- *
- * @param compactRevision the last compacted revision; -1 for none
- * @param hashRevision the last revision that counts
- */
-public record HashResult(int hash, long compactRevision, long hashRevision) {}

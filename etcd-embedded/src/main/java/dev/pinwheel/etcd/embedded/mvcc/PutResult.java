@@ -1,6 +1,0 @@
-package dev.pinwheel.etcd.embedded.mvcc;
-
-import java.util.Optional;
-
-/** The result of a {@link Put}, with the previous revision of the key if the client wants it. */
-public record PutResult(long revision, Optional<KeyValue> previous) implements OperationResult {}

@@ -1,8 +1,0 @@
-/**
- * The v3 store: keys with all their revisions, leases and watches. Each {@code Request} knows how to apply itself to a
- * {@code Store}; {@code Watches} then tells each {@code WatchQueue} what has changed.
- */
-@NullMarked
-package dev.pinwheel.etcd.embedded.mvcc;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Reads and writes protobuf messages without generated classes. */
-@NullMarked
-package dev.pinwheel.etcd.embedded.proto;
-
-import org.jspecify.annotations.NullMarked;

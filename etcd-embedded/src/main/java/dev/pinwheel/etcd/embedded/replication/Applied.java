@@ -1,4 +1,0 @@
-package dev.pinwheel.etcd.embedded.replication;
-
-/** The result of a v3 request, and the position of the member when it had it. */
-public record Applied<R>(R result, Position position) {}

@@ -1,0 +1,9 @@
+package dev.pinwheel.etcd.embedded.state.v2;
+
+/**
+ * An error of the keys API.
+ *
+ * @param cause often a key; may be empty
+ * @param index the index of the store; 0 if the store was not asked
+ */
+public record KeysError(KeysErrorCode code, Bytes cause, long index) {}

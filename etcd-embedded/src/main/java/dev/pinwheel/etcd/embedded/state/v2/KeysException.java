@@ -1,0 +1,31 @@
+package dev.pinwheel.etcd.embedded.state.v2;
+
+import java.io.Serial;
+
+/** Refuses a request of the keys API. */
+public final class KeysException extends Exception {
+    @Serial
+    private static final long serialVersionUID = 1;
+
+    private final KeysErrorCode code;
+    private final transient Bytes cause;
+
+    public KeysException(KeysErrorCode code, String cause) {
+        super(code.message() + ": " + cause, null, false, false);
+        this.code = code;
+        this.cause = new Bytes(cause);
+    }
+
+    static KeysException of(KeysErrorCode code, Key key) {
+        return new KeysException(code, key.isRoot() ? "" : key.path());
+    }
+
+    static KeysException rootIsReadOnly() {
+        return new KeysException(KeysErrorCode.ROOT_IS_READ_ONLY, Key.ROOT.path());
+    }
+
+    /** Returns the error for the response, with the index of the store; 0 if the store was not asked. */
+    public KeysError at(long index) {
+        return new KeysError(code, cause, index);
+    }
+}

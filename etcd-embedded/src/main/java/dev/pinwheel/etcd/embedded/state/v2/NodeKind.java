@@ -1,0 +1,22 @@
+package dev.pinwheel.etcd.embedded.state.v2;
+
+import java.time.Instant;
+import java.util.Optional;
+
+/** The kind of a node. */
+public enum NodeKind {
+    FILE,
+    DIRECTORY;
+
+    // Earlier times result from an overflow. etcd then creates a permanent node.
+    private static final Instant EARLIEST_EXPIRATION = Instant.parse("2000-01-01T00:00:00Z");
+
+    /** Creates a node, and returns it for the response. */
+    Node create(Tree tree, Key key, Bytes value, Optional<Instant> expiration, Moment moment) throws KeysException {
+        TreeEntry entry = this == FILE
+                ? new FileEntry(key, value, moment.nextIndex())
+                : new DirectoryEntry(key, moment.nextIndex());
+        tree.insert(entry, expiration.filter(end -> !end.isBefore(EARLIEST_EXPIRATION)));
+        return entry.snapshot(moment.now());
+    }
+}

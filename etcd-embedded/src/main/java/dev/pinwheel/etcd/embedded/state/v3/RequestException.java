@@ -1,0 +1,20 @@
+package dev.pinwheel.etcd.embedded.state.v3;
+
+import java.io.Serial;
+
+/** Refuses a request. */
+public final class RequestException extends Exception {
+    @Serial
+    private static final long serialVersionUID = 1;
+
+    private final RequestError error;
+
+    public RequestException(RequestError error) {
+        super(error.text(), null, false, false);
+        this.error = error;
+    }
+
+    public RequestError error() {
+        return error;
+    }
+}

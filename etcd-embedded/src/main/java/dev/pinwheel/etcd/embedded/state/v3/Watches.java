@@ -1,0 +1,144 @@
+package dev.pinwheel.etcd.embedded.state.v3;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/** The watches of a store. Not thread-safe. */
+public final class Watches {
+    // As in etcd.
+    private static final int MAX_REVISIONS = 1_000;
+    private static final int MAX_SKIPPED_CHANGES = 1_000;
+
+    private final Store store;
+    // The watches whose queues have all events.
+    private final WatchIndex current = new WatchIndex();
+    private long published;
+
+    public Watches(Store store) {
+        this.store = store;
+        this.published = store.revision();
+    }
+
+    /** Creates the queue of a client stream. */
+    public WatchQueue open() {
+        return new WatchQueue(this);
+    }
+
+    /** Sends the changes of the last request to the watches. Returns the queues that have news. */
+    public Set<WatchQueue> publish() {
+        if (published == store.revision()) {
+            return Set.of();
+        }
+        History history = store.history();
+        Map<Watch, List<Event>> events = new LinkedHashMap<>();
+        for (int position = history.positionOf(published + 1); position < history.size(); position++) {
+            collect(history.get(position), events);
+        }
+        published = store.revision();
+        Set<WatchQueue> queues = new LinkedHashSet<>();
+        events.forEach((watch, found) -> {
+            if (!watch.queue().offer(watch, found)) {
+                watch.continueFrom(published);
+                fallBehind(watch);
+            }
+            queues.add(watch.queue());
+        });
+        return queues;
+    }
+
+    /** Continues after the store has got the content of another one. The watches miss nothing but compacted events. */
+    public Set<WatchQueue> recover() {
+        List<Watch> all = current.clear();
+        all.forEach(watch -> {
+            watch.continueFrom(published + 1);
+            start(watch);
+        });
+        published = store.revision();
+        Set<WatchQueue> queues = new LinkedHashSet<>();
+        all.forEach(watch -> queues.add(watch.queue()));
+        return queues;
+    }
+
+    Store store() {
+        return store;
+    }
+
+    void start(Watch watch) {
+        if (watch.next() > store.revision()) {
+            current.add(watch);
+        } else {
+            watch.queue().addBehind(watch);
+        }
+    }
+
+    void remove(Watch watch) {
+        current.remove(watch);
+    }
+
+    /**
+     * Reads the next events of a watch that is behind, up to 1,000 revisions. Starts the watch if there are no more.
+     */
+    List<Event> readHistory(Watch watch) {
+        History history = store.history();
+        List<Event> events = new ArrayList<>();
+        int position = history.positionOf(watch.next());
+        int revisions = 0;
+        int skipped = 0;
+        long last = 0;
+        while (position < history.size()) {
+            KeyValue change = history.get(position);
+            boolean isNewRevision = change.modRevision() > last;
+            if (isNewRevision && revisions == MAX_REVISIONS) {
+                watch.continueFrom(change.modRevision());
+                watch.queue().addBehind(watch);
+                return events;
+            }
+            if (watch.includes(change.key()) && watch.wants(change)) {
+                events.add(event(change, watch));
+                revisions += isNewRevision ? 1 : 0;
+                last = change.modRevision();
+                skipped = 0;
+            } else {
+                skipped++;
+            }
+            position++;
+            if (skipped > MAX_SKIPPED_CHANGES && position < history.size()) {
+                position = skip(watch, change, position);
+                skipped = 0;
+            }
+        }
+        watch.continueFrom(store.revision() + 1);
+        current.add(watch);
+        return events;
+    }
+
+    /** Finds the next change of the watched keys by the keys, because most changes are of other keys. */
+    private int skip(Watch watch, KeyValue last, int position) {
+        long revision = store.history().get(position).modRevision();
+        return revision == last.modRevision()
+                ? position
+                : store.history().positionOf(store.keys().nextChange(watch.interval(), revision));
+    }
+
+    private void collect(KeyValue change, Map<Watch, List<Event>> events) {
+        for (Watch watch : current.find(change.key())) {
+            if (watch.wants(change)) {
+                events.computeIfAbsent(watch, first -> new ArrayList<>()).add(event(change, watch));
+            }
+        }
+    }
+
+    private Event event(KeyValue change, Watch watch) {
+        return new Event(change, watch.request().wantsPrevious() ? store.before(change) : Optional.empty());
+    }
+
+    private void fallBehind(Watch watch) {
+        current.remove(watch);
+        watch.queue().addBehind(watch);
+    }
+}

@@ -1,6 +1,0 @@
-package dev.pinwheel.etcd.embedded.store;
-
-import java.time.Instant;
-
-/** The time of an operation, and the index that it gets if it changes the store. */
-record Moment(Instant now, long nextIndex) {}

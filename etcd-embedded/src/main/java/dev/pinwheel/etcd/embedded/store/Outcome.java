@@ -1,6 +1,0 @@
-package dev.pinwheel.etcd.embedded.store;
-
-import java.util.List;
-
-/** Everything that happened during one operation: first nodes expired, then the operation returned its result. */
-public record Outcome(List<Event> expired, OperationResult result, List<Delivery> deliveries) {}

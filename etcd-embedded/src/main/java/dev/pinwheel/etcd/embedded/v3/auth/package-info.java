@@ -1,5 +1,0 @@
-/** The users, roles and tokens of the v3 API. Those of the v2 API are separate. */
-@NullMarked
-package dev.pinwheel.etcd.embedded.v3.auth;
-
-import org.jspecify.annotations.NullMarked;

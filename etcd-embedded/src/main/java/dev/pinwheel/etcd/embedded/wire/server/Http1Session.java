@@ -1,0 +1,145 @@
+package dev.pinwheel.etcd.embedded.wire.server;
+
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import org.jspecify.annotations.Nullable;
+
+/** Handles the requests of one connection one after the other. */
+final class Http1Session implements Session {
+    private static final int MAX_UNREAD = 64 * 1024;
+    private static final ByteBuffer EMPTY = ByteBuffer.allocate(0).asReadOnlyBuffer();
+    private static final String CONTINUE = "HTTP/1.1 100 Continue\r\n\r\n";
+
+    private final Connection connection;
+    private final Handler handler;
+    private final RequestParser parser;
+    private ByteBuffer unread = EMPTY;
+    private @Nullable ServerExchange current;
+    private boolean receiving;
+    private boolean proceeding;
+    private boolean inputEnded;
+    private boolean isLeaving;
+
+    Http1Session(Connection connection, Handler handler, RequestParser parser) {
+        this.connection = connection;
+        this.handler = handler;
+        this.parser = parser;
+    }
+
+    @Override
+    public void receive(ByteBuffer in) {
+        unread = unread.hasRemaining() ? joined(unread, in) : in;
+        try {
+            proceed();
+        } finally {
+            unread = unread.hasRemaining() ? joined(unread, EMPTY) : EMPTY;
+        }
+    }
+
+    @Override
+    public void endInput() {
+        inputEnded = true;
+        ServerExchange open = current;
+        if (open != null) {
+            open.endInput();
+        }
+        proceed();
+    }
+
+    @Override
+    public boolean isFull() {
+        return inputEnded || unread.remaining() >= MAX_UNREAD;
+    }
+
+    /** Continues with the next request after a response. */
+    void answered(boolean keepsAlive) {
+        current = null;
+        if (keepsAlive && !isLeaving) {
+            proceed();
+        } else {
+            connection.close();
+        }
+    }
+
+    @Override
+    public void goAway() {
+        isLeaving = true;
+        if (current == null && !receiving) {
+            connection.close();
+        }
+    }
+
+    @Override
+    public void end() {
+        ServerExchange open = current;
+        unread = EMPTY;
+        if (open != null) {
+            open.notifyClientGone();
+        }
+    }
+
+    /** Handles the unread bytes, as far as possible. */
+    @Override
+    public void proceed() {
+        if (proceeding) {
+            return; // The loop below continues.
+        }
+        proceeding = true;
+        try {
+            while (connection.isOpen() && current == null && unread.hasRemaining() && !connection.isCongested()) {
+                parseNext();
+            }
+        } finally {
+            proceeding = false;
+        }
+        if (inputEnded && current == null && !unread.hasRemaining()) {
+            connection.close();
+        }
+    }
+
+    private void parseNext() {
+        if (!receiving) {
+            receiving = true;
+            handler.receiving(connection);
+        } else {
+            handle(parser.parse(unread));
+        }
+    }
+
+    private void handle(ParseResult result) {
+        if (result instanceof ParseResult.Complete complete) {
+            handler.handle(complete.request(), begin(complete.request()));
+        } else if (result instanceof ParseResult.BodyTooLarge tooLarge) {
+            handler.bodyTooLarge(tooLarge.request(), begin(tooLarge.request()));
+        } else if (result instanceof ParseResult.AwaitsContinue) {
+            connection.send(CONTINUE.getBytes(StandardCharsets.US_ASCII));
+        } else if (result instanceof ParseResult.Refused refused) {
+            refuse(refused.refusal());
+        }
+    }
+
+    private ServerExchange begin(ServerRequest request) {
+        receiving = false;
+        ServerExchange exchange = new ServerExchange(connection, request, new Http1Output(connection, this, request));
+        current = exchange;
+        return exchange;
+    }
+
+    private void refuse(Refusal refusal) {
+        if (refusal instanceof Refusal.WithResponse response) {
+            connection.send(response.message());
+            connection.close();
+        } else if (refusal instanceof Refusal.Close) {
+            connection.close();
+        } else {
+            connection.reset();
+        }
+    }
+
+    private static ByteBuffer joined(ByteBuffer first, ByteBuffer second) {
+        return ByteBuffer.allocate(first.remaining() + second.remaining())
+                .put(first)
+                .put(second)
+                .flip();
+    }
+}

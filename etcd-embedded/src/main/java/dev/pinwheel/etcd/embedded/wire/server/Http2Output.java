@@ -1,0 +1,179 @@
+package dev.pinwheel.etcd.embedded.wire.server;
+
+import dev.pinwheel.etcd.embedded.wire.http2.Frame;
+import dev.pinwheel.etcd.embedded.wire.http2.Http2Exception;
+import dev.pinwheel.etcd.embedded.wire.http2.SendWindow;
+import java.io.ByteArrayOutputStream;
+import java.util.ArrayDeque;
+import java.util.Queue;
+
+/**
+ * The frames that a server sends on one connection. It collects them, so that many frames leave with one system call.
+ * Bodies wait for the client's windows, and take turns.
+ */
+final class Http2Output {
+    private static final int BATCH = 128 * 1024;
+    private static final int SMALL = 4_096;
+
+    private final Connection connection;
+    private final SendWindow window = new SendWindow();
+    /** The streams with data, except those whose own window is used up. */
+    private final Queue<Http2Stream> ready = new ArrayDeque<>();
+
+    private final Queue<Runnable> onSent = new ArrayDeque<>();
+    private ByteArrayOutputStream frames = new ByteArrayOutputStream(SMALL);
+    private long waitingBytes;
+    private boolean awaitsFlush;
+    private boolean isFlushing;
+
+    Http2Output(Connection connection) {
+        this.connection = connection;
+    }
+
+    void send(Frame frame) {
+        send(frame.type(), frame.flags(), frame.stream(), frame.payload(), 0, frame.payload().length);
+        requestFlush();
+    }
+
+    /** Sends a header block, in several frames if it is long. */
+    void sendHeaders(int stream, byte[] block, boolean endsStream) {
+        int type = Frame.HEADERS;
+        int flags = endsStream ? Frame.END_STREAM : 0;
+        int sent = 0;
+        while (block.length - sent > Frame.MAX_PAYLOAD) {
+            send(type, flags, stream, block, sent, Frame.MAX_PAYLOAD);
+            sent += Frame.MAX_PAYLOAD;
+            type = Frame.CONTINUATION;
+            flags = 0;
+        }
+        send(type, flags | Frame.END_HEADERS, stream, block, sent, block.length - sent);
+        requestFlush();
+    }
+
+    /** Queues a part of a body. */
+    void sendData(Http2Stream stream, byte[] bytes, Runnable whenSent) {
+        stream.data().add(bytes, whenSent);
+        waitingBytes += bytes.length;
+        resume(stream);
+    }
+
+    /** Continues to send the data of a stream, if it has any. */
+    void resume(Http2Stream stream) {
+        if (stream.data().size() > 0 && !stream.data().isInTurn()) {
+            stream.data().setInTurn(true);
+            ready.add(stream);
+            requestFlush();
+        }
+    }
+
+    /** Forgets a stream that has ended. */
+    void drop(Http2Stream stream) {
+        waitingBytes -= stream.data().size();
+        stream.data().clear();
+        window.ended(stream.id());
+    }
+
+    /** Returns how many bytes of bodies wait for the client's windows. */
+    long waitingBytes() {
+        return waitingBytes;
+    }
+
+    /** Applies a frame about windows. */
+    void receive(Frame frame) throws Http2Exception {
+        window.received(frame);
+    }
+
+    /** Sends everything that the windows and the connection allow. */
+    void flush() {
+        if (isFlushing) {
+            return; // The loop below continues.
+        }
+        isFlushing = true;
+        try {
+            do {
+                sendBodies();
+                passFramesOn();
+                for (Runnable sent = onSent.poll(); sent != null; sent = onSent.poll()) {
+                    sent.run();
+                }
+            } while (frames.size() > 0 || canSendBodies());
+        } finally {
+            isFlushing = false;
+            awaitsFlush = false;
+        }
+    }
+
+    /** Lets {@link #flush} send all frames of a longer action together. */
+    void delayFlush() {
+        awaitsFlush = true;
+    }
+
+    private void requestFlush() {
+        if (!awaitsFlush && !isFlushing) {
+            awaitsFlush = true;
+            connection.loop().runLater(() -> connection.perform(this::flush));
+        }
+    }
+
+    private boolean canSendBodies() {
+        return !ready.isEmpty() && window.ofConnection() > 0 && connection.isOpen() && !connection.isCongested();
+    }
+
+    /** Passes the collected frames to the connection. */
+    void passFramesOn() {
+        if (frames.size() > 0) {
+            byte[] batch = frames.toByteArray();
+            if (batch.length > SMALL) {
+                frames = new ByteArrayOutputStream(SMALL); // Idle connections should not keep large buffers.
+            } else {
+                frames.reset();
+            }
+            connection.send(batch);
+        }
+    }
+
+    private void sendBodies() {
+        while (frames.size() < BATCH && canSendBodies()) {
+            Http2Stream stream = ready.remove();
+            sendData(stream);
+            if (stream.data().size() == 0) {
+                stream.data().setInTurn(false);
+                stream.dataSent();
+            } else if (window.ofConnection() <= 0 || window.available(stream.id()) > 0) {
+                ready.add(stream);
+            } else {
+                stream.data().setInTurn(false); // Until the client widens the stream's window.
+            }
+        }
+    }
+
+    private void sendData(Http2Stream stream) {
+        StreamData data = stream.data();
+        int count = (int) Math.min(Math.min(Frame.MAX_PAYLOAD, data.size()), window.available(stream.id()));
+        if (count > 0) {
+            boolean endsStream = count == data.size() && stream.endsWithData();
+            sendHeader(Frame.DATA, endsStream ? Frame.END_STREAM : 0, stream.id(), count);
+            data.moveTo(frames, count, onSent);
+            window.sent(stream.id(), count);
+            stream.noteDataSent();
+            waitingBytes -= count;
+        }
+    }
+
+    private void send(int type, int flags, int stream, byte[] bytes, int from, int count) {
+        sendHeader(type, flags, stream, count);
+        frames.write(bytes, from, count);
+    }
+
+    private void sendHeader(int type, int flags, int stream, int length) {
+        frames.write(length >>> 16);
+        frames.write(length >>> 8);
+        frames.write(length);
+        frames.write(type);
+        frames.write(flags);
+        frames.write(stream >>> 24);
+        frames.write(stream >>> 16);
+        frames.write(stream >>> 8);
+        frames.write(stream);
+    }
+}

@@ -1,0 +1,66 @@
+package dev.pinwheel.etcd.embedded.wire.server;
+
+import dev.pinwheel.etcd.embedded.wire.http2.ErrorCode;
+import dev.pinwheel.etcd.embedded.wire.http2.Frame;
+import dev.pinwheel.etcd.embedded.wire.http2.Http2Exception;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** The open streams of one HTTP/2 connection, in limited numbers. Used on the server's thread only. */
+final class OpenStreams {
+    private static final int MAX = 100_000;
+    private static final long MAX_HEADER_BYTES = 64L << 20;
+
+    private final Map<Integer, Http2Stream> byId = new HashMap<>();
+    private int last;
+    /** The size of the compressed headers that the streams keep. */
+    private long headerBytes;
+
+    /** Returns the last stream that the client has opened. */
+    int last() {
+        return last;
+    }
+
+    /** Notes that the client opens a stream. */
+    void open(int id) throws Http2Exception {
+        if (id % 2 == 0) {
+            throw new Http2Exception(ErrorCode.PROTOCOL_ERROR, "a client opened stream " + id);
+        }
+        last = id;
+    }
+
+    /** Returns whether the server should refuse more streams. */
+    boolean isFull() {
+        return byId.size() >= MAX || headerBytes > MAX_HEADER_BYTES;
+    }
+
+    boolean isEmpty() {
+        return byId.isEmpty();
+    }
+
+    void add(Http2Stream stream) {
+        byId.put(stream.id(), stream);
+        headerBytes += stream.headerBytes();
+    }
+
+    void remove(Http2Stream stream) {
+        byId.remove(stream.id());
+        headerBytes -= stream.headerBytes();
+    }
+
+    /** Returns a copy, so that the caller can end streams. */
+    List<Http2Stream> all() {
+        return List.copyOf(byId.values());
+    }
+
+    /** Returns the stream of a frame; empty if it has ended. */
+    Optional<Http2Stream> find(Frame frame) throws Http2Exception {
+        if (frame.stream() > last) {
+            throw new Http2Exception(
+                    ErrorCode.PROTOCOL_ERROR, "a frame of type " + frame.type() + " before the stream is open");
+        }
+        return Optional.ofNullable(byId.get(frame.stream()));
+    }
+}

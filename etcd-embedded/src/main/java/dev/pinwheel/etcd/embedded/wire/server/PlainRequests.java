@@ -1,0 +1,67 @@
+package dev.pinwheel.etcd.embedded.wire.server;
+
+import dev.pinwheel.etcd.embedded.request.Header;
+import dev.pinwheel.etcd.embedded.request.Headers;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** Passes the requests of the streams of one connection to the handler for HTTP/1.1. */
+record PlainRequests(Connection connection, Handler handler, int maxBodyBytes, int maxPendingBytes)
+        implements StreamHandler {
+
+    @Override
+    public StreamListener open(StreamRequest request, ServerStream stream) {
+        handler.receiving(connection);
+        return new PlainRequest(request, stream);
+    }
+
+    private final class PlainRequest implements StreamListener {
+        private final StreamRequest request;
+        private final ServerStream stream;
+        private final RequestBody body = new RequestBody(maxBodyBytes);
+        private @Nullable ServerExchange exchange;
+
+        PlainRequest(StreamRequest request, ServerStream stream) {
+            this.request = request;
+            this.stream = stream;
+        }
+
+        @Override
+        public void data(byte[] bytes) {
+            body.append(ByteBuffer.wrap(bytes), bytes.length);
+        }
+
+        @Override
+        public void endInput() {
+            ServerRequest complete = new ServerRequest(
+                    request.method(), request.path(), HttpVersion.HTTP_2, headers(), body.text(), Optional.empty());
+            ServerExchange opened =
+                    new ServerExchange(connection, complete, new StreamOutput(stream, complete, maxPendingBytes));
+            exchange = opened;
+            if (body.isTooLarge()) {
+                handler.bodyTooLarge(complete, opened);
+            } else {
+                handler.handle(complete, opened);
+            }
+        }
+
+        @Override
+        public void cancelled() {
+            if (exchange != null) {
+                exchange.notifyClientGone();
+            }
+        }
+
+        private Headers headers() {
+            List<Header> all = new ArrayList<>();
+            if (!request.headers().contains("host")) {
+                all.add(new Header("Host", request.authority()));
+            }
+            all.addAll(request.headers().fields());
+            return new Headers(all);
+        }
+    }
+}

@@ -1,0 +1,23 @@
+package dev.pinwheel.etcd.embedded.wire.server;
+
+/** Sends the response of one exchange in its version of HTTP. Thread-safe. */
+interface ResponseOutput {
+
+    /** Sends a complete response. */
+    void send(ServerExchange exchange, ResponseHead head, byte[] body);
+
+    /** Sends the head of a response, and returns the output for its body. */
+    Body open(ServerExchange exchange, ResponseHead head);
+
+    /** Goes on after a response that a test has written by itself. */
+    void skip(ServerExchange exchange);
+
+    /** Sends the body of a response. Thread-safe. */
+    interface Body {
+
+        /** Sends a copy of these bytes. */
+        void send(byte[] bytes, Runnable onSent);
+
+        void end();
+    }
+}

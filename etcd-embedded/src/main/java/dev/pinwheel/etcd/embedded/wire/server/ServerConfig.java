@@ -1,0 +1,125 @@
+package dev.pinwheel.etcd.embedded.wire.server;
+
+import dev.pinwheel.etcd.embedded.tls.ServerTls;
+import dev.pinwheel.etcd.embedded.version.EtcdVersion;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The configuration of a server. Start with {@link #named}.
+ *
+ * @param threadPrefix the start of the thread's name
+ * @param tls empty for cleartext
+ * @param maxFirstLineBytes limit for the first request line of a cleartext connection; a longer one resets the
+ *     connection
+ * @param maxHeadBytes limit for the request line and headers; a longer head gets status 431
+ * @param maxBodyBytes limit for a request body; {@link Handler#bodyTooLarge} handles longer ones
+ * @param maxPendingBytes limit for the bytes of a {@link ResponseStream} that wait for a slow client; more reset the
+ *     connection
+ * @param backlog how many connections the kernel accepts while the server does not
+ * @param http2 empty if the server speaks only HTTP/1.1
+ */
+public record ServerConfig(
+        String threadPrefix,
+        Optional<ServerTls> tls,
+        int maxFirstLineBytes,
+        int maxHeadBytes,
+        int maxBodyBytes,
+        int maxPendingBytes,
+        int backlog,
+        Optional<Http2> http2) {
+
+    /**
+     * How the server speaks HTTP/2.
+     *
+     * @param release the server sends the same SETTINGS as this release
+     * @param calls handles gRPC calls. With TLS, all other requests go to the {@link Handler} for HTTP/1.1
+     */
+    public record Http2(EtcdVersion release, StreamHandler calls) {}
+
+    private static final String HTTP_1_1 = "http/1.1";
+
+    /** Returns a configuration with the limits of etcd, without TLS. */
+    public static ServerConfig named(String threadPrefix) {
+        return new ServerConfig(
+                threadPrefix,
+                Optional.empty(),
+                4_094,
+                (1 << 20) + 4_096,
+                10 * (1 << 20),
+                64 * (1 << 20),
+                4_096,
+                Optional.empty());
+    }
+
+    /** Returns this configuration with TLS. */
+    public ServerConfig withTls(ServerTls how) {
+        return new ServerConfig(
+                threadPrefix,
+                Optional.of(how),
+                maxFirstLineBytes,
+                maxHeadBytes,
+                maxBodyBytes,
+                maxPendingBytes,
+                backlog,
+                http2);
+    }
+
+    /** Returns this configuration with another limit for request bodies. */
+    public ServerConfig withMaxBodyBytes(int bytes) {
+        return new ServerConfig(
+                threadPrefix, tls, maxFirstLineBytes, maxHeadBytes, bytes, maxPendingBytes, backlog, http2);
+    }
+
+    /** Returns this configuration with another limit for bytes that wait for a slow client. */
+    public ServerConfig withMaxPendingBytes(int bytes) {
+        return new ServerConfig(
+                threadPrefix, tls, maxFirstLineBytes, maxHeadBytes, maxBodyBytes, bytes, backlog, http2);
+    }
+
+    /** Returns this configuration with HTTP/2 on the same port. */
+    public ServerConfig withHttp2(EtcdVersion release, StreamHandler calls) {
+        return new ServerConfig(
+                threadPrefix,
+                tls,
+                maxFirstLineBytes,
+                maxHeadBytes,
+                maxBodyBytes,
+                maxPendingBytes,
+                backlog,
+                Optional.of(new Http2(release, calls)));
+    }
+
+    /** Returns the protocols that the server offers by ALPN, the best first. */
+    List<String> protocols() {
+        return http2.isPresent() ? List.of(VersionNegotiation.HTTP_2, HTTP_1_1) : List.of(HTTP_1_1);
+    }
+
+    /** Returns the session for a new connection. */
+    Session newSession(Connection connection, Handler handler) {
+        if (http2.isEmpty()) {
+            return newHttp1Session(connection, handler);
+        }
+        return new VersionNegotiation(
+                connection,
+                tls.isPresent(),
+                () -> newHttp1Session(connection, handler),
+                () -> newHttp2Session(connection, handler, http2.get()));
+    }
+
+    private Http1Session newHttp1Session(Connection connection, Handler handler) {
+        RequestParser parser = tls.isPresent()
+                ? RequestParser.ofTls(maxHeadBytes, maxBodyBytes)
+                : RequestParser.ofCleartext(maxFirstLineBytes, maxHeadBytes, maxBodyBytes);
+        return new Http1Session(connection, handler, parser);
+    }
+
+    private Http2Session newHttp2Session(Connection connection, Handler handler, Http2 how) {
+        return new Http2Session(
+                connection,
+                new Http2Port(how.release(), tls.isPresent()),
+                how.calls(),
+                new PlainRequests(connection, handler, maxBodyBytes, maxPendingBytes),
+                maxPendingBytes);
+    }
+}

@@ -1,0 +1,57 @@
+package dev.pinwheel.etcd.embedded.wire.server;
+
+import java.net.InetSocketAddress;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.util.Optional;
+
+/**
+ * The connection of a client, with methods for faults.
+ *
+ * <p>Thread-safe. Calls take effect in order. They do nothing after the connection is closed.
+ */
+public interface ServerConnection {
+
+    /** Returns the address and port of the client. */
+    InetSocketAddress client();
+
+    /**
+     * Returns the certificate of the client; empty if the server does not require one. Call this after a request has
+     * arrived.
+     */
+    Optional<X509Certificate> clientCertificate();
+
+    /** Sends a copy of these bytes, without any check. */
+    void writeRaw(byte[] bytes);
+
+    /** Stops reading from this client. */
+    void stopReading();
+
+    /**
+     * Sends at most {@code bytes} in each interval from now on.
+     *
+     * @throws IllegalArgumentException if {@code bytes} is less than 1, or {@code interval} is less than 1 ms
+     */
+    void slowDown(int bytes, Duration interval);
+
+    /** Ends {@link #slowDown}. */
+    void speedUp();
+
+    /** Resets the connection (RST). Unsent bytes are lost. */
+    void reset();
+
+    /** Closes the connection (FIN) after all bytes have been sent. */
+    void close();
+
+    /**
+     * Asks the client to use another connection: with GOAWAY in HTTP/2. Closes this one when the open requests are
+     * complete.
+     */
+    void goAway();
+
+    /**
+     * Runs a task later on the server's thread, unless the server has been stopped by then. The task must not block. It
+     * waits while the server is paused.
+     */
+    void schedule(Duration delay, Runnable task);
+}

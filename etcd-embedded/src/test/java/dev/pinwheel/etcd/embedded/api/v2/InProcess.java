@@ -1,0 +1,117 @@
+package dev.pinwheel.etcd.embedded.api.v2;
+
+import dev.pinwheel.etcd.embedded.SettableClock;
+import dev.pinwheel.etcd.embedded.cluster.Scheduler;
+import dev.pinwheel.etcd.embedded.cluster.Timeouts;
+import dev.pinwheel.etcd.embedded.cluster.members.Member;
+import dev.pinwheel.etcd.embedded.cluster.members.Membership;
+import dev.pinwheel.etcd.embedded.state.v2.Bytes;
+import dev.pinwheel.etcd.embedded.version.EtcdVersion;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+
+/** Calls the API of members without sockets, and returns responses as status and body. */
+final class InProcess {
+    static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(7);
+
+    final SettableClock clock = new SettableClock();
+    private final List<Long> removed = new ArrayList<>();
+    private final List<Runnable> scheduledTasks = new ArrayList<>();
+    private final List<V2Api> apis;
+
+    InProcess() {
+        this(1);
+    }
+
+    InProcess(int members) {
+        List<Member> founders =
+                IntStream.range(0, members).mapToObj(InProcess::founder).toList();
+        Timeouts timeouts = new Timeouts(REQUEST_TIMEOUT, Duration.ofNanos(1), Duration.ZERO);
+        Scheduler scheduler = (delay, task) -> scheduledTasks.add(task);
+        V2Cluster cluster = V2Cluster.of(0xabc, EtcdVersion.V3_4, new Membership(founders), clock, timeouts, scheduler);
+        this.apis = founders.stream()
+                .map(founder -> new V2Api(cluster, founder, removed::add))
+                .toList();
+    }
+
+    private static Member founder(int index) {
+        List<String> urls = List.of("http://127.0.0.1:" + (index + 1));
+        return new Member(0x1f + index, "m" + (index + 1), urls, urls);
+    }
+
+    /** Runs the scheduled tasks, as after the election timeout. */
+    void passElectionTimeout() {
+        List<Runnable> due = List.copyOf(scheduledTasks);
+        scheduledTasks.clear();
+        due.forEach(Runnable::run);
+    }
+
+    /** Returns the members that clients have removed. */
+    List<Long> removed() {
+        return removed;
+    }
+
+    /** Sends a line such as {@code PUT /a value=x}: a method, a key and a form. */
+    String keys(String line) {
+        String[] words = line.split(" ", 3);
+        return show(send(words[0], "/v2/keys" + words[1], words.length > 2 ? words[2] : ""));
+    }
+
+    FullResponse send(String method, String target, String form) {
+        Optional<String> formType = Optional.of("application/x-www-form-urlencoded");
+        return answer(new Request(method, target, formType, Optional.empty(), new Bytes(form)));
+    }
+
+    FullResponse send(String method, String target) {
+        return send(method, target, "");
+    }
+
+    /** Returns the response, or the one after the timeout. */
+    FullResponse answer(Request request) {
+        return answer(0, request);
+    }
+
+    private FullResponse answer(int member, Request request) {
+        Response answer = apis.get(member).answer(request);
+        return (FullResponse) (answer instanceof PendingResponse pending ? pending.onTimeout() : answer);
+    }
+
+    /** Sends a request to a member, by its number from 0. */
+    FullResponse askMember(int member, String target) {
+        return answer(member, new Request("GET", target, Optional.empty(), Optional.empty(), Bytes.EMPTY));
+    }
+
+    /** Sends JSON with credentials such as {@code user:password}, or none for a guest. */
+    String json(String line, String body, String credentials) {
+        String[] words = line.split(" ", 2);
+        Optional<String> authorization = Optional.of(credentials)
+                .filter(text -> !text.isEmpty())
+                .map(text -> "Basic " + Base64.getEncoder().encodeToString(text.getBytes(StandardCharsets.UTF_8)));
+        return show(answer(
+                new Request(words[0], words[1], Optional.of("application/json"), authorization, Bytes.utf8(body))));
+    }
+
+    long index() {
+        return Long.parseLong(header(send("GET", "/v2/keys/"), "X-Etcd-Index").orElseThrow());
+    }
+
+    /** Starts a watch with parameters besides {@code wait}. */
+    EventStream watch(String key, String parameters) {
+        String target = "/v2/keys" + key + "?wait=true&" + parameters;
+        return (EventStream)
+                apis.get(0).answer(new Request("GET", target, Optional.empty(), Optional.empty(), Bytes.EMPTY));
+    }
+
+    static String show(FullResponse response) {
+        return response.status() + " " + response.body().stripTrailing();
+    }
+
+    static Optional<String> header(Response.Ready response, String name) {
+        return response.headers().first(name);
+    }
+}

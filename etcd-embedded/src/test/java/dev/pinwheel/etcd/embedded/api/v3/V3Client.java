@@ -1,0 +1,87 @@
+package dev.pinwheel.etcd.embedded.api.v3;
+
+import dev.pinwheel.etcd.embedded.wire.grpc.GrpcStatus;
+import dev.pinwheel.etcd.embedded.wire.grpc.TestCall;
+import dev.pinwheel.etcd.embedded.wire.proto.ProtoReader;
+import dev.pinwheel.etcd.embedded.wire.proto.ProtoWriter;
+import dev.pinwheel.etcd.embedded.wire.proto.ProtoWriter.Content;
+import java.io.IOException;
+import java.net.URI;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Makes calls of the v3 API. */
+record V3Client(URI server) {
+    static final String PUT = "etcdserverpb.KV/Put";
+    static final String RANGE = "etcdserverpb.KV/Range";
+    static final String WATCH = "etcdserverpb.Watch/Watch";
+    static final Duration LONG = Duration.ofSeconds(20);
+
+    /** What the server has sent. */
+    record Answer(List<byte[]> messages, Optional<GrpcStatus> status) {
+
+        int code() {
+            return status.map(GrpcStatus::code).orElse(-1);
+        }
+    }
+
+    Answer put(String key, String value) throws IOException {
+        return call(PUT, request -> request.item(1, key).item(2, value));
+    }
+
+    /** Returns the value of a key by a read that this member answers alone; empty if there is no such key. */
+    String get(String key) throws IOException {
+        Answer answer = call(RANGE, request -> request.item(1, key).flag(7, true));
+        String value = "";
+        for (ProtoReader response = new ProtoReader(answer.messages().get(0)); response.next(); ) {
+            if (response.field() == 2) {
+                for (ProtoReader keyValue = response.message(); keyValue.next(); ) {
+                    value = keyValue.field() == 5 ? keyValue.text() : value;
+                }
+            }
+        }
+        return value;
+    }
+
+    /** Returns how many keys have this name: 1 or 0. */
+    long count(String key) throws IOException {
+        Answer answer = call(RANGE, request -> request.item(1, key));
+        long count = 0;
+        for (ProtoReader response = new ProtoReader(answer.messages().get(0)); response.next(); ) {
+            count = response.field() == 4 ? response.number() : count;
+        }
+        return count;
+    }
+
+    Answer call(String method, Content request) throws IOException {
+        return call(method, ProtoWriter.encode(request));
+    }
+
+    /** Makes a call with one message, and reads until its end, or until nothing comes for two seconds. */
+    Answer call(String method, byte[] message) throws IOException {
+        try (TestCall call = TestCall.open(server, method, Map.of())) {
+            call.send(message);
+            call.finish();
+            List<byte[]> messages = new ArrayList<>();
+            Optional<TestCall.Received> next = call.next(LONG);
+            while (next.isPresent() && next.get().message().isPresent()) {
+                messages.add(next.get().message().get());
+                next = call.next(Duration.ofSeconds(2));
+            }
+            return new Answer(messages, next.flatMap(TestCall.Received::status));
+        }
+    }
+
+    /** Opens a watch, and waits until it has been created. */
+    TestCall watch(String key, Map<String, String> metadata) throws IOException {
+        TestCall call = TestCall.open(server, WATCH, metadata);
+        call.send(ProtoWriter.encode(message -> message.message(1, watch -> watch.item(1, key))));
+        if (call.next(LONG).flatMap(TestCall.Received::message).isEmpty()) {
+            throw new AssertionError("the watch was not created");
+        }
+        return call;
+    }
+}
