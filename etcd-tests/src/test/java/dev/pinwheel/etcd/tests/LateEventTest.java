@@ -82,7 +82,7 @@ class LateEventTest {
         if (index > CHANGES) {
             connection.stall();
         }
-        var unused = new CountDownLatch(1).await(delay.toMillis(), TimeUnit.MILLISECONDS);
+        new CountDownLatch(1).await(delay.toMillis(), TimeUnit.MILLISECONDS);
         String event =
                 "{\"action\":\"set\",\"node\":{\"key\":\"/foo\",\"value\":\"bar\",\"modifiedIndex\":%d,\"createdIndex\":%d}}\n"
                         .formatted(index, index);

@@ -26,6 +26,7 @@ class QuietWatchTest {
     @ParameterizedTest
     @FieldSource("dev.pinwheel.etcd.tests.Transports#SELECTED")
     @Execution(ExecutionMode.CONCURRENT)
+    @SuppressWarnings("FutureReturnValueIgnored") // The writer runs until its executor ends.
     void quietWatch_followsHistory(String transport) throws InterruptedException { // W4
         ScheduledExecutorService writer = Executors.newSingleThreadScheduledExecutor();
         try (EmbeddedEtcd cluster = EmbeddedEtcd.start(1);
@@ -38,8 +39,7 @@ class QuietWatchTest {
             long start = watcher.position().revision();
             // At most 500 changes a second: the client knows their rate after a second, when the history must not be
             // full.
-            var unused =
-                    writer.scheduleWithFixedDelay(() -> etcd.keys().set("/busy", "value"), 0, 2, TimeUnit.MILLISECONDS);
+            writer.scheduleWithFixedDelay(() -> etcd.keys().set("/busy", "value"), 0, 2, TimeUnit.MILLISECONDS);
 
             await().atMost(Duration.ofSeconds(60)).until(() -> {
                 assertThat(watcher.next(Duration.ZERO)).isEmpty();

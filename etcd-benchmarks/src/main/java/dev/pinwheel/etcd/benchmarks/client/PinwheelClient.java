@@ -89,6 +89,7 @@ public final class PinwheelClient implements BenchmarkClient {
     }
 
     @Override
+    @SuppressWarnings("FutureReturnValueIgnored") // A watch that never opened needs no cancellation.
     public Runnable subscribe(String key, long after, Consumer<Node> onEvent, Consumer<Throwable> onEnd) {
         CompletableFuture<Flow.Subscription> opened = new CompletableFuture<>();
         asyncKeys.watch(key, WatchOptions.after(after)).subscribe(new Flow.Subscriber<>() {
@@ -114,7 +115,7 @@ public final class PinwheelClient implements BenchmarkClient {
             }
         });
         return () -> {
-            var unused = opened.thenAccept(Flow.Subscription::cancel);
+            opened.thenAccept(Flow.Subscription::cancel);
         };
     }
 

@@ -51,6 +51,7 @@ final class RawApacheAsync extends RawClient {
     }
 
     @Override
+    @SuppressWarnings("FutureReturnValueIgnored") // The callback gets the result.
     public CompletableFuture<KeysResponse> start(Call call) {
         SimpleRequestBuilder request = SimpleRequestBuilder.create(method(call)).setUri(url(call));
         byte[] body = body(call);
@@ -58,7 +59,7 @@ final class RawApacheAsync extends RawClient {
             request.setBody(body, ContentType.create(FORM));
         }
         CompletableFuture<KeysResponse> future = new CompletableFuture<>();
-        var unused = client.execute(request.build(), new FutureCallback<>() {
+        client.execute(request.build(), new FutureCallback<>() {
             @Override
             public void completed(SimpleHttpResponse response) {
                 complete(

@@ -116,8 +116,9 @@ public abstract class RawClient implements BenchmarkClient {
         return () -> closed.set(true);
     }
 
+    @SuppressWarnings("FutureReturnValueIgnored") // The callback handles failures.
     private void poll(String key, long after, AtomicBoolean closed, Consumer<Node> onEvent, Consumer<Throwable> onEnd) {
-        var unused = start(new Call(Call.Kind.WAIT, key, "", after)).whenComplete((response, failure) -> {
+        start(new Call(Call.Kind.WAIT, key, "", after)).whenComplete((response, failure) -> {
             if (response != null) {
                 onEvent.accept(response.node());
             }

@@ -68,19 +68,20 @@ final class ClosedLoop {
     }
 
     /** Continues in this loop while futures are complete at once; recursion would then overflow the stack. */
+    @SuppressWarnings("FutureReturnValueIgnored") // The callback counts failures.
     private void workWithFutures(int worker, long first) {
         for (long i = first; !stopped; i++) {
             long begin = System.nanoTime();
             CompletableFuture<KeysResponse> future = client.start(call(worker, i));
             if (!future.isDone()) {
                 long next = i + 1;
-                var unused = future.whenComplete((response, failure) -> {
+                future.whenComplete((response, failure) -> {
                     count(worker, begin, response, failure);
                     workWithFutures(worker, next);
                 });
                 return;
             }
-            var unused = future.whenComplete((response, failure) -> count(worker, begin, response, failure));
+            future.whenComplete((response, failure) -> count(worker, begin, response, failure));
         }
         working.countDown();
     }

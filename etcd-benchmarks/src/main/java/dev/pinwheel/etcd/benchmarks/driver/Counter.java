@@ -32,7 +32,7 @@ final class Counter implements FaultWorkload.Step {
         try {
             Optional<String> value = kv.get(KEY).map(KeyValue::value);
             if (value.isEmpty()) {
-                var unused = kv.put(KEY, "c0");
+                kv.put(KEY, "c0");
             }
             return value;
         } catch (EtcdException unavailable) {

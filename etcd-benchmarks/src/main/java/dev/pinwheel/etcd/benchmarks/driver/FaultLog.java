@@ -59,7 +59,7 @@ record FaultLog(CommandLine line, TestCluster cluster, BenchmarkClient client, P
         Thread.sleep(line.time().toMillis());
         stopped.set(true);
         watch.stop();
-        var unused = working.await(LAST_CALLS_SECONDS, TimeUnit.SECONDS); // Calls that take longer have no line.
+        working.await(LAST_CALLS_SECONDS, TimeUnit.SECONDS); // Calls that take longer have no line.
     }
 
     /** Starts a step in each period. After one that took longer, the next one starts at once. */

@@ -56,7 +56,7 @@ record FaultWorkload(List<String> endpoints, Settings settings, Variant variant)
                 new CountDownLatch(1).await();
             } finally {
                 threads.shutdownNow();
-                var unused = threads.awaitTermination(READ_DEADLINE.toSeconds(), TimeUnit.SECONDS);
+                threads.awaitTermination(READ_DEADLINE.toSeconds(), TimeUnit.SECONDS);
             }
         }
     }

@@ -23,7 +23,7 @@ record Holders(EtcdClient etcd, ResultLog log) {
         String value = "l" + number;
         ResultLog.Entry entry = log.begin("lease");
         try (Lease lease = etcd.leases().grant(TTL)) {
-            var unused = etcd.kv().put(Put.of(LEASED_KEY, value).withLease(lease));
+            etcd.kv().put(Put.of(LEASED_KEY, value).withLease(lease));
             entry.end("granted", LEASED_KEY, value);
             CountDownLatch lost = new CountDownLatch(1);
             lease.onLost(lost::countDown);

@@ -59,22 +59,23 @@ interface KvCalls extends AutoCloseable {
 
         @Override
         public void put(String key, String value) {
-            var unused = client.kv().put(key, value);
+            client.kv().put(key, value);
         }
 
         @Override
+        @SuppressWarnings("FutureReturnValueIgnored") // The watch runs until the client closes.
         public void watch(String key, Runnable whenEvent) {
-            var unused = client.async().kv().watch(KeyRange.key(key), WatchOptions.fromNow(), event -> whenEvent.run());
+            client.async().kv().watch(KeyRange.key(key), WatchOptions.fromNow(), event -> whenEvent.run());
         }
 
         @Override
         public void putOnce(String key, String value) {
-            var unused = once.put(key, value);
+            once.put(key, value);
         }
 
         @Override
         public void putJoined(String key, String value) {
-            var unused = joined.put(key, value);
+            joined.put(key, value);
         }
 
         @Override
@@ -106,7 +107,7 @@ interface KvCalls extends AutoCloseable {
         public void put(String key, String value) throws IOException {
             byte[] body = grpc.call("/etcdserverpb.KV/Put", REQUESTS.put(Put.of(key, value)));
             try {
-                var unused = RESPONSES.put(Arrays.copyOfRange(body, PREFIX, body.length));
+                RESPONSES.put(Arrays.copyOfRange(body, PREFIX, body.length));
             } catch (MalformedMessageException malformed) {
                 throw new IOException(malformed);
             }

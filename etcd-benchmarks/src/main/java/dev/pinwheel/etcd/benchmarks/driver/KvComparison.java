@@ -72,7 +72,7 @@ record KvComparison(
 
     private void compare(List<Series> all, int concurrency, PrintStream out) throws InterruptedException {
         for (Series series : all) {
-            var unused = measure(series, concurrency, warmUp);
+            measure(series, concurrency, warmUp);
         }
         for (int round = 0; round < rounds; round++) {
             for (Series series : all) {

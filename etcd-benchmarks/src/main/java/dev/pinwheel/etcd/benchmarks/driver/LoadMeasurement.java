@@ -20,7 +20,7 @@ record LoadMeasurement(CommandLine line, TestCluster cluster, BenchmarkClient cl
             cluster.createDirectory();
         }
         // Load these classes before the warm-up: the JVM compiles the channels' methods again after FileChannelImpl.
-        var unused = ResourceUsage.now().since(ResourceUsage.now());
+        ResourceUsage.now().since(ResourceUsage.now());
         FirstCall first =
                 FirstCall.of(client, line.mode(), calls(line.ops().get(0)).get(0));
         int combinations = line.ops().size() * line.concurrencies().size();

@@ -23,9 +23,10 @@ final class LogLines implements AutoCloseable {
         return thread;
     });
 
+    @SuppressWarnings("FutureReturnValueIgnored") // close() ends the task.
     LogLines(PrintStream out) {
         lines = new PrintStream(new BufferedOutputStream(out, 1 << 16), false, StandardCharsets.UTF_8);
-        var unused = flusher.scheduleAtFixedRate(lines::flush, FLUSH_MILLIS, FLUSH_MILLIS, TimeUnit.MILLISECONDS);
+        flusher.scheduleAtFixedRate(lines::flush, FLUSH_MILLIS, FLUSH_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     /** Starts the entry of a call that begins now. */

@@ -10,7 +10,7 @@ record SingleCalls(Kv reads, Kv writes, ResultLog log) {
     void get() {
         ResultLog.Entry entry = log.begin("get");
         try {
-            var unused = reads.get("/reader");
+            reads.get("/reader");
             entry.end("ok", "-", "-");
         } catch (EtcdException failure) {
             entry.fail(failure);
@@ -25,7 +25,7 @@ record SingleCalls(Kv reads, Kv writes, ResultLog log) {
         String value = "p" + number;
         ResultLog.Entry entry = log.begin("put");
         try {
-            var unused = writes.put(key, value);
+            writes.put(key, value);
             entry.end("ok", key, value);
         } catch (EtcdException failure) {
             entry.fail(outcome(failure), key, value, failure);

@@ -23,7 +23,7 @@ record WatchMeasurement(CommandLine line, TestCluster cluster, BenchmarkClient c
         FirstCall first = FirstCall.of(client, line.mode(), new Call(Call.Kind.GET, KEY));
         try (OpenWatches watches = OpenWatches.open(client, line.mode(), KEY, after, count)) {
             long watchers = watchersBefore + count;
-            var unused = writeRepeatedly(watches, watchers, new Results(), line.warmUp());
+            writeRepeatedly(watches, watchers, new Results(), line.warmUp());
             awaitWatchers(watchers);
             System.gc();
             long heap = ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed();

@@ -37,7 +37,7 @@ class FaultWorkloadTest {
                     endpoint));
             driver.start();
             await().until(() -> outcomes(out).contains("watch created"));
-            var unused = other.kv().put("/w/feed/1", "value");
+            other.kv().put("/w/feed/1", "value");
             // A lease is known to be renewed when it is older than its time to live.
             await().atMost(Duration.ofSeconds(30))
                     .until(() -> outcomes(out)

@@ -92,7 +92,7 @@ public abstract class SignalsChapter {
     void executeOnInterruptedThread_worksAndKeepsFlag(Fixture fixture) throws Exception {
         RawServer server = fixture.plain(answering(ok("x")));
         Transport transport = fixture.transport();
-        for (int i = 0; i < 2; i++) { // ConnectionType a new connection, and on a reused one.
+        for (int i = 0; i < 2; i++) { // On a new connection, and on a reused one.
             RecordingListener listener = fixture.unlimited();
             Thread.currentThread().interrupt();
             transport.execute(get(server.uri("/")), listener);

@@ -31,6 +31,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The threads that run the application's callbacks, which may block and may call the client (E13). */
 @Tag("real-etcd")
+@SuppressWarnings("FutureReturnValueIgnored") // The tests watch the callbacks, not their results.
 class CallbacksOnRealEtcdTest {
     @RegisterExtension
     static final SharedEtcd SERVER = new SharedEtcd();
@@ -59,7 +60,7 @@ class CallbacksOnRealEtcdTest {
                     blocking.run();
                 }
             });
-            var unused = client.async().kv().put("slow", "1").thenRun(blocking);
+            client.async().kv().put("slow", "1").thenRun(blocking);
             await().until(() -> blocked.get() == 3);
 
             assertThat(client.async().kv().put("quick", "1").thenApply(put -> "done"))
@@ -70,7 +71,7 @@ class CallbacksOnRealEtcdTest {
     }
 
     private static void watch(EtcdClient client, String key, Runnable callback) {
-        var unused = client.async().kv().watch(KeyRange.key(key), WatchOptions.fromNow(), event -> callback.run());
+        client.async().kv().watch(KeyRange.key(key), WatchOptions.fromNow(), event -> callback.run());
     }
 
     private static void awaitUninterrupted(CountDownLatch latch) {
@@ -140,7 +141,7 @@ class CallbacksOnRealEtcdTest {
                                     .orElseThrow()
                                     .key());
                     await().until(() -> {
-                        var unused = client.async().kv().put("a", "1").thenRun(() -> {
+                        client.async().kv().put("a", "1").thenRun(() -> {
                             if (Thread.currentThread() != test) {
                                 note("future", loaders);
                             }

@@ -67,6 +67,7 @@ class ElectionsOnRealEtcdTest {
     }
 
     @Test
+    @SuppressWarnings("FutureReturnValueIgnored") // The second run shows that the lease was revoked.
     void lead_runsTheJobAgainAfterALoss() {
         AtomicInteger runs = new AtomicInteger();
         elections.withTtl(Duration.ofSeconds(5)).lead("job", "me", leadership -> {
@@ -74,7 +75,7 @@ class ElectionsOnRealEtcdTest {
                     .guardedBy(leadership)
                     .put("job/runs", "" + runs.incrementAndGet()); // Below the election's name.
             if (runs.get() == 1) {
-                var unused = client.async().call(etcd -> {
+                client.async().call(etcd -> {
                     etcd.leases().revoke(etcd.leases().list().get(0));
                     return true;
                 });

@@ -90,8 +90,9 @@ final class LossyTransport implements TransportFactory {
         return isReplaced ? new Losing(listener, () -> answerAsProxy(listener)) : listener;
     }
 
+    @SuppressWarnings("FutureReturnValueIgnored") // The listener gets the failure.
     private static void reportLoss(ResponseListener listener, Runnable meanwhile) {
-        var unused = CompletableFuture.runAsync(meanwhile)
+        CompletableFuture.runAsync(meanwhile)
                 .whenComplete((done, failure) -> listener.onFailure(new TransportException(
                         TransportException.Kind.CONNECTION_LOST, false, "lost by the test", failure)));
     }

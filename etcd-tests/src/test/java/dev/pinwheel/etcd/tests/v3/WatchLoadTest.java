@@ -83,13 +83,13 @@ class WatchLoadTest {
     }
 
     /** Writes for ten seconds, and returns how long some of the writes took to appear in the mirror. */
+    @SuppressWarnings("FutureReturnValueIgnored") // The mirror shows the result.
     private static List<Long> change(AsyncKv kv, Mirror mirror) {
         AtomicReference<WatchPosition> last = new AtomicReference<>();
         List<Long> delays = new ArrayList<>();
         long begun = System.nanoTime();
         for (int i = 0; i < 10 * CHANGES_PER_SECOND; i++) {
-            var unused =
-                    kv.put("mirror/" + i * 7 % ENTRIES, "changed " + i).thenAccept(done -> last.set(done.position()));
+            kv.put("mirror/" + i * 7 % ENTRIES, "changed " + i).thenAccept(done -> last.set(done.position()));
             if (i % 100 == 99) {
                 long due = begun + i * 1_000_000_000L / CHANGES_PER_SECOND;
                 LockSupport.parkNanos(due - System.nanoTime());

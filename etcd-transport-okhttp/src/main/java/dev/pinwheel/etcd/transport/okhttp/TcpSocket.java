@@ -51,7 +51,7 @@ final class TcpSocket extends Socket {
             throw new IOException("there is no thread to connect with", noThread); // Then OkHttp closes the socket.
         }
         try {
-            var unused = taken.get();
+            taken.get();
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
             socket.close();
