@@ -10,7 +10,7 @@ public interface RawGrpc extends AutoCloseable {
     String CONTENT_TYPE = "application/grpc";
 
     /** What the client sends, too: a server needs some 10 % more CPU time for a timeout and the check for a leader. */
-    Map<String, String> HEADERS = Map.of("TE", "trailers", "hasleader", "true", "grpc-timeout", "10000m");
+    Map<String, String> HEADERS = Map.of("TE", "trailers", "hasleader", "true");
 
     /**
      * Makes a client.

@@ -49,6 +49,18 @@ public final class V3Protocol implements Protocol {
     /** The statuses of HTTP that mean the same as "unavailable" in gRPC. */
     private static final Set<Integer> UNAVAILABLE = Set.of(429, 502, 503, 504);
 
+    /**
+     * The calls that a member ends by itself, so that a timeout would only cost it CPU time. A timeout does not keep it
+     * from applying a write later. Other calls, such as changes of members, can wait for ever if the client is gone.
+     */
+    private static final Set<String> LIMITED_BY_MEMBER = Set.of(
+            "/etcdserverpb.KV/Range",
+            "/etcdserverpb.KV/Put",
+            "/etcdserverpb.KV/DeleteRange",
+            "/etcdserverpb.KV/Txn",
+            "/etcdserverpb.Lease/LeaseGrant",
+            "/etcdserverpb.Lease/LeaseRevoke");
+
     private static final long LONGEST_TIMEOUT = 99_999_999; // In milliseconds: gRPC allows eight digits.
 
     /** What etcd's own health check reads: a key that need not exist. */
@@ -58,7 +70,7 @@ public final class V3Protocol implements Protocol {
     @Override
     public HttpRequest httpRequest(URI endpoint, Request request, String authorization, Optional<Deadline> deadline) {
         Headers headers = request.kind().isLocal() ? PLAIN : NEEDS_LEADER;
-        if (deadline.isPresent()) {
+        if (deadline.isPresent() && !LIMITED_BY_MEMBER.contains(request.path())) {
             long millis = Math.min(LONGEST_TIMEOUT, deadline.get().left().toMillis() + 1);
             headers = headers.with("grpc-timeout", millis + "m");
         }
