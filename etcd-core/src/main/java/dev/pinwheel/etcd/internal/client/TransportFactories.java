@@ -12,6 +12,9 @@ import java.util.stream.Collectors;
 final class TransportFactories {
     private static final String WAYS =
             "dev.pinwheel.etcd:etcd-transport-apache, etcd-transport-okhttp and etcd-transport-jetty";
+    private static final String DECLARE =
+            "declare one of " + WAYS + " as a dependency, or etcd-transport-jdk for the v3 API alone";
+    private static final String FALLBACK = "jdk";
 
     private TransportFactories() {}
 
@@ -30,21 +33,24 @@ final class TransportFactories {
     }
 
     /**
-     * Returns the only transport.
+     * Returns the only transport. That of the JDK counts only if there is no other: a library may bring it along, and
+     * must not change the choice of the application.
      *
      * @throws IllegalStateException if there is none, or more than one; the message names the jars and the ways out
      */
     static TransportFactory only(List<TransportFactory> factories) {
         if (factories.isEmpty()) {
-            throw new IllegalStateException("no etcd transport on the path; declare one of " + WAYS
-                    + " as a dependency, or etcd-transport-jdk for the v3 API alone");
+            throw new IllegalStateException("no etcd transport on the path; " + DECLARE);
         }
-        if (factories.size() > 1) {
-            throw new IllegalStateException(factories.size() + " etcd transports on the path: " + describe(factories)
+        List<TransportFactory> declared = factories.stream()
+                .filter(factory -> !factory.name().equals(FALLBACK))
+                .toList();
+        if (declared.size() > 1) {
+            throw new IllegalStateException(declared.size() + " etcd transports on the path: " + describe(declared)
                     + "; remove all but one of these dependencies, or choose in the builder: transport(\""
-                    + factories.get(0).name() + "\")");
+                    + declared.get(0).name() + "\")");
         }
-        return factories.get(0);
+        return declared.isEmpty() ? factories.get(0) : declared.get(0);
     }
 
     /**
@@ -58,7 +64,7 @@ final class TransportFactories {
                 .findFirst()
                 .orElseThrow(() -> new IllegalStateException("no etcd transport named \"" + name
                         + "\" on the path; there "
-                        + (factories.isEmpty() ? "is none: declare one of " + WAYS : "is " + describe(factories))));
+                        + (factories.isEmpty() ? "is none: " + DECLARE : "is " + describe(factories))));
     }
 
     /**
@@ -70,7 +76,8 @@ final class TransportFactories {
         if (!factory.capabilities().contains(Capability.GRPC)) {
             throw new IllegalStateException("the transport \"" + factory.name()
                     + "\" cannot carry the v3 API, because it does not declare the capability GRPC; declare one of "
-                    + WAYS + " instead, or use the v2 API");
+                    + WAYS
+                    + " instead, or add etcd-transport-jdk and choose it with transport(\"jdk\"), or use the v2 API");
         }
     }
 
