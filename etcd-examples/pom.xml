@@ -37,6 +37,11 @@
       <artifactId>etcd-transport-jetty</artifactId>
       <scope>runtime</scope>
     </dependency>
+    <dependency>
+      <groupId>dev.pinwheel.etcd</groupId>
+      <artifactId>etcd-transport-jdk</artifactId>
+      <scope>runtime</scope>
+    </dependency>
     <!-- Jetty and Apache log by SLF4J; the examples want a quiet console. -->
     <dependency>
       <groupId>org.slf4j</groupId>
