@@ -78,7 +78,8 @@ public interface ClientBuilder<B extends ClientBuilder<B, C>, C extends ClusterC
     B tls(Tls tls);
 
     /**
-     * Chooses the HTTP stack by name, such as {@code "jetty"}. Needed only if several transports are on the class path.
+     * Chooses the HTTP stack by name, such as {@code "jetty"}. By default the client uses the only transport on the
+     * class path; {@code "jdk"} counts only if there is no other.
      */
     B transport(String name);
 
@@ -169,9 +170,16 @@ public interface ClientBuilder<B extends ClientBuilder<B, C>, C extends ClusterC
     B monotonicReads();
 
     /**
-     * Sets a listener for failed attempts, failovers and changes of the endpoints. By default these are only logged.
+     * Adds a listener for outages, lost leases and locks, failed attempts and other events. By default these are only
+     * logged. Each listener receives all events.
      */
     B listener(ClientListener listener);
+
+    /** Adds an observer of all calls. Observers start in the order in which they were added, and end in reverse. */
+    @SuppressWarnings("unchecked")
+    default B observer(CallObserver observer) {
+        return (B) this;
+    }
 
     /**
      * Sets the executor that completes futures and runs callbacks. By default the client has up to 64 threads of its

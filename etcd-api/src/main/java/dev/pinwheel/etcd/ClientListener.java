@@ -1,20 +1,56 @@
 package dev.pinwheel.etcd;
 
 import java.net.URI;
+import java.time.Duration;
 import java.util.List;
 
 /**
- * Receives events that no caller would otherwise learn of, for metrics and alerts. Most are about endpoints. Every
- * method does nothing by default.
+ * Receives events that no caller would otherwise learn of, for metrics and alerts. Every method does nothing by
+ * default.
  *
  * <p>The client calls the methods one after the other on {@link ClientBuilder#callbackExecutor}, so they may block and
  * may use the client. If they are slower than the events, the client drops events and logs a warning. It also logs
  * exceptions that they throw.
  *
- * <p>The client logs the same events under the name {@code dev.pinwheel.etcd}: failed attempts at level DEBUG, and
- * changes of the endpoints' state at level INFO.
+ * <p>The client logs the same events under the name {@code dev.pinwheel.etcd}: failed attempts at level DEBUG, changes
+ * of the endpoints' state and recoveries at level INFO, and outages and losses at level WARNING.
  */
 public interface ClientListener {
+
+    /**
+     * Called once when no endpoint has served this client's requests for five seconds: the members do not respond, or
+     * have no quorum. A client that sends nothing does not notice an outage.
+     *
+     * @param since how long requests have failed
+     * @param reason the last failure of each endpoint, in one line for people
+     */
+    default void unavailable(Duration since, String reason) {}
+
+    /**
+     * Called once when the cluster works again after {@link #unavailable}.
+     *
+     * @param after how long the outage has lasted
+     */
+    default void available(Duration after) {}
+
+    /** Called when a lease that the client kept alive has ended without being closed. Its keys are gone. */
+    default void leaseLost(long id, Duration ttl, String reason) {}
+
+    /** Called when the key of a registration is gone. The client writes it again as soon as it can. */
+    default void registrationLost(String key, String reason) {}
+
+    /** Called when the client has written a key again after {@link #registrationLost}. */
+    default void registrationRestored(String key) {}
+
+    /** Called when a lock or a leadership has ended without being closed. Another process may hold it now. */
+    default void lockLost(String name, String reason) {}
+
+    /**
+     * Called when a watch or a mirror may have missed changes, whether it goes on or not.
+     *
+     * @param range the watched keys, in words for people
+     */
+    default void watchGap(String range, GapReason reason) {}
 
     /**
      * Called when an attempt has failed. The call may continue at another endpoint.

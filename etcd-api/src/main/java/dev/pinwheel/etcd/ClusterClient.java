@@ -68,6 +68,12 @@ public interface ClusterClient extends AutoCloseable {
      */
     EndpointHealth health(URI endpoint);
 
+    /** Returns the state of the client now. Sends no request, and also works after {@link #close()}. */
+    default ClientStats clientStats() {
+        throw new UnsupportedOperationException(
+                getClass().getName() + " does not implement clientStats(); if it wraps a client, pass the call on");
+    }
+
     /**
      * Cancels all calls and watches, and releases every connection and thread. Closing twice does nothing. Closing a
      * view, such as that of {@code withDeadline}, does nothing either.
