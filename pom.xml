@@ -36,6 +36,7 @@
     <module>etcd-transport-okhttp</module>
     <module>etcd-transport-jetty</module>
     <module>etcd-transport-jdk</module>
+    <module>etcd-micrometer</module>
     <module>etcd-v2-names</module>
     <module>etcd-examples</module>
     <module>etcd-tests</module>
@@ -96,6 +97,11 @@
       <dependency>
         <groupId>dev.pinwheel.etcd</groupId>
         <artifactId>etcd-embedded</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.pinwheel.etcd</groupId>
+        <artifactId>etcd-micrometer</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -52,6 +52,11 @@
       </dependency>
       <dependency>
         <groupId>dev.pinwheel.etcd</groupId>
+        <artifactId>etcd-micrometer</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.pinwheel.etcd</groupId>
         <artifactId>etcd-tck</artifactId>
         <version>${project.version}</version>
       </dependency>

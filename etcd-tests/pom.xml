@@ -20,6 +20,11 @@
       <version>${project.version}</version>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>dev.pinwheel.etcd</groupId>
+      <artifactId>etcd-micrometer</artifactId>
+      <scope>test</scope>
+    </dependency>
     <!-- For the tests that run on all transports for the v3 API. -->
     <dependency>
       <groupId>dev.pinwheel.etcd</groupId>

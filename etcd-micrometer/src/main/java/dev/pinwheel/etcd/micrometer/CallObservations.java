@@ -1,0 +1,46 @@
+package dev.pinwheel.etcd.micrometer;
+
+import static io.micrometer.observation.Observation.createNotStarted;
+
+import dev.pinwheel.etcd.CallObserver;
+import io.micrometer.observation.ObservationRegistry;
+import java.io.Serial;
+
+/** Makes each call an observation of Micrometer, whose parent is the current one of the caller's thread. */
+record CallObservations(
+        ObservationRegistry registry, String clientName, EtcdObservationConvention general, boolean hasKeysInSpans)
+        implements CallObserver {
+
+    @Override
+    public Observation started(Call call) {
+        EtcdCallContext context = new EtcdCallContext(call, clientName);
+        var observation = createNotStarted(LockConvention.choose(call, general), () -> context, registry);
+        if (observation.isNoop()) {
+            return Observation.NONE;
+        }
+        if (hasKeysInSpans) {
+            observation.highCardinalityKeyValue("etcd.call", call.description());
+        }
+        observation.start();
+        return result -> {
+            context.ended(result);
+            try {
+                result.failure()
+                        .map(failure -> hasKeysInSpans ? failure : new FailedCallException(context.errorType()))
+                        .ifPresent(observation::error);
+            } finally {
+                observation.stop();
+            }
+        };
+    }
+
+    /** Marks a span as failed, in place of an exception whose message has keys. */
+    private static final class FailedCallException extends RuntimeException {
+        @Serial
+        private static final long serialVersionUID = 1L;
+
+        FailedCallException(String errorType) {
+            super(errorType, null, false, false);
+        }
+    }
+}

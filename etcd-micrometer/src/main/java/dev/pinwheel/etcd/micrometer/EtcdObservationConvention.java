@@ -1,0 +1,79 @@
+package dev.pinwheel.etcd.micrometer;
+
+import dev.pinwheel.etcd.CallObserver.Result;
+import io.micrometer.common.KeyValues;
+import io.micrometer.observation.Observation;
+import io.micrometer.observation.ObservationConvention;
+import java.net.URI;
+import java.util.stream.Collectors;
+
+/**
+ * The names and tags of calls. The defaults follow OpenTelemetry's conventions for databases.
+ *
+ * <p>Waits for locks have the same tags and {@code outcome}. Their timer is always {@code etcd.client.lock.acquire}.
+ */
+public interface EtcdObservationConvention extends ObservationConvention<EtcdCallContext> {
+
+    @Override
+    default boolean supportsContext(Observation.Context context) {
+        return context instanceof EtcdCallContext;
+    }
+
+    /** Returns the name of the timer. */
+    @Override
+    default String getName() {
+        return "db.client.operation.duration";
+    }
+
+    /** Returns the name of the span. */
+    @Override
+    default String getContextualName(EtcdCallContext context) {
+        return context.call().operation();
+    }
+
+    /** Returns the tags of the timer, which the span has, too. Prometheus needs the same keys for every call. */
+    @Override
+    default KeyValues getLowCardinalityKeyValues(EtcdCallContext context) {
+        return KeyValues.of(
+                "client", context.clientName(),
+                "db.operation.name", context.call().operation(),
+                "db.system.name", "etcd",
+                "error.type", context.errorType());
+    }
+
+    /** Returns the attributes that only the span has. */
+    @Override
+    default KeyValues getHighCardinalityKeyValues(EtcdCallContext context) {
+        return context.result()
+                .map(result -> server(result).and(failedAttempts(result)))
+                .orElse(KeyValues.empty());
+    }
+
+    private static KeyValues server(Result result) {
+        URI endpoint = result.endpoint().orElse(null);
+        if (endpoint == null) {
+            return KeyValues.empty();
+        }
+        // URI.getHost() is null for names with an underscore, which containers often have.
+        String authority = endpoint.getAuthority();
+        int colon = authority.lastIndexOf(':');
+        boolean hasPort = colon > authority.lastIndexOf(']');
+        String host = hasPort ? authority.substring(0, colon) : authority;
+        String defaultPort = endpoint.getScheme().equals("https") ? "443" : "80";
+        return KeyValues.of(
+                "server.address", host.startsWith("[") ? host.substring(1, host.length() - 1) : host,
+                "server.port", hasPort ? authority.substring(colon + 1) : defaultPort);
+    }
+
+    // Not events: Micrometer would create a counter for them, and give all of them the time of the call's end.
+    private static KeyValues failedAttempts(Result result) {
+        if (result.failedAttempts().isEmpty()) {
+            return KeyValues.empty();
+        }
+        return KeyValues.of(
+                "etcd.attempts.failed",
+                result.failedAttempts().stream()
+                        .map(attempt -> attempt.endpoint() + ": " + attempt.description())
+                        .collect(Collectors.joining("; ")));
+    }
+}

@@ -1,0 +1,88 @@
+package dev.pinwheel.etcd.micrometer;
+
+import dev.pinwheel.etcd.ClientListener;
+import dev.pinwheel.etcd.EndpointEvent;
+import dev.pinwheel.etcd.GapReason;
+import io.micrometer.core.instrument.Counter;
+import io.micrometer.core.instrument.MeterRegistry;
+import java.net.URI;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** Counts a client's events. All counters exist from the start: Prometheus sees no increase in a first value. */
+final class EventCounters implements ClientListener {
+    private static final String FAILED_ATTEMPTS = "etcd.client.attempts.failed";
+
+    private final MeterRegistry registry;
+    private final String clientName;
+    private final Counter failovers;
+    private final Counter lostLeases;
+    private final Counter lostRegistrations;
+    private final Counter lostLocks;
+
+    EventCounters(MeterRegistry registry, String clientName) {
+        this.registry = registry;
+        this.clientName = clientName;
+        failovers = counter("etcd.client.failovers", "Calls that an endpoint answered after another had failed");
+        lostLeases = counter("etcd.client.leases.lost", "Leases that ended while the client kept them alive");
+        lostRegistrations = counter("etcd.client.registrations.lost", "Registered keys that disappeared");
+        lostLocks = counter("etcd.client.locks.lost", "Locks and leaderships that ended while they were held");
+        Stream.of(GapReason.values()).forEach(this::gaps);
+    }
+
+    @Override
+    public void attemptFailed(EndpointEvent event) {
+        failedAttempts(event.endpoint()).increment();
+    }
+
+    @Override
+    public void failedOver(EndpointEvent event) {
+        failovers.increment();
+    }
+
+    /** Removes the counters of former endpoints, which would pile up where members often get new addresses. */
+    @Override
+    public void endpointsChanged(List<URI> endpoints) {
+        List<Counter> current = endpoints.stream().map(this::failedAttempts).toList();
+        registry.find(FAILED_ATTEMPTS).tag("client", clientName).counters().stream()
+                .filter(counter -> !current.contains(counter))
+                .forEach(registry::remove);
+    }
+
+    @Override
+    public void leaseLost(long id, Duration ttl, String reason) {
+        lostLeases.increment();
+    }
+
+    @Override
+    public void registrationLost(String key, String reason) {
+        lostRegistrations.increment();
+    }
+
+    @Override
+    public void lockLost(String name, String reason) {
+        lostLocks.increment();
+    }
+
+    @Override
+    public void watchGap(String range, GapReason reason) {
+        gaps(reason).increment();
+    }
+
+    private Counter failedAttempts(URI endpoint) {
+        return counter(FAILED_ATTEMPTS, "Failed attempts of calls and watches", "endpoint", endpoint.getAuthority());
+    }
+
+    private Counter gaps(GapReason reason) {
+        return counter("etcd.client.watch.gaps", "Times that a watch missed changes", "reason", reason.name());
+    }
+
+    private Counter counter(String name, String description, String... tags) {
+        return Counter.builder(name)
+                .description(description)
+                .tag("client", clientName)
+                .tags(tags)
+                .register(registry);
+    }
+}

@@ -1,0 +1,42 @@
+package dev.pinwheel.etcd.micrometer;
+
+import dev.pinwheel.etcd.CallObserver.Call;
+import dev.pinwheel.etcd.CallObserver.Result;
+import io.micrometer.common.KeyValues;
+
+/** Gives waits for locks a timer of their own, because they would distort the percentiles of other calls. */
+record LockConvention(EtcdObservationConvention general) implements EtcdObservationConvention {
+    static final String NAME = "etcd.client.lock.acquire";
+
+    static EtcdObservationConvention choose(Call call, EtcdObservationConvention general) {
+        return call.waitsForLock() ? new LockConvention(general) : general;
+    }
+
+    @Override
+    public String getName() {
+        return NAME;
+    }
+
+    @Override
+    public String getContextualName(EtcdCallContext context) {
+        return general.getContextualName(context);
+    }
+
+    @Override
+    public KeyValues getLowCardinalityKeyValues(EtcdCallContext context) {
+        return general.getLowCardinalityKeyValues(context)
+                .and("outcome", context.result().map(LockConvention::outcome).orElse("none"));
+    }
+
+    @Override
+    public KeyValues getHighCardinalityKeyValues(EtcdCallContext context) {
+        return general.getHighCardinalityKeyValues(context);
+    }
+
+    private static String outcome(Result result) {
+        if (result.failure().isPresent()) {
+            return "failed";
+        }
+        return result.gaveUp() ? "timeout" : "acquired";
+    }
+}
