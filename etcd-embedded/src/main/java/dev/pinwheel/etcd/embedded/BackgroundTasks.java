@@ -4,7 +4,6 @@ import dev.pinwheel.etcd.embedded.cluster.Scheduler;
 import java.time.Duration;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor.DiscardPolicy;
 import java.util.concurrent.TimeUnit;
@@ -24,14 +23,15 @@ final class BackgroundTasks implements Scheduler, AutoCloseable {
     }
 
     @Override
+    @SuppressWarnings("FutureReturnValueIgnored") // close() cancels the tasks.
     public void schedule(Duration delay, Runnable task) {
-        Future<?> unused = executor.schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS);
+        executor.schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS);
     }
 
     /** Runs a task twice a second. */
+    @SuppressWarnings("FutureReturnValueIgnored") // close() cancels the tasks.
     void repeat(Runnable task) {
-        Future<?> unused =
-                executor.scheduleWithFixedDelay(task, PERIOD.toMillis(), PERIOD.toMillis(), TimeUnit.MILLISECONDS);
+        executor.scheduleWithFixedDelay(task, PERIOD.toMillis(), PERIOD.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     /** Runs a task once, after the member has sent the response to the current request. */

@@ -1,6 +1,8 @@
 package dev.pinwheel.etcd.embedded;
 
 import dev.pinwheel.etcd.embedded.api.v2.V2Cluster;
+import dev.pinwheel.etcd.embedded.api.v2.auth.Accounts;
+import dev.pinwheel.etcd.embedded.api.v3.V3Cluster;
 import dev.pinwheel.etcd.embedded.cluster.Replication;
 import dev.pinwheel.etcd.embedded.cluster.Timeouts;
 import dev.pinwheel.etcd.embedded.cluster.members.Member;
@@ -58,11 +60,11 @@ public final class EmbeddedEtcd implements AutoCloseable {
     private final BackgroundTasks tasks;
 
     private EmbeddedEtcd(
-            V2Cluster cluster, Optional<ServerTls> tls, List<PortReservation> ports, BackgroundTasks tasks) {
-        this.replication = cluster.replication();
+            V2Cluster v2, V3Cluster v3, Optional<ServerTls> tls, List<PortReservation> ports, BackgroundTasks tasks) {
+        this.replication = v3.replication();
         this.tasks = tasks;
-        this.members = new EmbeddedMembers(cluster, tls, journal, activeFaults, tasks);
-        List<Member> founders = cluster.members().all();
+        this.members = new EmbeddedMembers(v2, v3, tls, journal, activeFaults, tasks);
+        List<Member> founders = v3.members().all();
         IntStream.range(0, ports.size()).forEach(i -> members.add(founders.get(i), ports.get(i)));
         this.faults = new Faults(activeFaults, members.all());
         tasks.repeat(replication::expireDue);
@@ -239,13 +241,14 @@ public final class EmbeddedEtcd implements AutoCloseable {
                     .toList());
             BackgroundTasks tasks = new BackgroundTasks();
             Timeouts timeouts = new Timeouts(requestTimeout, electionTimeout, followerLag);
-            V2Cluster cluster = V2Cluster.of(
-                            CLUSTER_ID, version.orElse(EtcdVersion.V3_6), membership, clock, timeouts, tasks)
-                    .withProgressInterval(progressInterval);
-            if (version.filter(chosen -> chosen.isAtLeast(EtcdVersion.V3_6)).isPresent()) {
-                cluster = cluster.withoutV2();
-            }
-            EmbeddedEtcd etcd = new EmbeddedEtcd(cluster, tls, ports, tasks);
+            EtcdVersion release = version.orElse(EtcdVersion.V3_6);
+            boolean servesV2 = version.isEmpty() || !release.isAtLeast(EtcdVersion.V3_6);
+            Replication replication = new Replication(membership, clock, timeouts, tasks, release);
+            V2Cluster v2 = new V2Cluster(
+                    CLUSTER_ID, membership, new Accounts(), replication, requestTimeout, clock, release, servesV2);
+            V3Cluster v3 =
+                    V3Cluster.of(CLUSTER_ID, release, membership, replication, timeouts, progressInterval, clock);
+            EmbeddedEtcd etcd = new EmbeddedEtcd(v2, v3, tls, ports, tasks);
             etcd.startAll();
             return etcd;
         }

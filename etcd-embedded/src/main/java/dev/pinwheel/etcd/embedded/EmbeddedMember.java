@@ -1,7 +1,5 @@
 package dev.pinwheel.etcd.embedded;
 
-import dev.pinwheel.etcd.embedded.api.v2.MemberConfig;
-import dev.pinwheel.etcd.embedded.api.v2.V2Api;
 import dev.pinwheel.etcd.embedded.cluster.MemberControl;
 import dev.pinwheel.etcd.embedded.wire.server.HttpServer;
 import java.io.IOException;
@@ -43,18 +41,16 @@ public final class EmbeddedMember {
     private final MemberConfig config;
     private final InetSocketAddress address;
     private final MemberControl control;
-    private final V2Api api;
     private State state;
     /** Reserves the port while a fault refuses connections. */
     private Optional<PortReservation> refusedPort = Optional.empty();
 
     /** Creates a member that has not started. */
-    EmbeddedMember(MemberConfig config, PortReservation port, MemberControl control, V2Api api) {
+    EmbeddedMember(MemberConfig config, PortReservation port, MemberControl control) {
         this.name = config.name();
         this.config = config;
         this.address = port.address();
         this.control = control;
-        this.api = api;
         this.state = new Killed(port);
     }
 
@@ -119,7 +115,6 @@ public final class EmbeddedMember {
             if (!(state instanceof Running running)) {
                 throw wrongState("shut down", "call resume() or restart() first");
             }
-            state = new Closed();
             running.server().shutDown(LONGEST_END);
             control.handOver();
             state = new Ending(running.server(), reservePort(running.server()));
@@ -342,13 +337,12 @@ public final class EmbeddedMember {
     }
 
     private void start(PortReservation port) {
-        state = new Closed();
         try {
             port.close();
-            state = new Running(config.start(address, api));
+            state = new Running(config.start(address));
             applyFaults();
         } catch (IOException failure) {
-            throw new UncheckedIOException("member " + name + " cannot listen on " + address, failure);
+            throw portLost("listen on", failure);
         }
     }
 
@@ -364,14 +358,12 @@ public final class EmbeddedMember {
                 server.listenAgain();
             }
         } catch (IOException failure) {
-            state = new Closed();
             server.stop();
-            throw new UncheckedIOException("member " + name + " cannot keep its port " + address, failure);
+            throw portLost("keep its port", failure);
         }
     }
 
     private void kill(HttpServer server) {
-        state = new Closed();
         server.stop();
         control.kill();
         state = new Killed(reservePort(server));
@@ -384,8 +376,14 @@ public final class EmbeddedMember {
             return port;
         } catch (IOException failure) {
             server.stop();
-            throw new UncheckedIOException("member " + name + " cannot keep its port " + address, failure);
+            throw portLost("keep its port", failure);
         }
+    }
+
+    /** Closes this member for good: its URL must never change, and another process may have the port now. */
+    private UncheckedIOException portLost(String action, IOException failure) {
+        state = new Closed();
+        return new UncheckedIOException("member " + name + " cannot " + action + " " + address, failure);
     }
 
     private IllegalStateException wrongState(String call, String remedy) {

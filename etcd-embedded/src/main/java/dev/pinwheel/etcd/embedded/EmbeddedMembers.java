@@ -1,8 +1,9 @@
 package dev.pinwheel.etcd.embedded;
 
-import dev.pinwheel.etcd.embedded.api.v2.MemberConfig;
 import dev.pinwheel.etcd.embedded.api.v2.V2Api;
 import dev.pinwheel.etcd.embedded.api.v2.V2Cluster;
+import dev.pinwheel.etcd.embedded.api.v3.V3Api;
+import dev.pinwheel.etcd.embedded.api.v3.V3Cluster;
 import dev.pinwheel.etcd.embedded.cluster.members.Member;
 import dev.pinwheel.etcd.embedded.control.ActiveFaults;
 import dev.pinwheel.etcd.embedded.control.RequestJournal;
@@ -16,7 +17,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 final class EmbeddedMembers {
     private static final long FIRST_ID = 0x1d_0f_ae_3b_e0_00_01L;
 
-    private final V2Cluster cluster;
+    private final V2Cluster v2;
+    private final V3Cluster v3;
     private final Optional<ServerTls> tls;
     private final RequestJournal journal;
     private final ActiveFaults faults;
@@ -24,12 +26,14 @@ final class EmbeddedMembers {
     private final List<EmbeddedMember> all = new CopyOnWriteArrayList<>();
 
     EmbeddedMembers(
-            V2Cluster cluster,
+            V2Cluster v2,
+            V3Cluster v3,
             Optional<ServerTls> tls,
             RequestJournal journal,
             ActiveFaults faults,
             BackgroundTasks tasks) {
-        this.cluster = cluster;
+        this.v2 = v2;
+        this.v3 = v3;
         this.tls = tls;
         this.journal = journal;
         this.faults = faults;
@@ -53,25 +57,24 @@ final class EmbeddedMembers {
 
     /** Adds a member that has not started. */
     EmbeddedMember add(Member member, PortReservation port) {
-        EmbeddedMember added = new EmbeddedMember(
-                new MemberConfig(member.name(), tls, journal, faults),
-                port,
-                cluster.replication().control(member.id()),
-                new V2Api(cluster, member, this::closeRemoved));
+        V2Api v2Api = new V2Api(v2, member, this::closeRemoved);
+        V3Api v3Api = new V3Api(v3, member.id(), this::closeRemoved);
+        MemberConfig config = new MemberConfig(member.name(), tls, journal, faults, v2Api, v3Api);
+        EmbeddedMember added = new EmbeddedMember(config, port, v3.replication().control(member.id()));
         all.add(added);
         return added;
     }
 
     /** Starts a member that a client has added, and gives it the data of the others. */
     EmbeddedMember startAdded() {
-        Member waiting = cluster.members().all().stream()
+        Member waiting = v3.members().all().stream()
                 .filter(member -> !member.hasStarted())
                 .findFirst()
                 .orElseThrow(() -> new IllegalStateException(
                         "no member waits for its start; let a client add one first, for example as a learner"));
         PortReservation port = PortReservation.several(1, 0).get(0);
-        Member started = cluster.members().start(waiting.id(), name(all.size()), urls(port, tls));
-        cluster.replication().join(started.id());
+        Member started = v3.members().start(waiting.id(), name(all.size()), urls(port, tls));
+        v3.replication().join(started.id());
         EmbeddedMember member = add(started, port);
         member.start();
         return member;

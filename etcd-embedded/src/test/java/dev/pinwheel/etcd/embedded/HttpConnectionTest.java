@@ -2,7 +2,6 @@ package dev.pinwheel.etcd.embedded;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.pinwheel.etcd.embedded.request.Requests;
 import dev.pinwheel.etcd.embedded.wire.server.RawClient;
 import java.net.URI;
 import java.net.http.HttpResponse;
@@ -75,33 +74,6 @@ final class HttpConnectionTest {
             assertThat(connection.readStatus()).isEqualTo(201);
         }
         assertThat(http.get(member, "/k").body()).contains("\"value\":\"whole\"");
-    }
-
-    @Test
-    void malformedChunk_refusesForm_andClosesConnection() throws Exception {
-        String brokenBody = String.join(
-                "\r\n",
-                "Host: x",
-                "Transfer-Encoding: chunked",
-                "Content-Type: application/x-www-form-urlencoded",
-                "",
-                "zz",
-                "");
-        try (RawClient connection = new RawClient(member)) {
-            connection.send("PUT /v2/keys/k HTTP/1.1\r\n" + brokenBody);
-            assertThat(connection.readResponse())
-                    .startsWith("HTTP/1.1 400 ")
-                    .contains("Connection: close")
-                    .contains("\"errorCode\":210,\"message\":\"Invalid POST form\",")
-                    .contains("\"cause\":\"malformed chunked encoding\"");
-            assertThat(connection.isClosed()).isTrue();
-        }
-        try (RawClient connection = new RawClient(member)) {
-            connection.send("GET /version HTTP/1.1\r\n" + brokenBody);
-            assertThat(connection.readResponse()).startsWith("HTTP/1.1 200 ").contains("Connection: close");
-            assertThat(connection.isClosed()).isTrue();
-        }
-        assertThat(etcd.journal().applied(Requests.any())).isEmpty();
     }
 
     @Test

@@ -38,11 +38,6 @@ public final class Replication {
     private int partitions;
 
     /** Creates a cluster in which all members run and the first one leads. */
-    public Replication(Membership membership, InstantSource clock, Timeouts timeouts, Scheduler scheduler) {
-        this(membership, clock, timeouts, scheduler, EtcdVersion.V3_6);
-    }
-
-    /** Creates a cluster whose v3 store behaves like that of a release of etcd. */
     public Replication(
             Membership membership, InstantSource clock, Timeouts timeouts, Scheduler scheduler, EtcdVersion version) {
         this.clock = clock;

@@ -1,6 +1,6 @@
 package dev.pinwheel.etcd.embedded.cluster;
 
-import dev.pinwheel.etcd.embedded.state.v2.Bytes;
+import dev.pinwheel.etcd.embedded.state.Bytes;
 import dev.pinwheel.etcd.embedded.state.v3.Lease;
 import dev.pinwheel.etcd.embedded.state.v3.LeaseRevocation;
 import dev.pinwheel.etcd.embedded.state.v3.RequestException;

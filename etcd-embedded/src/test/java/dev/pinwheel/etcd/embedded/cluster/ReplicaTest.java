@@ -5,14 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.pinwheel.etcd.embedded.SettableClock;
 import dev.pinwheel.etcd.embedded.cluster.members.Member;
 import dev.pinwheel.etcd.embedded.cluster.members.Membership;
+import dev.pinwheel.etcd.embedded.state.Bytes;
 import dev.pinwheel.etcd.embedded.state.v2.Action;
-import dev.pinwheel.etcd.embedded.state.v2.Bytes;
 import dev.pinwheel.etcd.embedded.state.v2.Counter;
 import dev.pinwheel.etcd.embedded.state.v2.Event;
 import dev.pinwheel.etcd.embedded.state.v2.Key;
 import dev.pinwheel.etcd.embedded.state.v2.NodeKind;
 import dev.pinwheel.etcd.embedded.state.v2.Set;
 import dev.pinwheel.etcd.embedded.state.v2.WatchRequest;
+import dev.pinwheel.etcd.embedded.version.EtcdVersion;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -31,7 +32,8 @@ final class ReplicaTest {
             new Membership(List.of(new Member(1, "m1", List.of(), List.of()))),
             clock,
             new Timeouts(Duration.ofSeconds(7), Duration.ofSeconds(1), Duration.ZERO),
-            (delay, task) -> {});
+            (delay, task) -> {},
+            EtcdVersion.V3_6);
     private final Replica replica = replication.replica(1);
 
     @Test

@@ -3,7 +3,7 @@ package dev.pinwheel.etcd.embedded.cluster;
 import dev.pinwheel.etcd.embedded.SettableClock;
 import dev.pinwheel.etcd.embedded.cluster.members.Member;
 import dev.pinwheel.etcd.embedded.cluster.members.Membership;
-import dev.pinwheel.etcd.embedded.state.v2.Bytes;
+import dev.pinwheel.etcd.embedded.state.Bytes;
 import dev.pinwheel.etcd.embedded.state.v2.Event;
 import dev.pinwheel.etcd.embedded.state.v2.Get;
 import dev.pinwheel.etcd.embedded.state.v2.Key;
@@ -11,6 +11,7 @@ import dev.pinwheel.etcd.embedded.state.v2.NodeKind;
 import dev.pinwheel.etcd.embedded.state.v2.OperationResult;
 import dev.pinwheel.etcd.embedded.state.v2.Set;
 import dev.pinwheel.etcd.embedded.state.v2.WatchRequest;
+import dev.pinwheel.etcd.embedded.version.EtcdVersion;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -19,7 +20,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 
@@ -43,7 +43,8 @@ final class Scenario {
                 .toList());
         Timeouts timeouts = new Timeouts(Duration.ofHours(1), Duration.ofNanos(1), Duration.ofNanos(1));
         this.members = members;
-        this.replication = new Replication(membership, clock, timeouts, (delay, task) -> scheduledTasks.add(task));
+        this.replication = new Replication(
+                membership, clock, timeouts, (delay, task) -> scheduledTasks.add(task), EtcdVersion.V3_6);
         this.v3 = new V3Clients(replication, members);
         for (int id = 0; id < members; id++) {
             states.put(id, State.RUNNING);
@@ -168,12 +169,13 @@ final class Scenario {
         due.forEach(Runnable::run);
     }
 
+    @SuppressWarnings("FutureReturnValueIgnored") // A write may get lost.
     private void write(int id, Optional<Duration> timeToLive) {
         writes++;
         String key = "/w" + writes;
         Bytes value = Bytes.utf8("by " + id);
         Set write = new Set(new Key(key), NodeKind.FILE, Optional.of(value), timeToLive.map(clock.instant()::plus));
-        CompletableFuture<Void> unused = replication.replica(id).propose(write).thenAccept(applied -> {
+        replication.replica(id).propose(write).thenAccept(applied -> {
             acknowledged.add(key);
             note(((OperationResult.Done) applied.result()).event());
         });

@@ -1,6 +1,6 @@
 package dev.pinwheel.etcd.embedded.cluster;
 
-import dev.pinwheel.etcd.embedded.state.v2.Bytes;
+import dev.pinwheel.etcd.embedded.state.Bytes;
 import dev.pinwheel.etcd.embedded.state.v3.Event;
 import dev.pinwheel.etcd.embedded.state.v3.KeyValue;
 import dev.pinwheel.etcd.embedded.state.v3.LeaseGrant;
@@ -17,7 +17,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 
 /** Writes to the v3 stores of all members, and watches them from the beginning. */
@@ -41,9 +40,10 @@ final class V3Clients {
         write(id, 0);
     }
 
+    @SuppressWarnings("FutureReturnValueIgnored") // A write may get lost.
     void writeWithLease(int id, Duration ttl) {
         writes++;
-        CompletableFuture<?> unused = replication.v3(id).execute(new LeaseGrant(writes, ttl.toSeconds()));
+        replication.v3(id).execute(new LeaseGrant(writes, ttl.toSeconds()));
         write(id, writes);
     }
 
@@ -79,9 +79,10 @@ final class V3Clients {
         return messages;
     }
 
+    @SuppressWarnings("FutureReturnValueIgnored") // A write may get lost.
     private void write(int id, long lease) {
         Bytes key = Bytes.utf8("w" + writes);
-        CompletableFuture<?> unused = replication
+        replication
                 .v3(id)
                 .execute(new Put(key, Bytes.EMPTY, lease, false, false, false))
                 .thenAccept(applied -> acknowledged.add(key));

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.pinwheel.etcd.embedded.SettableClock;
 import dev.pinwheel.etcd.embedded.cluster.members.Member;
 import dev.pinwheel.etcd.embedded.cluster.members.Membership;
-import dev.pinwheel.etcd.embedded.state.v2.Bytes;
+import dev.pinwheel.etcd.embedded.state.Bytes;
 import dev.pinwheel.etcd.embedded.state.v3.Compaction;
 import dev.pinwheel.etcd.embedded.state.v3.LeaseGrant;
 import dev.pinwheel.etcd.embedded.state.v3.Put;
@@ -18,6 +18,7 @@ import dev.pinwheel.etcd.embedded.state.v3.SortOrder;
 import dev.pinwheel.etcd.embedded.state.v3.SortTarget;
 import dev.pinwheel.etcd.embedded.state.v3.WatchMessage;
 import dev.pinwheel.etcd.embedded.state.v3.WatchRequest;
+import dev.pinwheel.etcd.embedded.version.EtcdVersion;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,7 +40,8 @@ final class V3ReplicaTest {
                     .toList()),
             clock,
             new Timeouts(REQUEST_TIMEOUT, Duration.ofNanos(1), Duration.ZERO),
-            (delay, task) -> tasks.add(new ScheduledTask(delay, task)));
+            (delay, task) -> tasks.add(new ScheduledTask(delay, task)),
+            EtcdVersion.V3_6);
 
     private record ScheduledTask(Duration delay, Runnable task) {}
 

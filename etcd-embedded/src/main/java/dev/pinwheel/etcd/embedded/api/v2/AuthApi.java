@@ -6,7 +6,7 @@ import dev.pinwheel.etcd.embedded.api.v2.auth.Role;
 import dev.pinwheel.etcd.embedded.api.v2.auth.User;
 import dev.pinwheel.etcd.embedded.api.v2.auth.UserChange;
 import dev.pinwheel.etcd.embedded.cluster.Replica;
-import dev.pinwheel.etcd.embedded.state.v2.Bytes;
+import dev.pinwheel.etcd.embedded.state.Bytes;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

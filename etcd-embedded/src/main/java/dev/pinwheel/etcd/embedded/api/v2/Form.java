@@ -1,6 +1,6 @@
 package dev.pinwheel.etcd.embedded.api.v2;
 
-import dev.pinwheel.etcd.embedded.state.v2.Bytes;
+import dev.pinwheel.etcd.embedded.state.Bytes;
 import dev.pinwheel.etcd.embedded.state.v2.KeysErrorCode;
 import dev.pinwheel.etcd.embedded.state.v2.KeysException;
 import java.util.Collections;
@@ -101,9 +101,6 @@ final class Form {
             throw unreadable("mime: no media type");
         }
         if (type.group(1).equalsIgnoreCase(FORM_TYPE)) {
-            if (request.bodyError().isPresent()) {
-                throw unreadable(request.bodyError().get());
-            }
             String body = request.body().octets();
             if (body.length() > MAX_BODY) {
                 throw unreadable("http: POST too large");

@@ -1,6 +1,10 @@
 package dev.pinwheel.etcd.embedded.api.v2;
 
-import dev.pinwheel.etcd.embedded.state.v2.Bytes;
+import dev.pinwheel.etcd.embedded.state.Bytes;
+import java.nio.ByteBuffer;
+import java.nio.CharBuffer;
+import java.nio.charset.CharsetDecoder;
+import java.nio.charset.StandardCharsets;
 
 /** Writes JSON with the same bytes as etcd: without spaces, and with Go's escapes. */
 final class JsonWriter {
@@ -42,15 +46,15 @@ final class JsonWriter {
     JsonWriter text(Bytes value) {
         comma();
         json.append('"');
-        String octets = value.octets();
-        for (int i = 0; i < octets.length(); ) {
-            int length = Utf8.lengthAt(octets, i);
-            if (length == 0) {
-                json.append("\\ufffd");
-                i++;
-            } else {
-                codePoint(Utf8.codePointAt(octets, i, length));
-                i += length;
+        ByteBuffer in = ByteBuffer.wrap(value.toByteArray());
+        CharBuffer valid = CharBuffer.allocate(in.remaining());
+        CharsetDecoder utf8 = StandardCharsets.UTF_8.newDecoder();
+        while (in.hasRemaining()) {
+            boolean isInvalid = utf8.decode(in, valid.clear(), true).isError();
+            valid.flip().codePoints().forEach(this::codePoint);
+            if (isInvalid) {
+                in.get(); // The JDK would replace the whole sequence, but etcd replaces each byte.
+                escape(0xfffd);
             }
         }
         json.append('"');

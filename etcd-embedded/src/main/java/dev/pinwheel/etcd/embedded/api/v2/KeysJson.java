@@ -1,6 +1,6 @@
 package dev.pinwheel.etcd.embedded.api.v2;
 
-import dev.pinwheel.etcd.embedded.state.v2.Bytes;
+import dev.pinwheel.etcd.embedded.state.Bytes;
 import dev.pinwheel.etcd.embedded.state.v2.Event;
 import dev.pinwheel.etcd.embedded.state.v2.Key;
 import dev.pinwheel.etcd.embedded.state.v2.KeysError;

@@ -1,7 +1,7 @@
 package dev.pinwheel.etcd.embedded.api.v2;
 
 import dev.pinwheel.etcd.embedded.control.RequestRecord;
-import dev.pinwheel.etcd.embedded.state.v2.Bytes;
+import dev.pinwheel.etcd.embedded.state.Bytes;
 import java.util.Optional;
 
 /**
@@ -9,7 +9,6 @@ import java.util.Optional;
  *
  * @param target path and query, one character per byte
  * @param certificateName the common name in the client's certificate
- * @param bodyError why the rest of the body cannot be read; empty for a valid body
  */
 record Request(
         String method,
@@ -18,20 +17,11 @@ record Request(
         Optional<String> authorization,
         Optional<String> certificateName,
         Bytes body,
-        Optional<String> bodyError,
         RequestRecord record) {
 
     /** A request that is not in the journal. */
     Request(String method, String target, Optional<String> contentType, Optional<String> authorization, Bytes body) {
-        this(
-                method,
-                target,
-                contentType,
-                authorization,
-                Optional.empty(),
-                body,
-                Optional.empty(),
-                RequestRecord.unrecorded());
+        this(method, target, contentType, authorization, Optional.empty(), body, RequestRecord.unrecorded());
     }
 
     boolean isHead() {

@@ -2,6 +2,7 @@ package dev.pinwheel.etcd.embedded.api.v2;
 
 import dev.pinwheel.etcd.embedded.control.ActiveFaults;
 import dev.pinwheel.etcd.embedded.control.FaultHit;
+import dev.pinwheel.etcd.embedded.control.RequestJournal;
 import dev.pinwheel.etcd.embedded.control.RequestRecord;
 import dev.pinwheel.etcd.embedded.wire.server.Handler;
 import dev.pinwheel.etcd.embedded.wire.server.ServerConnection;
@@ -9,7 +10,6 @@ import dev.pinwheel.etcd.embedded.wire.server.ServerExchange;
 import dev.pinwheel.etcd.embedded.wire.server.ServerRequest;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /** Records the requests of one member, executes them and sends the responses, unless a fault applies. */
@@ -19,10 +19,10 @@ final class RequestHandler implements Handler {
     private final ActiveFaults faults;
     private final V2Api api;
 
-    RequestHandler(MemberConfig config, V2Api api) {
-        this.member = config.name();
-        this.recorder = new RequestRecorder(config.name(), config.journal());
-        this.faults = config.faults();
+    RequestHandler(String member, RequestJournal journal, ActiveFaults faults, V2Api api) {
+        this.member = member;
+        this.recorder = new RequestRecorder(member, journal);
+        this.faults = faults;
         this.api = api;
     }
 
@@ -67,9 +67,10 @@ final class RequestHandler implements Handler {
         }
     }
 
+    @SuppressWarnings("FutureReturnValueIgnored") // The response never fails; it times out.
     private static void await(Response response, ServerConnection connection, Consumer<Response.Ready> onResponse) {
         if (response instanceof PendingResponse pending) {
-            CompletableFuture<Void> unused = pending.response()
+            pending.response()
                     .thenAccept(later -> onServerThread(connection, () -> await(later, connection, onResponse)));
             connection.schedule(pending.timeout(), () -> pending.response().complete(pending.onTimeout()));
         } else {

@@ -1,10 +1,10 @@
 package dev.pinwheel.etcd.embedded.api.v2;
 
-import dev.pinwheel.etcd.embedded.api.v2.auth.CommonName;
+import dev.pinwheel.etcd.embedded.api.CommonName;
 import dev.pinwheel.etcd.embedded.control.RequestJournal;
 import dev.pinwheel.etcd.embedded.control.RequestRecord;
 import dev.pinwheel.etcd.embedded.request.ReceivedRequest;
-import dev.pinwheel.etcd.embedded.state.v2.Bytes;
+import dev.pinwheel.etcd.embedded.state.Bytes;
 import dev.pinwheel.etcd.embedded.state.v2.KeysException;
 import dev.pinwheel.etcd.embedded.wire.server.ServerConnection;
 import dev.pinwheel.etcd.embedded.wire.server.ServerRequest;
@@ -35,7 +35,6 @@ record RequestRecorder(String member, RequestJournal journal) {
                 received.headers().first("Authorization"),
                 connection.clientCertificate().flatMap(CommonName::of),
                 body,
-                received.bodyError(),
                 record);
     }
 

@@ -1,9 +1,11 @@
 package dev.pinwheel.etcd.embedded.api.v2;
 
-import dev.pinwheel.etcd.embedded.api.v3.V3Api;
 import dev.pinwheel.etcd.embedded.cluster.Replica;
 import dev.pinwheel.etcd.embedded.cluster.members.Member;
+import dev.pinwheel.etcd.embedded.control.ActiveFaults;
+import dev.pinwheel.etcd.embedded.control.RequestJournal;
 import dev.pinwheel.etcd.embedded.version.EtcdVersion;
+import dev.pinwheel.etcd.embedded.wire.server.Handler;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.LongConsumer;
@@ -12,34 +14,26 @@ import java.util.stream.Stream;
 /** Maps each request of a member to its response. Thread-safe. */
 public final class V2Api {
     private final Replica replica;
-    private final V3Api v3;
     private final EtcdVersion version;
     private final List<Route> routes;
 
     /** Creates the API of one member. Calls {@code onRemoval} with the id of a member that a client removes. */
     public V2Api(V2Cluster cluster, Member self, LongConsumer onRemoval) {
         this.replica = cluster.replication().replica(self.id());
-        this.v3 = new V3Api(cluster.v3(), self.id(), onRemoval);
-        this.version = cluster.v3().version();
+        this.version = cluster.version();
         OperationsApi operations = new OperationsApi(replica, version);
         List<Route> common = List.of(
                 Route.exact("/version", "GET", (request, path) -> version()),
                 Route.exact("/health", "GET", operations::health),
-                Route.exact("/metrics", Route.ANY_METHOD, operations::metrics),
-                Route.exact("/debug/vars", "GET", operations::variables),
-                Route.exact("/config/local/log", "PUT", operations::logLevel));
+                Route.exact("/metrics", Route.ANY_METHOD, operations::metrics));
         this.routes = cluster.servesV2()
                 ? Stream.concat(v2(cluster, self, onRemoval), common.stream()).toList()
                 : common;
     }
 
-    /** Returns the handler of the gRPC calls. */
-    V3Api v3() {
-        return v3;
-    }
-
-    EtcdVersion etcdVersion() {
-        return version;
+    /** Returns a handler that records the requests of clients, and applies faults to them. */
+    public Handler handler(String name, RequestJournal journal, ActiveFaults faults) {
+        return new RequestHandler(name, journal, faults, this);
     }
 
     /** Returns whether the member has found a leader since its start. It answers nothing before that. */

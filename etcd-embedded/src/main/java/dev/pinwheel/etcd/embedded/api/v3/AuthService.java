@@ -1,18 +1,18 @@
 package dev.pinwheel.etcd.embedded.api.v3;
 
-import dev.pinwheel.etcd.embedded.api.v2.auth.Password;
+import dev.pinwheel.etcd.embedded.api.Password;
 import dev.pinwheel.etcd.embedded.api.v3.auth.AccessCheck;
 import dev.pinwheel.etcd.embedded.api.v3.auth.Accounts;
 import dev.pinwheel.etcd.embedded.api.v3.auth.Permission;
 import dev.pinwheel.etcd.embedded.api.v3.status.EtcdError;
-import dev.pinwheel.etcd.embedded.state.v2.Bytes;
 import dev.pinwheel.etcd.embedded.version.EtcdVersion;
-import dev.pinwheel.etcd.embedded.wire.proto.ProtoReader;
+import dev.pinwheel.etcd.embedded.wire.proto.ProtoMessage;
 import dev.pinwheel.etcd.embedded.wire.proto.ProtoWriter;
 import dev.pinwheel.etcd.embedded.wire.proto.ProtoWriter.Content;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** Logs users in, and manages users and roles. */
@@ -27,48 +27,38 @@ final class AuthService {
         this.changes = changes;
     }
 
-    /** A change of the accounts by a request whose first two fields are texts. */
-    private interface Change {
-        void apply(String first, String second);
-    }
-
     void addTo(Methods methods) {
         methods.service("etcdserverpb.Auth")
-                .unary("AuthEnable", change((first, second) -> accounts.enable()))
-                .unary("AuthDisable", change((first, second) -> accounts.disable()))
+                .unary("AuthEnable", change(request -> accounts.enable()))
+                .unary("AuthDisable", change(request -> accounts.disable()))
                 .unarySince(EtcdVersion.V3_5, "AuthStatus", this::status)
                 .unary("Authenticate", this::authenticate)
-                .unary("UserAdd", this::addUser)
+                .unary("UserAdd", change(this::addUser))
                 .unary("UserGet", this::user)
                 .unary("UserList", (call, request) -> list(call, accounts::users))
-                .unary("UserDelete", change((name, second) -> accounts.removeUser(name)))
-                .unary("UserChangePassword", change(this::changePassword))
-                .unary("UserGrantRole", change(accounts::grantRole))
-                .unary("UserRevokeRole", change(accounts::revokeRole))
-                .unary("RoleAdd", change((name, second) -> accounts.addRole(name)))
+                .unary("UserDelete", change(request -> accounts.removeUser(request.text(1))))
+                .unary("UserChangePassword", change(request -> changePassword(request.text(1), request.text(2))))
+                .unary("UserGrantRole", change(request -> accounts.grantRole(request.text(1), request.text(2))))
+                .unary("UserRevokeRole", change(request -> accounts.revokeRole(request.text(1), request.text(2))))
+                .unary("RoleAdd", change(request -> accounts.addRole(request.text(1))))
                 .unary("RoleGet", this::role)
                 .unary("RoleList", (call, request) -> list(call, accounts::roles))
-                .unary("RoleDelete", change((name, second) -> accounts.removeRole(name)))
-                .unary("RoleGrantPermission", this::grantPermission)
-                .unary("RoleRevokePermission", this::revokePermission);
+                .unary("RoleDelete", change(request -> accounts.removeRole(request.text(1))))
+                .unary("RoleGrantPermission", change(this::grantPermission))
+                .unary("RoleRevokePermission", change(this::revokePermission));
     }
 
-    private Methods.Unary change(Change change) {
+    private Methods.Unary change(Consumer<ProtoMessage> change) {
         return (call, request) -> {
-            String[] texts = texts(request);
-            return change(call, () -> change.apply(texts[1], texts[2]));
+            call.access().requireRoot();
+            return changes.apply(call, () -> {
+                change.accept(request);
+                return response -> response.message(1, member.header());
+            });
         };
     }
 
-    private CompletableFuture<Content> change(Call call, Runnable change) {
-        call.access().requireRoot();
-        return changes.apply(call, () -> {
-            change.run();
-            return response -> response.message(1, member.header());
-        });
-    }
-
-    private CompletableFuture<Content> status(Call call, ProtoReader request) {
+    private CompletableFuture<Content> status(Call call, ProtoMessage request) {
         AccessCheck access = call.access();
         if (!member.isAtLeast(EtcdVersion.V3_7)) {
             access.requireRoot();
@@ -80,33 +70,20 @@ final class AuthService {
                         .number(3, accounts.revision()));
     }
 
-    private CompletableFuture<Content> authenticate(Call call, ProtoReader request) {
-        String[] texts = texts(request);
+    private CompletableFuture<Content> authenticate(Call call, ProtoMessage request) {
         if (!member.isAtLeast(EtcdVersion.V3_5)) {
-            AccessCheck unused = call.access(); // Refuses an invalid token, as old versions do.
+            call.access(); // Refuses an invalid token, as old versions do.
         }
         return changes.read(call, () -> {
-            String token =
-                    accounts.logIn(texts[1], texts[2], member.cluster().clock().instant());
+            String token = accounts.logIn(
+                    request.text(1), request.text(2), member.cluster().clock().instant());
             return response -> response.message(1, member.header()).text(2, token);
         });
     }
 
-    private CompletableFuture<Content> addUser(Call call, ProtoReader request) {
-        String name = "";
-        String password = "";
-        boolean hasPassword = true;
-        while (request.next()) {
-            switch (request.field()) {
-                case 1 -> name = request.text();
-                case 2 -> password = request.text();
-                case 3 -> hasPassword = !hasFlag(request.message());
-                default -> {}
-            }
-        }
-        String newName = name;
-        Optional<String> newPassword = hasPassword ? Optional.of(password) : Optional.empty();
-        return change(call, () -> accounts.addUser(newName, newPassword));
+    private void addUser(ProtoMessage request) {
+        boolean hasNoPassword = request.message(3).flag(1);
+        accounts.addUser(request.text(1), hasNoPassword ? Optional.empty() : Optional.of(request.text(2)));
     }
 
     /** From 3.5 on, an empty password is none. */
@@ -115,14 +92,14 @@ final class AuthService {
         accounts.changePassword(user, isNone ? Password.NONE : Password.of(password));
     }
 
-    private CompletableFuture<Content> user(Call call, ProtoReader request) {
-        String name = texts(request)[1];
+    private CompletableFuture<Content> user(Call call, ProtoMessage request) {
+        String name = request.text(1);
         call.access().requireUser(name);
         return changes.read(call, () -> list(accounts.rolesOf(name)));
     }
 
-    private CompletableFuture<Content> role(Call call, ProtoReader request) {
-        String name = texts(request)[1];
+    private CompletableFuture<Content> role(Call call, ProtoMessage request) {
+        String name = request.text(1);
         call.access().requireRole(name);
         return changes.read(call, () -> {
             List<Permission> permissions = member.isAtLeast(EtcdVersion.V3_6)
@@ -147,81 +124,23 @@ final class AuthService {
         };
     }
 
-    private CompletableFuture<Content> grantPermission(Call call, ProtoReader request) {
-        String role = "";
-        Optional<Permission> permission = Optional.empty();
-        while (request.next()) {
-            switch (request.field()) {
-                case 1 -> role = request.text();
-                case 2 -> permission = Optional.of(permission(request.message()));
-                default -> {}
-            }
+    private void grantPermission(ProtoMessage request) {
+        if (!request.has(2)) {
+            throw EtcdError.PERMISSION_NOT_GIVEN.exception();
         }
-        String roleName = role;
-        Optional<Permission> given = permission;
-        return change(call, () -> {
-            Permission granted = given.orElseThrow(EtcdError.PERMISSION_NOT_GIVEN::exception);
-            if (!granted.isValid() && member.isAtLeast(EtcdVersion.V3_5)) {
-                throw EtcdError.INVALID_AUTH_MANAGEMENT.exception();
-            }
-            accounts.grantPermission(roleName, granted);
-        });
+        ProtoMessage given = request.message(2);
+        Permission permission = new Permission(given.choice(1), given.bytes(2), given.bytes(3));
+        if (!permission.isValid() && member.isAtLeast(EtcdVersion.V3_5)) {
+            throw EtcdError.INVALID_AUTH_MANAGEMENT.exception();
+        }
+        accounts.grantPermission(request.text(1), permission);
     }
 
-    private CompletableFuture<Content> revokePermission(Call call, ProtoReader request) {
-        String role = "";
-        Bytes key = Bytes.EMPTY;
-        Bytes rangeEnd = Bytes.EMPTY;
-        while (request.next()) {
-            switch (request.field()) {
-                case 1 -> role = request.text();
-                case 2 -> key = request.bytes();
-                case 3 -> rangeEnd = request.bytes();
-                default -> {}
-            }
-        }
-        Permission revoked = new Permission(0, key, rangeEnd);
-        String roleName = role;
-        return change(call, () -> accounts.revokePermission(roleName, revoked.key(), revoked.rangeEnd()));
-    }
-
-    private static Permission permission(ProtoReader message) {
-        int type = 0;
-        Bytes key = Bytes.EMPTY;
-        Bytes rangeEnd = Bytes.EMPTY;
-        while (message.next()) {
-            switch (message.field()) {
-                case 1 -> type = message.choice();
-                case 2 -> key = message.bytes();
-                case 3 -> rangeEnd = message.bytes();
-                default -> {}
-            }
-        }
-        return new Permission(type, key, rangeEnd);
+    private void revokePermission(ProtoMessage request) {
+        accounts.revokePermission(request.text(1), request.bytes(2), request.bytes(3));
     }
 
     private static void write(ProtoWriter message, Permission permission) {
         message.number(1, permission.type()).bytes(2, permission.key()).bytes(3, permission.rangeEnd());
-    }
-
-    private static boolean hasFlag(ProtoReader message) {
-        boolean flag = false;
-        while (message.next()) {
-            if (message.field() == 1) {
-                flag = message.flag();
-            }
-        }
-        return flag;
-    }
-
-    /** Returns the values of the fields 1 and 2. */
-    private static String[] texts(ProtoReader message) {
-        String[] values = {"", "", ""};
-        while (message.next()) {
-            if (message.field() < values.length) {
-                values[message.field()] = message.text();
-            }
-        }
-        return values;
     }
 }

@@ -1,9 +1,8 @@
 package dev.pinwheel.etcd.embedded.api.v3;
 
-import dev.pinwheel.etcd.embedded.api.v2.auth.CommonName;
+import dev.pinwheel.etcd.embedded.api.CommonName;
 import dev.pinwheel.etcd.embedded.api.v3.auth.AccessCheck;
 import dev.pinwheel.etcd.embedded.api.v3.auth.Accounts;
-import dev.pinwheel.etcd.embedded.api.v3.auth.Caller;
 import dev.pinwheel.etcd.embedded.control.RequestRecord;
 import dev.pinwheel.etcd.embedded.request.Headers;
 import dev.pinwheel.etcd.embedded.version.EtcdVersion;
@@ -23,6 +22,7 @@ final class Call {
     private static final String BEARER = "Bearer ";
 
     private final GrpcCall grpc;
+    private final FaultyCall responses;
     private final V3Member member;
     private final List<Runnable> onEnd = new ArrayList<>();
     private Runnable onIdle = () -> {};
@@ -30,8 +30,9 @@ final class Call {
     private int messageSize;
     private boolean ended;
 
-    Call(GrpcCall grpc, V3Member member) {
+    Call(GrpcCall grpc, FaultyCall responses, V3Member member) {
         this.grpc = grpc;
+        this.responses = responses;
         this.member = member;
     }
 
@@ -46,6 +47,10 @@ final class Call {
         return record;
     }
 
+    String method() {
+        return grpc.method();
+    }
+
     int messageSize() {
         return messageSize;
     }
@@ -57,14 +62,13 @@ final class Call {
         Optional<String> token = metadata.first("token").or(() -> metadata.first("authorization"));
         boolean checksToken = accounts.isEnabled() || !member.isAtLeast(EtcdVersion.V3_5);
         if (token.isPresent() && checksToken) {
-            return new AccessCheck(accounts, identify(token.get()));
+            return new AccessCheck(accounts, Optional.of(identify(token.get())));
         }
         return new AccessCheck(
                 accounts,
                 grpc.connection()
                         .clientCertificate()
-                        .map(certificate -> Caller.of(CommonName.of(certificate).orElse("")))
-                        .orElse(Caller.NONE));
+                        .map(certificate -> CommonName.of(certificate).orElse("")));
     }
 
     /** Returns whether the client wants an error instead of old data. */
@@ -77,8 +81,9 @@ final class Call {
         await(result, action, this::fail);
     }
 
+    @SuppressWarnings("FutureReturnValueIgnored") // The callback handles failures.
     <T> void await(CompletableFuture<T> result, Consumer<T> action, Consumer<Throwable> onFailure) {
-        CompletableFuture<T> unused = result.whenComplete((value, failure) -> schedule(Duration.ZERO, () -> {
+        result.whenComplete((value, failure) -> schedule(Duration.ZERO, () -> {
             if (failure == null) {
                 action.accept(value);
             } else {
@@ -136,7 +141,13 @@ final class Call {
     void send(Content message) {
         record.changedNothing();
         record.answered(GrpcStatus.OK.code());
-        grpc.send(ProtoWriter.encode(message));
+        responses.send(ProtoWriter.encode(message));
+    }
+
+    /** Sends the only message of the response, and ends the call. */
+    void respond(Content message) {
+        send(message);
+        end();
     }
 
     void end() {
@@ -153,7 +164,7 @@ final class Call {
     }
 
     void end(GrpcStatus status) {
-        grpc.end(status);
+        responses.end(status);
         ended();
     }
 
@@ -165,7 +176,7 @@ final class Call {
         }
     }
 
-    private Caller identify(String token) {
+    private String identify(String token) {
         boolean hasPrefix = token.startsWith(BEARER) && member.isAtLeast(EtcdVersion.V3_5);
         return member.cluster()
                 .accounts()

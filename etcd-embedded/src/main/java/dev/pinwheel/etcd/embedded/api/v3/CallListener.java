@@ -5,7 +5,8 @@ import dev.pinwheel.etcd.embedded.control.RequestRecord;
 import dev.pinwheel.etcd.embedded.state.v3.RequestError;
 import dev.pinwheel.etcd.embedded.state.v3.RequestException;
 import dev.pinwheel.etcd.embedded.wire.grpc.GrpcListener;
-import dev.pinwheel.etcd.embedded.wire.proto.ProtoReader;
+import dev.pinwheel.etcd.embedded.wire.grpc.GrpcStatus;
+import dev.pinwheel.etcd.embedded.wire.proto.ProtoMessage;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Optional;
@@ -17,10 +18,8 @@ final class CallListener implements GrpcListener {
     /** What a waiting message takes besides its content. */
     private static final int OVERHEAD = 128;
 
-    private static final int RESOURCE_EXHAUSTED = 8;
-
     private final Call call;
-    private final FaultyCall grpc;
+    private final FaultyCall faults;
     private final V3Member member;
     private final Methods.Method method;
     private final CallRecorder recorder;
@@ -28,9 +27,9 @@ final class CallListener implements GrpcListener {
     private int waitingBytes;
     private Optional<Methods.Messages> service = Optional.empty();
 
-    CallListener(Call call, FaultyCall grpc, V3Member member, Methods.Method method, CallRecorder recorder) {
+    CallListener(Call call, FaultyCall faults, V3Member member, Methods.Method method, CallRecorder recorder) {
         this.call = call;
-        this.grpc = grpc;
+        this.faults = faults;
         this.member = member;
         this.method = method;
         this.recorder = recorder;
@@ -61,7 +60,7 @@ final class CallListener implements GrpcListener {
 
     @Override
     public void cancelled() {
-        grpc.ended();
+        faults.ended();
         call.ended();
     }
 
@@ -81,7 +80,8 @@ final class CallListener implements GrpcListener {
         if (waitingBytes > MAX_WAITING_BYTES) {
             waiting.clear();
             call.fail(EtcdError.exception(
-                    RESOURCE_EXHAUSTED, "too many messages of this call wait; read the responses before sending more"));
+                    GrpcStatus.RESOURCE_EXHAUSTED,
+                    "too many messages of this call wait; read the responses before sending more"));
         }
     }
 
@@ -94,14 +94,14 @@ final class CallListener implements GrpcListener {
     }
 
     private void receive(byte[] message) {
-        RequestRecord record = recorder.record(grpc.method(), message);
+        RequestRecord record = recorder.record(call.method(), message);
         call.received(record, message.length);
-        if (grpc.failsInstead(record)) {
+        if (faults.failsInstead(record)) {
             return;
         }
         try {
-            Learners.check(member, grpc.method(), message);
-            service.orElseThrow().receive(new ProtoReader(message));
+            Learners.check(member, call.method(), message);
+            service.orElseThrow().receive(new ProtoMessage(message));
         } catch (RequestException refused) {
             call.fail(refused);
         }

@@ -3,14 +3,13 @@ package dev.pinwheel.etcd.embedded.api.v3;
 import dev.pinwheel.etcd.embedded.control.RequestJournal;
 import dev.pinwheel.etcd.embedded.control.RequestRecord;
 import dev.pinwheel.etcd.embedded.request.ReceivedRequest;
-import dev.pinwheel.etcd.embedded.state.v2.Bytes;
 import dev.pinwheel.etcd.embedded.state.v3.DeleteRange;
 import dev.pinwheel.etcd.embedded.state.v3.Put;
 import dev.pinwheel.etcd.embedded.state.v3.RequestException;
 import dev.pinwheel.etcd.embedded.state.v3.Transaction;
 import dev.pinwheel.etcd.embedded.state.v3.TxnOperation;
 import dev.pinwheel.etcd.embedded.wire.proto.MalformedMessageException;
-import dev.pinwheel.etcd.embedded.wire.proto.ProtoReader;
+import dev.pinwheel.etcd.embedded.wire.proto.ProtoMessage;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -42,9 +41,10 @@ record CallRecorder(String member, RequestJournal journal) {
     private static Map<String, String> parameters(String method, byte[] message) {
         try {
             return switch (method) {
-                case "etcdserverpb.KV/Txn" -> ofTransaction(KvRequests.transaction(new ProtoReader(message)));
-                case "etcdserverpb.Watch/Watch" -> ofWatch(new ProtoReader(message));
-                default -> read(new ProtoReader(message), FIELDS.getOrDefault(method, List.of()));
+                case "etcdserverpb.KV/Txn" -> ofTransaction(KvRequests.transaction(new ProtoMessage(message)));
+                case "etcdserverpb.Watch/Watch" ->
+                    read(new ProtoMessage(message).message(1), List.of("key", "rangeEnd"));
+                default -> read(new ProtoMessage(message), FIELDS.getOrDefault(method, List.of()));
             };
         } catch (MalformedMessageException | RequestException refused) {
             return Map.of();
@@ -69,23 +69,13 @@ record CallRecorder(String member, RequestJournal journal) {
                 : Stream.empty();
     }
 
-    private static Map<String, String> ofWatch(ProtoReader message) {
-        while (message.next()) {
-            if (message.field() == 1) {
-                return read(message.message(), List.of("key", "rangeEnd"));
-            }
-        }
-        return Map.of();
-    }
-
-    private static Map<String, String> read(ProtoReader message, List<String> names) {
+    private static Map<String, String> read(ProtoMessage message, List<String> names) {
         Map<String, String> parameters = new HashMap<>();
-        while (message.next()) {
-            if (message.field() <= names.size()) {
-                String name = names.get(message.field() - 1);
+        for (int field = 1; field <= names.size(); field++) {
+            if (message.has(field)) {
+                String name = names.get(field - 1);
                 boolean isNumber = name.equals("lease") || name.equals("ttl");
-                Bytes text = isNumber ? Bytes.utf8(Long.toString(message.number())) : message.bytes();
-                parameters.put(name, text.toString());
+                parameters.put(name, isNumber ? Long.toString(message.number(field)) : message.text(field));
             }
         }
         return parameters;

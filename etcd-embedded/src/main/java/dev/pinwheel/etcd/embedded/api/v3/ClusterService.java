@@ -6,10 +6,9 @@ import dev.pinwheel.etcd.embedded.cluster.members.Membership;
 import dev.pinwheel.etcd.embedded.cluster.members.MembershipException;
 import dev.pinwheel.etcd.embedded.cluster.members.PeerUrls;
 import dev.pinwheel.etcd.embedded.version.EtcdVersion;
-import dev.pinwheel.etcd.embedded.wire.proto.ProtoReader;
+import dev.pinwheel.etcd.embedded.wire.proto.ProtoMessage;
 import dev.pinwheel.etcd.embedded.wire.proto.ProtoWriter.Content;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -45,9 +44,6 @@ final class ClusterService {
         Optional<Member> apply() throws MembershipException;
     }
 
-    /** The fields of all requests of this service. */
-    private record Request(long id, List<String> peerUrls, boolean flag) {}
-
     void addTo(Methods methods) {
         methods.service("etcdserverpb.Cluster")
                 .unary("MemberList", this::list)
@@ -55,21 +51,16 @@ final class ClusterService {
                 .unary("MemberRemove", this::remove)
                 .unary("MemberUpdate", this::update)
                 .unary("MemberPromote", (call, request) -> {
-                    Request promotion = byId(request);
+                    long id = request.number(1);
                     return change(call, () -> {
-                        members.promote(promotion.id());
+                        members.promote(id);
                         return Optional.empty();
                     });
                 });
     }
 
-    private CompletableFuture<Content> list(Call call, ProtoReader request) {
-        boolean isLinearizable = false;
-        while (request.next()) {
-            if (request.field() == 1) {
-                isLinearizable = request.flag();
-            }
-        }
+    private CompletableFuture<Content> list(Call call, ProtoMessage request) {
+        boolean isLinearizable = request.flag(1);
         if (!member.isAtLeast(EtcdVersion.V3_5)) {
             return CompletableFuture.completedFuture(response(Optional.empty()));
         }
@@ -79,31 +70,20 @@ final class ClusterService {
                 : CompletableFuture.completedFuture(response(Optional.empty()));
     }
 
-    private CompletableFuture<Content> add(Call call, ProtoReader request) {
-        List<String> urls = new ArrayList<>();
-        boolean isLearner = false;
-        while (request.next()) {
-            switch (request.field()) {
-                case 1 -> urls.add(request.text());
-                case 2 -> isLearner = request.flag();
-                default -> {}
-            }
-        }
-        Request addition = new Request(0, valid(urls), isLearner);
+    private CompletableFuture<Content> add(Call call, ProtoMessage request) {
+        List<String> urls = valid(request.texts(1));
+        boolean isLearner = request.flag(2);
         Instant now = member.cluster().clock().instant();
         return change(call, () -> {
             if (member.replica().leader().isEmpty() || !member.replica().isFullyConnected()) {
                 throw EtcdError.UNHEALTHY_CLUSTER.exception();
             }
-            return Optional.of(
-                    addition.flag()
-                            ? members.addLearner(addition.peerUrls(), now)
-                            : members.add(addition.peerUrls(), now));
+            return Optional.of(isLearner ? members.addLearner(urls, now) : members.add(urls, now));
         });
     }
 
-    private CompletableFuture<Content> remove(Call call, ProtoReader request) {
-        long id = byId(request).id();
+    private CompletableFuture<Content> remove(Call call, ProtoMessage request) {
+        long id = request.number(1);
         return change(call, () -> {
             if (members.find(id).isPresent()
                     && members.canRemove(id)
@@ -116,14 +96,14 @@ final class ClusterService {
         });
     }
 
-    private CompletableFuture<Content> update(Call call, ProtoReader request) {
-        Request update = byId(request);
+    private CompletableFuture<Content> update(Call call, ProtoMessage request) {
+        long id = request.number(1);
         // A real cluster accepts invalid URLs, and then its members fail.
-        List<String> urls = valid(update.peerUrls());
+        List<String> urls = valid(request.texts(2));
         return change(call, () -> {
-            members.update(update.id(), urls);
+            members.update(id, urls);
             if (!member.isAtLeast(EtcdVersion.V3_5)) {
-                members.hideLearner(update.id()); // A bug of old versions.
+                members.hideLearner(id); // A bug of old versions.
             }
             return Optional.empty();
         });
@@ -159,19 +139,6 @@ final class ClusterService {
             member.clientUrls().forEach(url -> message.item(4, url));
             message.flag(5, member.isLearner());
         };
-    }
-
-    private static Request byId(ProtoReader message) {
-        long id = 0;
-        List<String> urls = new ArrayList<>();
-        while (message.next()) {
-            switch (message.field()) {
-                case 1 -> id = message.number();
-                case 2 -> urls.add(message.text());
-                default -> {}
-            }
-        }
-        return new Request(id, urls, false);
     }
 
     private static List<String> valid(List<String> urls) {

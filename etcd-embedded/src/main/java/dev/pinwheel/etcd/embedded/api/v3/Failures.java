@@ -9,10 +9,8 @@ import java.util.concurrent.CompletionException;
 
 /** Converts exceptions to the statuses that clients see. */
 final class Failures {
-    private static final int UNKNOWN = 2;
-    private static final int INTERNAL = 13;
     /** The request may have been applied: cancelled, unknown, deadline exceeded, aborted, internal, unavailable. */
-    private static final Set<Integer> UNCERTAIN = Set.of(1, UNKNOWN, 4, 10, INTERNAL, 14);
+    private static final Set<Integer> UNCERTAIN = Set.of(1, GrpcStatus.UNKNOWN, 4, 10, GrpcStatus.INTERNAL, 14);
 
     private Failures() {}
 
@@ -27,18 +25,13 @@ final class Failures {
             return new GrpcStatus(refused.error().grpcCode(), refused.error().text());
         }
         if (failure instanceof MalformedMessageException malformed) {
-            return new GrpcStatus(INTERNAL, "grpc: error unmarshalling request: " + malformed.text());
+            return new GrpcStatus(GrpcStatus.INTERNAL, "grpc: error unmarshalling request: " + malformed.text());
         }
-        return new GrpcStatus(UNKNOWN, "the embedded etcd has failed, please report this: " + failure);
+        return new GrpcStatus(GrpcStatus.UNKNOWN, "the embedded etcd has failed, please report this: " + failure);
     }
 
     /** Returns whether a status proves that the request changed nothing. */
     static boolean isRefusal(GrpcStatus status) {
         return !UNCERTAIN.contains(status.code());
-    }
-
-    /** Returns the error as the services for locks and elections report it: always with the code 2. */
-    static GrpcStatus withoutCode(Throwable failure) {
-        return new GrpcStatus(UNKNOWN, status(failure).message());
     }
 }

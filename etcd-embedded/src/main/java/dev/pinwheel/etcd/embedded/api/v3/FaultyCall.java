@@ -4,18 +4,14 @@ import dev.pinwheel.etcd.embedded.control.ActiveFaults;
 import dev.pinwheel.etcd.embedded.control.FaultHit;
 import dev.pinwheel.etcd.embedded.control.RequestRecord;
 import dev.pinwheel.etcd.embedded.fault.Fault;
-import dev.pinwheel.etcd.embedded.request.Headers;
 import dev.pinwheel.etcd.embedded.wire.grpc.GrpcCall;
 import dev.pinwheel.etcd.embedded.wire.grpc.GrpcStatus;
-import dev.pinwheel.etcd.embedded.wire.server.ServerConnection;
-import dev.pinwheel.etcd.embedded.wire.server.ServerStream;
+import dev.pinwheel.etcd.embedded.wire.http2.ErrorCode;
 import java.time.Duration;
 import java.util.Optional;
 
-/** A gRPC call to which faults apply. Used on the server's thread only. */
-final class FaultyCall implements GrpcCall {
-    private static final int CANCEL = 8;
-
+/** Sends the responses of a gRPC call, unless a fault applies. Used on the server's thread only. */
+final class FaultyCall {
     private final GrpcCall call;
     private final ActiveFaults faults;
     private Optional<FaultHit> responseFault = Optional.empty();
@@ -48,68 +44,16 @@ final class FaultyCall implements GrpcCall {
         onEnd.run();
     }
 
-    @Override
-    public ServerConnection connection() {
-        return call.connection();
-    }
-
-    @Override
-    public String method() {
-        return call.method();
-    }
-
-    @Override
-    public Headers metadata() {
-        return call.metadata();
-    }
-
-    @Override
-    public Optional<Duration> timeout() {
-        return call.timeout();
-    }
-
-    @Override
-    public void schedule(Duration after, Runnable task) {
-        call.schedule(after, task);
-    }
-
-    @Override
-    public void send(byte[] message) {
+    void send(byte[] message) {
         if (!failsResponse(Optional.of(message))) {
             later(() -> call.send(message));
         }
     }
 
-    @Override
-    public boolean isCongested() {
-        return call.isCongested();
-    }
-
-    @Override
-    public void whenReady(Runnable task) {
-        call.whenReady(task);
-    }
-
-    @Override
-    public void end(GrpcStatus status) {
+    void end(GrpcStatus status) {
         if (!failsResponse(Optional.empty())) {
             later(() -> call.end(status));
         }
-    }
-
-    @Override
-    public void reset(int errorCode) {
-        call.reset(errorCode);
-    }
-
-    @Override
-    public void stall() {
-        call.stall();
-    }
-
-    @Override
-    public ServerStream stream() {
-        return call.stream();
     }
 
     private void respondInstead(FaultHit hit) {
@@ -125,10 +69,10 @@ final class FaultyCall implements GrpcCall {
         } else if (fault instanceof Fault.HugeBody huge) {
             RawResponse.send(call, huge);
         } else if (fault instanceof Fault.Garbage garbage) {
-            connection().writeRaw(RawResponse.octets(garbage.bytes()));
-            connection().close();
+            call.connection().writeRaw(RawResponse.octets(garbage.bytes()));
+            call.connection().close();
         } else {
-            connection().reset();
+            call.connection().reset();
         }
     }
 
@@ -145,17 +89,17 @@ final class FaultyCall implements GrpcCall {
             return false;
         }
         if (fault instanceof Fault.GoAway) {
-            connection().goAway();
+            call.connection().goAway();
             return false;
         }
         if (fault instanceof Fault.SlowDrip drip) {
-            connection().slowDown(drip.bytes(), drip.interval());
+            call.connection().slowDown(drip.bytes(), drip.interval());
             return false;
         }
         if (fault instanceof Fault.TruncateBody) {
             RawResponse.sendHalf(call, message.orElse(new byte[0]));
         } else if (fault instanceof Fault.ResetAfterApplying) {
-            connection().reset();
+            call.connection().reset();
         } else {
             if (fault instanceof Fault.StallInHead) {
                 RawResponse.sendHead(call);
@@ -167,14 +111,14 @@ final class FaultyCall implements GrpcCall {
 
     private void stall(FaultHit hit) {
         call.stall();
-        onEnd = hit.stall(() -> call.reset(CANCEL));
+        onEnd = hit.stall(() -> call.reset(ErrorCode.CANCEL));
     }
 
     private void later(Runnable send) {
         if (delay.isZero()) {
             send.run();
         } else {
-            connection().schedule(delay, send);
+            call.connection().schedule(delay, send);
         }
     }
 }

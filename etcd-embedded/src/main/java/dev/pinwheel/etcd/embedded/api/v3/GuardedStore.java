@@ -3,7 +3,7 @@ package dev.pinwheel.etcd.embedded.api.v3;
 import dev.pinwheel.etcd.embedded.api.v3.auth.AccessCheck;
 import dev.pinwheel.etcd.embedded.api.v3.status.EtcdError;
 import dev.pinwheel.etcd.embedded.cluster.Applied;
-import dev.pinwheel.etcd.embedded.state.v2.Bytes;
+import dev.pinwheel.etcd.embedded.state.Bytes;
 import dev.pinwheel.etcd.embedded.state.v3.Comparison;
 import dev.pinwheel.etcd.embedded.state.v3.DeleteRange;
 import dev.pinwheel.etcd.embedded.state.v3.LeaseGrant;

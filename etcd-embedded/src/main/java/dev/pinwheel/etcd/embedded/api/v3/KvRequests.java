@@ -1,6 +1,6 @@
 package dev.pinwheel.etcd.embedded.api.v3;
 
-import dev.pinwheel.etcd.embedded.state.v2.Bytes;
+import dev.pinwheel.etcd.embedded.state.Bytes;
 import dev.pinwheel.etcd.embedded.state.v3.Compaction;
 import dev.pinwheel.etcd.embedded.state.v3.Comparison;
 import dev.pinwheel.etcd.embedded.state.v3.DeleteRange;
@@ -13,10 +13,9 @@ import dev.pinwheel.etcd.embedded.state.v3.SortOrder;
 import dev.pinwheel.etcd.embedded.state.v3.SortTarget;
 import dev.pinwheel.etcd.embedded.state.v3.Transaction;
 import dev.pinwheel.etcd.embedded.state.v3.TxnOperation;
-import dev.pinwheel.etcd.embedded.wire.proto.ProtoReader;
+import dev.pinwheel.etcd.embedded.wire.proto.ProtoMessage;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 
 /** Decodes the requests of the KV service. */
 final class KvRequests {
@@ -25,150 +24,83 @@ final class KvRequests {
 
     private KvRequests() {}
 
-    static Range range(ProtoReader message) {
-        Bytes key = Bytes.EMPTY;
-        Bytes rangeEnd = Bytes.EMPTY;
-        SortOrder order = SortOrder.NONE;
-        SortTarget target = SortTarget.KEY;
-        boolean serializable = false;
-        boolean keysOnly = false;
-        boolean countOnly = false;
-        long[] numbers = new long[14]; // By field.
-        while (message.next()) {
-            switch (message.field()) {
-                case 1 -> key = message.bytes();
-                case 2 -> rangeEnd = message.bytes();
-                case 5 -> order = known(SortOrder.values(), message.choice());
-                case 6 -> target = known(SortTarget.values(), message.choice());
-                case 7 -> serializable = message.flag();
-                case 8 -> keysOnly = message.flag();
-                case 9 -> countOnly = message.flag();
-                case 3, 4, 10, 11, 12, 13 -> numbers[message.field()] = message.number();
-                default -> {}
-            }
-        }
-        RevisionBounds bounds = new RevisionBounds(numbers[10], numbers[11], numbers[12], numbers[13]);
+    static Range range(ProtoMessage message) {
+        RevisionBounds bounds =
+                new RevisionBounds(message.number(10), message.number(11), message.number(12), message.number(13));
         return new Range(
-                key, rangeEnd, numbers[4], numbers[3], target, order, bounds, serializable, keysOnly, countOnly);
+                message.bytes(1),
+                message.bytes(2),
+                message.number(4),
+                message.number(3),
+                known(SortTarget.values(), message.choice(6)),
+                known(SortOrder.values(), message.choice(5)),
+                bounds,
+                message.flag(7),
+                message.flag(8),
+                message.flag(9));
     }
 
-    static Put put(ProtoReader message) {
-        Bytes key = Bytes.EMPTY;
-        Bytes value = Bytes.EMPTY;
-        long lease = 0;
-        boolean wantsPrevious = false;
-        boolean keepsValue = false;
-        boolean keepsLease = false;
-        while (message.next()) {
-            switch (message.field()) {
-                case 1 -> key = message.bytes();
-                case 2 -> value = message.bytes();
-                case 3 -> lease = message.number();
-                case 4 -> wantsPrevious = message.flag();
-                case 5 -> keepsValue = message.flag();
-                case 6 -> keepsLease = message.flag();
-                default -> {}
-            }
-        }
-        return new Put(key, value, lease, wantsPrevious, keepsValue, keepsLease);
+    static Put put(ProtoMessage message) {
+        return new Put(
+                message.bytes(1),
+                message.bytes(2),
+                message.number(3),
+                message.flag(4),
+                message.flag(5),
+                message.flag(6));
     }
 
-    static DeleteRange deleteRange(ProtoReader message) {
-        Bytes key = Bytes.EMPTY;
-        Bytes rangeEnd = Bytes.EMPTY;
-        boolean wantsPrevious = false;
-        while (message.next()) {
-            switch (message.field()) {
-                case 1 -> key = message.bytes();
-                case 2 -> rangeEnd = message.bytes();
-                case 3 -> wantsPrevious = message.flag();
-                default -> {}
-            }
-        }
-        return new DeleteRange(key, rangeEnd, wantsPrevious);
+    static DeleteRange deleteRange(ProtoMessage message) {
+        return new DeleteRange(message.bytes(1), message.bytes(2), message.flag(3));
     }
 
-    static Transaction transaction(ProtoReader message) throws RequestException {
+    static Transaction transaction(ProtoMessage message) throws RequestException {
         return transaction(message, 0);
     }
 
     /** The second field of the request only matters to the disk. */
-    static Compaction compaction(ProtoReader message) {
-        return new Compaction(message.numbers(1)[1]);
+    static Compaction compaction(ProtoMessage message) {
+        return new Compaction(message.number(1));
     }
 
-    private static Transaction transaction(ProtoReader message, int depth) throws RequestException {
+    private static Transaction transaction(ProtoMessage message, int depth) throws RequestException {
         if (depth > MAX_DEPTH) {
             throw new RequestException(RequestError.TOO_MANY_OPERATIONS);
         }
-        List<Comparison> comparisons = new ArrayList<>();
-        List<TxnOperation<?>> success = new ArrayList<>();
-        List<TxnOperation<?>> failure = new ArrayList<>();
-        while (message.next()) {
-            switch (message.field()) {
-                case 1 -> comparisons.add(comparison(message.message()));
-                case 2 -> success.add(operation(message.message(), depth));
-                case 3 -> failure.add(operation(message.message(), depth));
-                default -> {}
-            }
-        }
-        return new Transaction(comparisons, success, failure);
+        return new Transaction(
+                message.messages(1).stream().map(KvRequests::comparison).toList(),
+                operations(message.messages(2), depth),
+                operations(message.messages(3), depth));
     }
 
-    private static TxnOperation<?> operation(ProtoReader message, int depth) throws RequestException {
-        Optional<TxnOperation<?>> operation = Optional.empty();
-        while (message.next()) {
-            switch (message.field()) {
-                case 1 -> operation = Optional.of(range(message.message()));
-                case 2 -> operation = Optional.of(put(message.message()));
-                case 3 -> operation = Optional.of(deleteRange(message.message()));
-                case 4 -> operation = Optional.of(transaction(message.message(), depth + 1));
-                default -> {}
-            }
+    private static List<TxnOperation<?>> operations(List<ProtoMessage> unions, int depth) throws RequestException {
+        List<TxnOperation<?>> operations = new ArrayList<>();
+        for (ProtoMessage union : unions) {
+            operations.add(
+                    switch (union.oneOf(1, 4)) {
+                        case 1 -> range(union.message(1));
+                        case 2 -> put(union.message(2));
+                        case 3 -> deleteRange(union.message(3));
+                        case 4 -> transaction(union.message(4), depth + 1);
+                        default -> throw new RequestException(RequestError.KEY_NOT_FOUND);
+                    });
         }
-        return operation.orElseThrow(() -> new RequestException(RequestError.KEY_NOT_FOUND));
+        return operations;
     }
 
-    private static Comparison comparison(ProtoReader message) {
-        Comparison.Relation relation = Comparison.Relation.EQUAL;
-        Comparison.Target target = Comparison.Target.VERSION;
-        Bytes key = Bytes.EMPTY;
-        Bytes rangeEnd = Bytes.EMPTY;
-        int operandField = 0;
-        long number = 0;
-        Bytes value = Bytes.EMPTY;
-        while (message.next()) {
-            switch (message.field()) {
-                case 1 -> relation = known(Comparison.Relation.values(), message.choice());
-                case 2 -> target = known(Comparison.Target.values(), message.choice());
-                case 3 -> key = message.bytes();
-                case 4, 5, 6, 8 -> {
-                    operandField = message.field();
-                    number = message.number();
-                }
-                case 7 -> {
-                    operandField = message.field();
-                    value = message.bytes();
-                }
-                case 64 -> rangeEnd = message.bytes();
-                default -> {}
-            }
-        }
+    private static Comparison comparison(ProtoMessage message) {
+        Comparison.Relation relation = known(Comparison.Relation.values(), message.choice(1));
+        Comparison.Target target = known(Comparison.Target.values(), message.choice(2));
         // etcd ignores an operand for another target.
-        boolean fits = operandField == operandField(target);
-        return new Comparison(key, rangeEnd, target, relation, fits ? number : 0, fits ? value : Bytes.EMPTY);
-    }
-
-    /** Returns the number of the field that contains the operand for a target. */
-    private static int operandField(Comparison.Target target) {
-        return switch (target) {
-            case VERSION -> 4;
-            case CREATE_REVISION -> 5;
-            case MOD_REVISION -> 6;
-            case VALUE -> 7;
-            case LEASE -> 8;
-            case UNKNOWN -> -1;
+        long number = switch (target) {
+            case VERSION -> message.number(4);
+            case CREATE_REVISION -> message.number(5);
+            case MOD_REVISION -> message.number(6);
+            case LEASE -> message.number(8);
+            case VALUE, UNKNOWN -> 0;
         };
+        Bytes value = target == Comparison.Target.VALUE ? message.bytes(7) : Bytes.EMPTY;
+        return new Comparison(message.bytes(3), message.bytes(64), target, relation, number, value);
     }
 
     /** Returns the value with a number, or the last one, which stands for unknown numbers. */

@@ -9,14 +9,13 @@ import dev.pinwheel.etcd.embedded.state.v3.SortTarget;
 import dev.pinwheel.etcd.embedded.state.v3.TxnOperation;
 import dev.pinwheel.etcd.embedded.state.v3.TxnOperationResult;
 import dev.pinwheel.etcd.embedded.version.EtcdVersion;
-import dev.pinwheel.etcd.embedded.wire.proto.ProtoReader;
+import dev.pinwheel.etcd.embedded.wire.grpc.GrpcStatus;
+import dev.pinwheel.etcd.embedded.wire.proto.ProtoMessage;
 import dev.pinwheel.etcd.embedded.wire.proto.ProtoWriter.Content;
 import java.util.concurrent.CompletableFuture;
 
 /** Reads and writes keys. */
 final class KvService {
-    private static final int UNIMPLEMENTED = 12;
-
     private final V3Member member;
     private final GuardedStore store;
 
@@ -44,7 +43,7 @@ final class KvService {
                         applied.result()));
     }
 
-    private CompletableFuture<Content> compact(Call call, ProtoReader request) throws RequestException {
+    private CompletableFuture<Content> compact(Call call, ProtoMessage request) throws RequestException {
         if (member.isAtLeast(EtcdVersion.V3_5)) {
             call.access().requireRoot();
         }
@@ -53,12 +52,13 @@ final class KvService {
     }
 
     /** Sends the whole range in one piece, which etcd does with short ones. */
-    private CompletableFuture<Content> stream(Call call, ProtoReader request) throws RequestException {
+    private CompletableFuture<Content> stream(Call call, ProtoMessage request) throws RequestException {
         Range range = KvRequests.range(request);
         boolean isSorted = range.sortOrder() == SortOrder.DESCENDING
                 || (range.sortOrder() != SortOrder.NONE && range.sortTarget() != SortTarget.KEY);
         if (isSorted || !range.bounds().equals(RevisionBounds.NONE)) {
-            throw EtcdError.exception(UNIMPLEMENTED, "etcdserver: range stream supports neither sorting nor bounds");
+            throw EtcdError.exception(
+                    GrpcStatus.UNIMPLEMENTED, "etcdserver: range stream supports neither sorting nor bounds");
         }
         return execute(call, range).thenApply(response -> message -> message.message(1, response));
     }

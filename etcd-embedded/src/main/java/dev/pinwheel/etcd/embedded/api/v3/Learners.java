@@ -3,13 +3,11 @@ package dev.pinwheel.etcd.embedded.api.v3;
 import dev.pinwheel.etcd.embedded.api.v3.status.EtcdError;
 import dev.pinwheel.etcd.embedded.cluster.members.Member;
 import dev.pinwheel.etcd.embedded.version.EtcdVersion;
-import dev.pinwheel.etcd.embedded.wire.proto.ProtoReader;
+import dev.pinwheel.etcd.embedded.wire.grpc.GrpcStatus;
+import dev.pinwheel.etcd.embedded.wire.proto.ProtoMessage;
 
 /** Knows which requests members without a vote answer. */
 final class Learners {
-    private static final int UNAVAILABLE = 14;
-    private static final int FAILED_PRECONDITION = 9;
-
     private Learners() {}
 
     static boolean isLearner(V3Member member) {
@@ -24,7 +22,7 @@ final class Learners {
     static void check(V3Member member, String method, byte[] message) {
         if (isLearner(member) && !isSupported(method, message)) {
             throw EtcdError.exception(
-                    member.isAtLeast(EtcdVersion.V3_6) ? FAILED_PRECONDITION : UNAVAILABLE,
+                    member.isAtLeast(EtcdVersion.V3_6) ? GrpcStatus.FAILED_PRECONDITION : GrpcStatus.UNAVAILABLE,
                     "etcdserver: rpc not supported for learner");
         }
     }
@@ -33,7 +31,7 @@ final class Learners {
         return switch (method) {
             case "etcdserverpb.Maintenance/Status", "etcdserverpb.Maintenance/Snapshot" -> true;
             case "etcdserverpb.KV/Range" ->
-                KvRequests.range(new ProtoReader(message)).isSerializable();
+                KvRequests.range(new ProtoMessage(message)).isSerializable();
             default -> false;
         };
     }

@@ -6,7 +6,7 @@ import dev.pinwheel.etcd.embedded.state.v3.LeaseGrant;
 import dev.pinwheel.etcd.embedded.state.v3.LeaseRevocation;
 import dev.pinwheel.etcd.embedded.state.v3.RequestException;
 import dev.pinwheel.etcd.embedded.version.EtcdVersion;
-import dev.pinwheel.etcd.embedded.wire.proto.ProtoReader;
+import dev.pinwheel.etcd.embedded.wire.proto.ProtoMessage;
 import dev.pinwheel.etcd.embedded.wire.proto.ProtoWriter.Content;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -31,30 +31,29 @@ final class LeaseService {
                 .stream("LeaseKeepAlive", KeepAlive::new);
     }
 
-    private CompletableFuture<Content> grant(Call call, ProtoReader request) throws RequestException {
-        long[] fields = request.numbers(2);
+    private CompletableFuture<Content> grant(Call call, ProtoMessage request) throws RequestException {
         requireIdentity(call);
-        return store.execute(call, new LeaseGrant(fields[2], fields[1]))
+        return store.execute(call, new LeaseGrant(request.number(2), request.number(1)))
                 .thenApply(applied -> message -> message.message(1, member.header(applied.position()))
                         .number(2, applied.result().id())
                         .number(3, applied.result().ttl()));
     }
 
-    private CompletableFuture<Content> revoke(Call call, ProtoReader request) throws RequestException {
-        long id = request.numbers(1)[1];
+    private CompletableFuture<Content> revoke(Call call, ProtoMessage request) throws RequestException {
+        long id = request.number(1);
         requireIdentity(call);
         return store.execute(call, new LeaseRevocation(id))
                 .thenApply(applied -> message -> message.message(1, member.header(applied.position())));
     }
 
-    private CompletableFuture<Content> timeToLive(Call call, ProtoReader request) {
-        long[] fields = request.numbers(2);
-        boolean wantsKeys = fields[2] != 0;
+    private CompletableFuture<Content> timeToLive(Call call, ProtoMessage request) {
+        long id = request.number(1);
+        boolean wantsKeys = request.flag(2);
         requireIdentity(call);
         if (wantsKeys && member.isAtLeast(EtcdVersion.V3_5)) {
-            store.requireRead(call.access(), fields[1]);
+            store.requireRead(call.access(), id);
         }
-        return member.store().timeToLive(fields[1], wantsKeys).thenApply(applied -> message -> {
+        return member.store().timeToLive(id, wantsKeys).thenApply(applied -> message -> {
             message.message(1, member.header(applied.position()))
                     .number(2, applied.result().id())
                     .number(3, applied.result().ttl())
@@ -63,7 +62,7 @@ final class LeaseService {
         });
     }
 
-    private CompletableFuture<Content> leases(Call call, ProtoReader request) {
+    private CompletableFuture<Content> leases(Call call, ProtoMessage request) {
         Applied<List<Long>> leases = member.store().leases();
         if (member.isAtLeast(EtcdVersion.V3_5)) {
             AccessCheck access = call.access();
@@ -99,8 +98,8 @@ final class LeaseService {
         }
 
         @Override
-        public void receive(ProtoReader request) {
-            long id = request.numbers(1)[1];
+        public void receive(ProtoMessage request) {
+            long id = request.number(1);
             if (member.isAtLeast(EtcdVersion.V3_5)) {
                 AccessCheck access = call.access();
                 access.requireIdentity();

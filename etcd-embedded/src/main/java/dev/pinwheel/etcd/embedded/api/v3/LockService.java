@@ -1,6 +1,6 @@
 package dev.pinwheel.etcd.embedded.api.v3;
 
-import dev.pinwheel.etcd.embedded.state.v2.Bytes;
+import dev.pinwheel.etcd.embedded.state.Bytes;
 import dev.pinwheel.etcd.embedded.state.v3.DeleteRange;
 import dev.pinwheel.etcd.embedded.state.v3.KeyValue;
 import dev.pinwheel.etcd.embedded.state.v3.Put;
@@ -9,7 +9,7 @@ import dev.pinwheel.etcd.embedded.state.v3.RangeResult;
 import dev.pinwheel.etcd.embedded.state.v3.Transaction;
 import dev.pinwheel.etcd.embedded.state.v3.TransactionResult;
 import dev.pinwheel.etcd.embedded.version.EtcdVersion;
-import dev.pinwheel.etcd.embedded.wire.proto.ProtoReader;
+import dev.pinwheel.etcd.embedded.wire.proto.ProtoMessage;
 import java.util.List;
 
 /** Gives out locks. */
@@ -23,23 +23,13 @@ final class LockService {
     }
 
     void addTo(Methods methods) {
-        methods.service("v3lockpb.Lock").stream("Lock", call -> new SingleRequest(call, request -> lock(call, request)))
-                .stream("Unlock", call -> new SingleRequest(call, request -> unlock(call, request)));
+        methods.service("v3lockpb.Lock").single("Lock", this::lock).single("Unlock", this::unlock);
     }
 
-    private void lock(Call call, ProtoReader request) {
-        Bytes name = Bytes.EMPTY;
-        long lease = 0;
-        while (request.next()) {
-            switch (request.field()) {
-                case 1 -> name = request.bytes();
-                case 2 -> lease = request.number();
-                default -> {}
-            }
-        }
-        Bytes lock = name;
+    private void lock(Call call, ProtoMessage request) {
+        Bytes lock = request.bytes(1);
         Recipe recipe = new Recipe(call, member, store);
-        recipe.withLease(lease, id -> {
+        recipe.withLease(request.number(2), id -> {
             Bytes key = Recipe.key(lock, id);
             recipe.execute(acquisition(lock, key, id), result -> acquired(call, recipe, lock, key, result));
         });
@@ -74,22 +64,13 @@ final class LockService {
                 }));
     }
 
-    private void unlock(Call call, ProtoReader request) {
-        Bytes key = Bytes.EMPTY;
-        while (request.next()) {
-            if (request.field() == 1) {
-                key = request.bytes();
-            }
-        }
-        new Recipe(call, member, store).execute(new DeleteRange(key, Bytes.EMPTY, false), deleted -> {
-            call.send(response -> response.message(1, member.header(deleted.revision())));
-            call.end();
-        });
+    private void unlock(Call call, ProtoMessage request) {
+        DeleteRange deletion = new DeleteRange(request.bytes(1), Bytes.EMPTY, false);
+        new Recipe(call, member, store).execute(deletion, deleted -> respond(call, deleted.revision(), Bytes.EMPTY));
     }
 
     private void respond(Call call, long revision, Bytes key) {
-        call.send(response -> response.message(1, member.header(revision)).bytes(2, key));
-        call.end();
+        call.respond(response -> response.message(1, member.header(revision)).bytes(2, key));
     }
 
     private static long createRevision(TransactionResult result, int index) {

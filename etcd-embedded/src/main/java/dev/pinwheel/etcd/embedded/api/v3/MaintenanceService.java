@@ -8,16 +8,15 @@ import dev.pinwheel.etcd.embedded.state.v3.Hash;
 import dev.pinwheel.etcd.embedded.state.v3.RequestException;
 import dev.pinwheel.etcd.embedded.state.v3.Snapshot;
 import dev.pinwheel.etcd.embedded.version.EtcdVersion;
-import dev.pinwheel.etcd.embedded.wire.proto.ProtoReader;
+import dev.pinwheel.etcd.embedded.wire.grpc.GrpcStatus;
+import dev.pinwheel.etcd.embedded.wire.proto.ProtoMessage;
 import dev.pinwheel.etcd.embedded.wire.proto.ProtoWriter.Content;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
 
 /** Reports the status of a member, and maintains it. */
 final class MaintenanceService {
-    private static final int UNKNOWN = 2;
     private static final long QUOTA_BYTES = 2L << 30;
     /** The size of a real database after the start. */
     private static final long DATABASE_BYTES = 20_480;
@@ -35,8 +34,7 @@ final class MaintenanceService {
     }
 
     void addTo(Methods methods) {
-        methods
-                .service("etcdserverpb.Maintenance")
+        methods.service("etcdserverpb.Maintenance")
                 .unary("Status", this::status)
                 .unary("Alarm", this::alarm)
                 .unary("Defragment", (call, request) -> {
@@ -45,19 +43,17 @@ final class MaintenanceService {
                 })
                 .unary("Hash", this::hash)
                 .unary("HashKV", this::hashOfKeys)
-                .stream(
-                        "Snapshot",
-                        call -> new SingleRequest(call, request -> {
-                            requireRoot(call);
-                            call.await(
-                                    member.store().execute(new Snapshot()),
-                                    applied -> new SnapshotSender(call, member, applied).send());
-                        }))
+                .single("Snapshot", (call, request) -> {
+                    requireRoot(call);
+                    call.await(
+                            member.store().execute(new Snapshot()),
+                            applied -> new SnapshotSender(call, member, applied).send());
+                })
                 .unary("MoveLeader", this::moveLeader)
                 .unarySince(EtcdVersion.V3_5, "Downgrade", this::downgrade);
     }
 
-    private CompletableFuture<Content> status(Call call, ProtoReader request) {
+    private CompletableFuture<Content> status(Call call, ProtoMessage request) {
         if (member.isAtLeast(EtcdVersion.V3_5)) {
             call.access().requireIdentity();
         }
@@ -86,11 +82,10 @@ final class MaintenanceService {
         });
     }
 
-    private CompletableFuture<Content> alarm(Call call, ProtoReader request) {
-        long[] fields = request.numbers(3);
-        int action = (int) fields[1];
+    private CompletableFuture<Content> alarm(Call call, ProtoMessage request) {
+        int action = request.choice(1);
         Alarms alarms = member.cluster().alarms();
-        Alarms.Alarm alarm = new Alarms.Alarm(fields[2], (int) fields[3]);
+        Alarms.Alarm alarm = new Alarms.Alarm(request.number(2), request.choice(3));
         if (!member.isAtLeast(EtcdVersion.V3_5)) {
             withOldErrors(call::access);
         } else if (action == 0) {
@@ -119,7 +114,7 @@ final class MaintenanceService {
         };
     }
 
-    private CompletableFuture<Content> hash(Call call, ProtoReader request) {
+    private CompletableFuture<Content> hash(Call call, ProtoMessage request) {
         requireRoot(call);
         return member.store()
                 .execute(new Hash(0))
@@ -127,8 +122,8 @@ final class MaintenanceService {
                         .number(2, Integer.toUnsignedLong(applied.result().hash())));
     }
 
-    private CompletableFuture<Content> hashOfKeys(Call call, ProtoReader request) throws RequestException {
-        long revision = request.numbers(1)[1];
+    private CompletableFuture<Content> hashOfKeys(Call call, ProtoMessage request) throws RequestException {
+        long revision = request.number(1);
         requireRoot(call);
         return store.execute(call, new Hash(revision)).thenApply(applied -> response -> {
             response.message(1, member.header(applied.position()))
@@ -140,8 +135,8 @@ final class MaintenanceService {
         });
     }
 
-    private CompletableFuture<Content> moveLeader(Call call, ProtoReader request) {
-        long target = request.numbers(1)[1];
+    private CompletableFuture<Content> moveLeader(Call call, ProtoMessage request) {
+        long target = request.number(1);
         if (member.isAtLeast(EtcdVersion.V3_5)) {
             call.access().requireRoot();
         }
@@ -155,26 +150,16 @@ final class MaintenanceService {
                 .orElseThrow(EtcdError.BAD_LEADER_TRANSFEREE::exception);
         if (!newLeader.hasStarted()
                 || !member.cluster().replication().control(target).becomeLeader()) {
-            throw EtcdError.exception(UNKNOWN, "etcdserver: request timed out, leader transfer took too long");
+            throw EtcdError.exception(
+                    GrpcStatus.UNKNOWN, "etcdserver: request timed out, leader transfer took too long");
         }
         return CompletableFuture.completedFuture(response -> {});
     }
 
-    private CompletableFuture<Content> downgrade(Call call, ProtoReader request) {
-        int action = 0;
-        String target = "";
-        while (request.next()) {
-            switch (request.field()) {
-                case 1 -> action = request.choice();
-                case 2 -> target = request.text();
-                default -> {}
-            }
-        }
+    private CompletableFuture<Content> downgrade(Call call, ProtoMessage request) {
         call.access().requireRoot();
-        int chosen = action;
-        String version = target;
         return changes.read(call, () -> {
-            member.cluster().downgrade().execute(chosen, version);
+            member.cluster().downgrade().execute(request.choice(1), request.text(2));
             return response -> response.message(1, member.header())
                     .text(2, member.cluster().version().minor());
         });
@@ -185,18 +170,16 @@ final class MaintenanceService {
         if (member.isAtLeast(EtcdVersion.V3_6)) {
             call.access().requireRoot();
         } else {
-            withOldErrors(() -> {
-                call.access().requireRoot();
-                return call;
-            });
+            withOldErrors(() -> call.access().requireRoot());
         }
     }
 
-    private static <T> T withOldErrors(Supplier<T> check) {
+    private static void withOldErrors(Runnable check) {
         try {
-            return check.get();
+            check.run();
         } catch (StatusException refused) {
-            throw EtcdError.exception(UNKNOWN, refused.status().message().replaceFirst("^etcdserver: ", "auth: "));
+            throw EtcdError.exception(
+                    GrpcStatus.UNKNOWN, refused.status().message().replaceFirst("^etcdserver: ", "auth: "));
         }
     }
 }

@@ -2,7 +2,7 @@ package dev.pinwheel.etcd.embedded.api.v3;
 
 import dev.pinwheel.etcd.embedded.state.v3.RequestException;
 import dev.pinwheel.etcd.embedded.version.EtcdVersion;
-import dev.pinwheel.etcd.embedded.wire.proto.ProtoReader;
+import dev.pinwheel.etcd.embedded.wire.proto.ProtoMessage;
 import dev.pinwheel.etcd.embedded.wire.proto.ProtoWriter.Content;
 import java.util.HashMap;
 import java.util.Map;
@@ -27,12 +27,12 @@ final class Methods {
     /** Answers a call with one request and one response. */
     @FunctionalInterface
     interface Unary {
-        CompletableFuture<Content> answer(Call call, ProtoReader request) throws RequestException;
+        CompletableFuture<Content> answer(Call call, ProtoMessage request) throws RequestException;
     }
 
     /** Receives the messages of the client. Exceptions end the call. */
     interface Messages {
-        void receive(ProtoReader message) throws RequestException;
+        void receive(ProtoMessage message) throws RequestException;
 
         /** Returns whether messages have to wait. Ends with {@link Call#becomeIdle}. */
         default boolean isBusy() {
@@ -65,14 +65,12 @@ final class Methods {
         }
 
         Service unary(String method, Unary unary) {
-            return stream(
-                    method,
-                    call -> new SingleRequest(
-                            call,
-                            request -> call.await(unary.answer(call, request), response -> {
-                                call.send(response);
-                                call.end();
-                            })));
+            return single(method, (call, request) -> call.await(unary.answer(call, request), call::respond));
+        }
+
+        /** Adds a method with one request, which sends its responses by itself. */
+        Service single(String method, SingleRequest.Action action) {
+            return stream(method, call -> new SingleRequest(call, action));
         }
 
         Service unarySince(EtcdVersion first, String method, Unary unary) {

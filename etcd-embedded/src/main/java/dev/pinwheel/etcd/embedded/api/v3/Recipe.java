@@ -1,7 +1,7 @@
 package dev.pinwheel.etcd.embedded.api.v3;
 
 import dev.pinwheel.etcd.embedded.cluster.WatchStream;
-import dev.pinwheel.etcd.embedded.state.v2.Bytes;
+import dev.pinwheel.etcd.embedded.state.Bytes;
 import dev.pinwheel.etcd.embedded.state.v3.Comparison;
 import dev.pinwheel.etcd.embedded.state.v3.Event;
 import dev.pinwheel.etcd.embedded.state.v3.KeyValue;
@@ -12,14 +12,13 @@ import dev.pinwheel.etcd.embedded.state.v3.RequestException;
 import dev.pinwheel.etcd.embedded.state.v3.RevisionBounds;
 import dev.pinwheel.etcd.embedded.state.v3.SortOrder;
 import dev.pinwheel.etcd.embedded.state.v3.SortTarget;
+import dev.pinwheel.etcd.embedded.state.v3.StoreRequest;
 import dev.pinwheel.etcd.embedded.state.v3.TxnOperation;
-import dev.pinwheel.etcd.embedded.state.v3.TxnOperationResult;
 import dev.pinwheel.etcd.embedded.state.v3.WatchMessage;
 import dev.pinwheel.etcd.embedded.state.v3.WatchRequest;
 import dev.pinwheel.etcd.embedded.wire.grpc.GrpcStatus;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
@@ -29,7 +28,6 @@ import java.util.function.LongConsumer;
  * wins. As in etcd, all errors have the code 2.
  */
 final class Recipe {
-    private static final int UNKNOWN = 2;
     private static final long DEFAULT_TTL_SECONDS = 60;
 
     private final Call call;
@@ -61,9 +59,9 @@ final class Recipe {
         return first(name, SortOrder.ASCENDING, RevisionBounds.NONE);
     }
 
-    <R extends TxnOperationResult> void execute(TxnOperation<R> operation, Consumer<R> next) {
+    <R> void execute(StoreRequest<R> request, Consumer<R> next) {
         try {
-            call.await(store.execute(call, operation), applied -> next.accept(applied.result()), this::fail);
+            call.await(store.execute(call, request), applied -> next.accept(applied.result()), this::fail);
         } catch (RequestException | RuntimeException refused) {
             fail(refused);
         }
@@ -73,15 +71,8 @@ final class Recipe {
     void withLease(long lease, LongConsumer next) {
         if (lease != 0) {
             next.accept(lease);
-            return;
-        }
-        try {
-            call.await(
-                    store.execute(call, new LeaseGrant(0, DEFAULT_TTL_SECONDS)),
-                    applied -> next.accept(applied.result().id()),
-                    this::fail);
-        } catch (RequestException | RuntimeException refused) {
-            fail(refused);
+        } else {
+            execute(new LeaseGrant(0, DEFAULT_TTL_SECONDS), granted -> next.accept(granted.id()));
         }
     }
 
@@ -91,13 +82,12 @@ final class Recipe {
      *
      * @return an action for the time when the call has got what it waits for
      */
+    @SuppressWarnings("FutureReturnValueIgnored") // No client waits for the result.
     Runnable resignAtEnd(TxnOperation<?> resignation) {
         AtomicBoolean waits = new AtomicBoolean(true);
         call.onEnd(() -> {
             if (waits.get()) {
-                call.scheduleOnServer(() -> {
-                    CompletableFuture<?> unused = member.store().execute(resignation);
-                });
+                call.scheduleOnServer(() -> member.store().execute(resignation));
             }
         });
         return () -> waits.set(false);
@@ -145,11 +135,11 @@ final class Recipe {
     }
 
     void fail(String text) {
-        call.end(new GrpcStatus(UNKNOWN, text));
+        call.end(new GrpcStatus(GrpcStatus.UNKNOWN, text));
     }
 
     private void fail(Throwable failure) {
-        call.end(Failures.withoutCode(failure));
+        fail(Failures.status(failure).message());
     }
 
     private void passEvents(WatchStream stream, EventHandler handler) {

@@ -2,12 +2,10 @@ package dev.pinwheel.etcd.embedded.api.v3;
 
 import dev.pinwheel.etcd.embedded.state.v3.RequestException;
 import dev.pinwheel.etcd.embedded.wire.grpc.GrpcStatus;
-import dev.pinwheel.etcd.embedded.wire.proto.ProtoReader;
+import dev.pinwheel.etcd.embedded.wire.proto.ProtoMessage;
 
 /** Handles the only message of a client, and ignores more. */
 final class SingleRequest implements Methods.Messages {
-    private static final int INTERNAL = 13;
-
     private final Call call;
     private final Action action;
     private boolean received;
@@ -19,21 +17,21 @@ final class SingleRequest implements Methods.Messages {
 
     @FunctionalInterface
     interface Action {
-        void handle(ProtoReader request) throws RequestException;
+        void handle(Call call, ProtoMessage request) throws RequestException;
     }
 
     @Override
-    public void receive(ProtoReader message) throws RequestException {
+    public void receive(ProtoMessage message) throws RequestException {
         if (!received) {
             received = true;
-            action.handle(message);
+            action.handle(call, message);
         }
     }
 
     @Override
     public void finish() {
         if (!received) {
-            call.end(new GrpcStatus(INTERNAL, "the request has no message; send one, even if it is empty"));
+            call.end(new GrpcStatus(GrpcStatus.INTERNAL, "the request has no message; send one, even if it is empty"));
         }
     }
 }

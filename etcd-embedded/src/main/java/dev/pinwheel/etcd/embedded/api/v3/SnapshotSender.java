@@ -2,7 +2,7 @@ package dev.pinwheel.etcd.embedded.api.v3;
 
 import dev.pinwheel.etcd.embedded.api.v3.snapshot.SnapshotFile;
 import dev.pinwheel.etcd.embedded.cluster.Applied;
-import dev.pinwheel.etcd.embedded.state.v2.Bytes;
+import dev.pinwheel.etcd.embedded.state.Bytes;
 import dev.pinwheel.etcd.embedded.state.v3.Snapshot;
 import dev.pinwheel.etcd.embedded.version.EtcdVersion;
 import java.security.MessageDigest;

@@ -2,6 +2,8 @@ package dev.pinwheel.etcd.embedded.api.v3;
 
 import dev.pinwheel.etcd.embedded.control.ActiveFaults;
 import dev.pinwheel.etcd.embedded.control.RequestJournal;
+import dev.pinwheel.etcd.embedded.version.EtcdVersion;
+import dev.pinwheel.etcd.embedded.wire.grpc.GrpcCall;
 import dev.pinwheel.etcd.embedded.wire.grpc.GrpcHandler;
 import dev.pinwheel.etcd.embedded.wire.grpc.GrpcListener;
 import dev.pinwheel.etcd.embedded.wire.grpc.GrpcStatus;
@@ -10,8 +12,6 @@ import java.util.function.LongConsumer;
 
 /** Answers the gRPC calls to one member. */
 public final class V3Api {
-    private static final int UNIMPLEMENTED = 12;
-
     private final V3Member member;
     private final Methods methods;
 
@@ -32,17 +32,21 @@ public final class V3Api {
         new HealthService().addTo(methods);
     }
 
-    /** Returns a handler that records the messages of clients, and applies faults to them. */
-    public GrpcHandler handler(String name, RequestJournal journal, ActiveFaults faults) {
-        return grpc -> open(new FaultyCall(grpc, faults), new CallRecorder(name, journal));
+    public EtcdVersion version() {
+        return member.cluster().version();
     }
 
-    private GrpcListener open(FaultyCall grpc, CallRecorder recorder) {
+    /** Returns a handler that records the messages of clients, and applies faults to them. */
+    public GrpcHandler handler(String name, RequestJournal journal, ActiveFaults faults) {
+        return grpc -> open(grpc, new FaultyCall(grpc, faults), new CallRecorder(name, journal));
+    }
+
+    private GrpcListener open(GrpcCall grpc, FaultyCall faults, CallRecorder recorder) {
         Optional<Methods.Method> method = methods.find(grpc.method());
         grpc.connection().speedUp(); // A fault may have slowed down the previous response.
-        Call call = new Call(grpc, member);
-        CallListener listener =
-                new CallListener(call, grpc, member, method.orElse(opened -> refuse(opened, grpc.method())), recorder);
+        Call call = new Call(grpc, faults, member);
+        CallListener listener = new CallListener(
+                call, faults, member, method.orElse(opened -> refuse(opened, grpc.method())), recorder);
         listener.start();
         return listener;
     }
@@ -51,10 +55,10 @@ public final class V3Api {
         int slash = name.lastIndexOf('/');
         String service = name.substring(0, Math.max(slash, 0));
         call.end(new GrpcStatus(
-                UNIMPLEMENTED,
+                GrpcStatus.UNIMPLEMENTED,
                 methods.hasService(service)
                         ? "unknown method " + name.substring(slash + 1) + " for service " + service
                         : "unknown service " + service));
-        return new SingleRequest(call, request -> {});
+        return new SingleRequest(call, (ended, request) -> {});
     }
 }

@@ -24,7 +24,6 @@ public record V3Cluster(
         Accounts accounts,
         Alarms alarms,
         Downgrade downgrade) {
-    private static final Duration DEFAULT_PROGRESS_INTERVAL = Duration.ofMinutes(10);
 
     /** Creates the state of a new cluster. */
     public static V3Cluster of(
@@ -33,6 +32,7 @@ public record V3Cluster(
             Membership members,
             Replication replication,
             Timeouts timeouts,
+            Duration progressInterval,
             InstantSource clock) {
         return new V3Cluster(
                 id,
@@ -40,15 +40,10 @@ public record V3Cluster(
                 members,
                 replication,
                 timeouts,
-                DEFAULT_PROGRESS_INTERVAL,
+                progressInterval,
                 clock,
                 new Accounts(),
                 new Alarms(),
                 new Downgrade(version));
-    }
-
-    /** Returns this state with another interval between the reports of quiet watches. */
-    public V3Cluster withProgressInterval(Duration interval) {
-        return new V3Cluster(id, version, members, replication, timeouts, interval, clock, accounts, alarms, downgrade);
     }
 }

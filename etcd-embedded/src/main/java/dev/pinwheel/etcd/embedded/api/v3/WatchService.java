@@ -2,20 +2,25 @@ package dev.pinwheel.etcd.embedded.api.v3;
 
 import dev.pinwheel.etcd.embedded.api.v3.status.StatusException;
 import dev.pinwheel.etcd.embedded.cluster.WatchStream;
+import dev.pinwheel.etcd.embedded.state.Bytes;
 import dev.pinwheel.etcd.embedded.state.v3.Event;
 import dev.pinwheel.etcd.embedded.state.v3.RequestError;
 import dev.pinwheel.etcd.embedded.state.v3.WatchMessage;
 import dev.pinwheel.etcd.embedded.state.v3.WatchRequest;
 import dev.pinwheel.etcd.embedded.version.EtcdVersion;
 import dev.pinwheel.etcd.embedded.wire.grpc.GrpcStatus;
-import dev.pinwheel.etcd.embedded.wire.proto.ProtoReader;
+import dev.pinwheel.etcd.embedded.wire.proto.ProtoMessage;
 import dev.pinwheel.etcd.embedded.wire.proto.ProtoWriter.Content;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
 /** Tells clients about changes of keys. */
 final class WatchService {
+    private static final Bytes FIRST_KEY = new Bytes("\0");
+    private static final int NO_PUT = 0;
+    private static final int NO_DELETE = 1;
     private static final Map<Integer, String> CODES =
             Map.of(3, "InvalidArgument", 7, "PermissionDenied", 16, "Unauthenticated");
 
@@ -43,14 +48,12 @@ final class WatchService {
         }
 
         @Override
-        public void receive(ProtoReader message) {
-            while (message.next()) {
-                switch (message.field()) {
-                    case 1 -> create(WatchRequests.creation(message.message()));
-                    case 2 -> watches.cancel(WatchRequests.cancellation(message.message()));
-                    case 3 -> watches.reportProgress();
-                    default -> {}
-                }
+        public void receive(ProtoMessage message) {
+            switch (message.oneOf(1, 3)) {
+                case 1 -> create(decode(message.message(1)));
+                case 2 -> watches.cancel(message.message(2).number(1));
+                case 3 -> watches.reportProgress();
+                default -> {}
             }
         }
 
@@ -96,6 +99,21 @@ final class WatchService {
                 notifyProgressLater();
             });
         }
+    }
+
+    private static WatchRequest decode(ProtoMessage message) {
+        Bytes key = message.bytes(1);
+        List<Integer> filters = message.choices(5);
+        return new WatchRequest(
+                key.isEmpty() ? FIRST_KEY : key,
+                message.bytes(2),
+                message.number(3),
+                message.number(7),
+                filters.contains(NO_PUT),
+                filters.contains(NO_DELETE),
+                message.flag(6),
+                message.flag(4),
+                message.flag(8));
     }
 
     private Content encode(WatchMessage watch) {

@@ -1,5 +1,7 @@
 package dev.pinwheel.etcd.embedded.state.v2;
 
+import dev.pinwheel.etcd.embedded.state.Bytes;
+
 /**
  * An error of the keys API.
  *

@@ -1,5 +1,6 @@
 package dev.pinwheel.etcd.embedded.state.v2;
 
+import dev.pinwheel.etcd.embedded.state.Bytes;
 import java.time.Instant;
 import java.util.Optional;
 

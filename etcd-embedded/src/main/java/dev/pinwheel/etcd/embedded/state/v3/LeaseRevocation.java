@@ -1,6 +1,6 @@
 package dev.pinwheel.etcd.embedded.state.v3;
 
-import dev.pinwheel.etcd.embedded.state.v2.Bytes;
+import dev.pinwheel.etcd.embedded.state.Bytes;
 import java.util.List;
 
 /** Removes a lease, and deletes its keys at one revision. The result is the number of deleted keys. */

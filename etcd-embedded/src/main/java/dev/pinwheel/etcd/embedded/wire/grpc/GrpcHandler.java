@@ -1,6 +1,6 @@
 package dev.pinwheel.etcd.embedded.wire.grpc;
 
-/** Handles the gRPC calls of a server: {@code config.withHttp2(release, GrpcServer.of(handler))}. */
+/** Handles the gRPC calls of a server: {@code config.withHttp2(release, new GrpcServer(handler))}. */
 @FunctionalInterface
 public interface GrpcHandler {
 

@@ -6,18 +6,9 @@ import dev.pinwheel.etcd.embedded.wire.server.StreamListener;
 import dev.pinwheel.etcd.embedded.wire.server.StreamRequest;
 import java.util.Optional;
 
-/**
- * Serves gRPC calls on the HTTP/2 streams of a server.
- *
- * @param maxMessageBytes limit for one message of a client; a longer one ends the call with code 8
- */
-public record GrpcServer(GrpcHandler handler, int maxMessageBytes) implements StreamHandler {
+/** Serves gRPC calls on the HTTP/2 streams of a server. */
+public record GrpcServer(GrpcHandler handler) implements StreamHandler {
     private static final int MAX_MESSAGE_OF_ETCD = 2 << 20;
-
-    /** Returns a server with etcd's limit of 2 MiB for a message. */
-    public static GrpcServer of(GrpcHandler handler) {
-        return new GrpcServer(handler, MAX_MESSAGE_OF_ETCD);
-    }
 
     @Override
     public StreamListener open(StreamRequest request, ServerStream stream) {
@@ -26,7 +17,7 @@ public record GrpcServer(GrpcHandler handler, int maxMessageBytes) implements St
             refusal.get().send(stream);
             return NoCall.INSTANCE;
         }
-        StreamCall call = new StreamCall(request, stream, maxMessageBytes);
+        GrpcCall call = new GrpcCall(request, stream, MAX_MESSAGE_OF_ETCD);
         call.open(handler);
         return call;
     }

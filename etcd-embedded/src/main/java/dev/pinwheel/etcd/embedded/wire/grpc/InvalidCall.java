@@ -19,29 +19,27 @@ import java.util.regex.Pattern;
  */
 record InvalidCall(int httpStatus, GrpcStatus status) {
     private static final Pattern GRPC = Pattern.compile("application/grpc([+;].*)?");
-    private static final int INVALID_ARGUMENT = 3;
-    private static final int INTERNAL = 13;
 
     /** Returns the refusal of a request, or empty if it is valid. */
     static Optional<InvalidCall> of(StreamRequest request) {
         if (request.headers().contains("connection")) {
-            return refusal(0, INTERNAL, "request header \"Connection\" is not valid in HTTP/2");
+            return refusal(0, GrpcStatus.INTERNAL, "request header \"Connection\" is not valid in HTTP/2");
         }
         if (request.authority().isEmpty() && !request.headers().contains("host")) {
-            return refusal(400, INTERNAL, "missing :authority header");
+            return refusal(400, GrpcStatus.INTERNAL, "missing :authority header");
         }
         String type = request.headers().first("content-type").orElse("");
         if (!GRPC.matcher(type).matches()) {
-            return refusal(415, INVALID_ARGUMENT, "invalid gRPC request content-type \"" + type + "\"");
+            return refusal(415, GrpcStatus.INVALID_ARGUMENT, "invalid gRPC request content-type \"" + type + "\"");
         }
         if (!request.method().equals("POST")) {
-            return refusal(405, INTERNAL, "invalid gRPC request method \"" + request.method() + "\"");
+            return refusal(405, GrpcStatus.INTERNAL, "invalid gRPC request method \"" + request.method() + "\"");
         }
         try {
             request.headers().first(Timeout.HEADER).ifPresent(Timeout::parse);
             return Optional.empty();
         } catch (IllegalArgumentException malformed) {
-            return refusal(400, INTERNAL, String.valueOf(malformed.getMessage()));
+            return refusal(400, GrpcStatus.INTERNAL, String.valueOf(malformed.getMessage()));
         }
     }
 

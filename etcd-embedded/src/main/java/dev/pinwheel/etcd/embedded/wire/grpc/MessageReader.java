@@ -8,8 +8,6 @@ import java.util.Optional;
 /** Splits the body of a request into messages. Not thread-safe. Do not use it after an exception. */
 final class MessageReader {
     private static final int PREFIX_LENGTH = 5;
-    private static final int RESOURCE_EXHAUSTED = 8;
-    private static final int INTERNAL = 13;
     private static final byte[] NOTHING = {};
 
     private final int max;
@@ -59,10 +57,10 @@ final class MessageReader {
     private void checkPrefix() throws CallException {
         int format = prefix.get(0);
         if (format != 0 && format != 1) {
-            throw new CallException(INTERNAL, "grpc: received unexpected payload format " + (format & 0xff));
+            throw new CallException(GrpcStatus.INTERNAL, "grpc: received unexpected payload format " + (format & 0xff));
         }
         if (format == 1 && !isGzip) {
-            throw new CallException(INTERNAL, "grpc: compressed flag set with identity or empty encoding");
+            throw new CallException(GrpcStatus.INTERNAL, "grpc: compressed flag set with identity or empty encoding");
         }
         requireValidSize(Integer.toUnsignedLong(prefix.getInt(1)));
     }
@@ -80,7 +78,8 @@ final class MessageReader {
         try {
             all = Gzip.decompress(compressed, max + 1);
         } catch (IOException malformed) {
-            throw new CallException(INTERNAL, "grpc: failed to decompress the received message: " + malformed);
+            throw new CallException(
+                    GrpcStatus.INTERNAL, "grpc: failed to decompress the received message: " + malformed);
         }
         requireValidSize(all.length);
         return all;
@@ -89,7 +88,8 @@ final class MessageReader {
     private void requireValidSize(long length) throws CallException {
         if (length > max) {
             throw new CallException(
-                    RESOURCE_EXHAUSTED, "grpc: received message larger than max (" + length + " vs. " + max + ")");
+                    GrpcStatus.RESOURCE_EXHAUSTED,
+                    "grpc: received message larger than max (" + length + " vs. " + max + ")");
         }
     }
 }

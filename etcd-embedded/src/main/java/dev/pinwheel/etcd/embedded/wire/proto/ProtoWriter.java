@@ -1,6 +1,6 @@
 package dev.pinwheel.etcd.embedded.wire.proto;
 
-import dev.pinwheel.etcd.embedded.state.v2.Bytes;
+import dev.pinwheel.etcd.embedded.state.Bytes;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 

@@ -1,7 +1,6 @@
 package dev.pinwheel.etcd.embedded.wire.server;
 
 import java.nio.ByteBuffer;
-import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -21,8 +20,7 @@ final class ChunkedParser implements BodyParser {
         DATA,
         AFTER_DATA,
         TRAILER,
-        END,
-        MALFORMED
+        END
     }
 
     ChunkedParser(RequestBody body) {
@@ -30,24 +28,15 @@ final class ChunkedParser implements BodyParser {
     }
 
     @Override
-    public boolean parse(ByteBuffer in) {
-        while (!hasEnded() && in.hasRemaining()) {
+    public boolean parse(ByteBuffer in) throws RefusedException {
+        while (state != State.END && in.hasRemaining()) {
             if (state == State.DATA) {
                 readData(in);
             } else {
                 readLine(in);
             }
         }
-        return hasEnded();
-    }
-
-    @Override
-    public Optional<String> error() {
-        return state == State.MALFORMED ? Optional.of("malformed chunked encoding") : Optional.empty();
-    }
-
-    private boolean hasEnded() {
-        return state == State.END || state == State.MALFORMED;
+        return state == State.END;
     }
 
     private void readData(ByteBuffer in) {
@@ -59,28 +48,26 @@ final class ChunkedParser implements BodyParser {
         }
     }
 
-    private void readLine(ByteBuffer in) {
+    private void readLine(ByteBuffer in) throws RefusedException {
         boolean complete = line.append(in);
-        if (line.length() > MAX_LINE) {
-            state = State.MALFORMED;
-        } else if (complete) {
+        Syntax.require(line.length() <= MAX_LINE);
+        if (complete) {
             state = after(line.next());
         }
     }
 
-    private State after(String text) {
+    private State after(String text) throws RefusedException {
+        Syntax.require(state != State.AFTER_DATA || text.isEmpty());
         return switch (state) {
             case SIZE -> afterSize(text);
             case TRAILER -> text.isEmpty() ? State.END : State.TRAILER;
-            default -> text.isEmpty() ? State.SIZE : State.MALFORMED;
+            default -> State.SIZE;
         };
     }
 
-    private State afterSize(String text) {
+    private State afterSize(String text) throws RefusedException {
         Matcher size = SIZE.matcher(text);
-        if (!size.matches()) {
-            return State.MALFORMED;
-        }
+        Syntax.require(size.matches());
         long bytes = Long.parseUnsignedLong("0" + size.group(1), 16);
         left = bytes < 0 ? Long.MAX_VALUE : bytes;
         return left == 0 ? State.TRAILER : State.DATA;

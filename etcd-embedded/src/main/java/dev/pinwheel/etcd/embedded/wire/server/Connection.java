@@ -1,7 +1,6 @@
 package dev.pinwheel.etcd.embedded.wire.server;
 
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.net.StandardSocketOptions;
 import java.nio.ByteBuffer;
 import java.nio.channels.SelectionKey;
@@ -19,7 +18,6 @@ final class Connection implements ServerConnection, Selectable {
 
     private final EventLoop loop;
     private final SocketChannel channel;
-    private final InetSocketAddress client;
     private final SelectionKey key;
     private final NonBlockingSocket socket;
     private final ServerConfig config;
@@ -28,7 +26,6 @@ final class Connection implements ServerConnection, Selectable {
     private State state = State.OPEN;
     private RateLimit rateLimit = RateLimit.unlimited();
     private boolean awaitsInterval;
-    private boolean reading = true;
 
     private enum State {
         OPEN,
@@ -43,7 +40,6 @@ final class Connection implements ServerConnection, Selectable {
         this.loop = loop;
         this.channel = channel;
         this.config = config;
-        this.client = (InetSocketAddress) channel.getRemoteAddress();
         channel.setOption(StandardSocketOptions.TCP_NODELAY, true);
         this.socket = config.tls()
                 .<NonBlockingSocket>map(tls -> new TlsSocket(channel, tls.newEngine(config.protocols())))
@@ -51,11 +47,6 @@ final class Connection implements ServerConnection, Selectable {
         this.session = config.newSession(this, handler);
         this.key = loop.register(channel, SelectionKey.OP_READ, this);
         guarded(() -> handler.accepted(this));
-    }
-
-    @Override
-    public InetSocketAddress client() {
-        return client;
     }
 
     @Override
@@ -70,14 +61,8 @@ final class Connection implements ServerConnection, Selectable {
     }
 
     @Override
-    public void stopReading() {
-        perform(() -> reading = false);
-    }
-
-    @Override
     public void slowDown(int bytes, Duration interval) {
-        RateLimit slow = RateLimit.of(bytes, interval);
-        perform(() -> rateLimit = slow);
+        perform(() -> rateLimit = new RateLimit(bytes, interval));
     }
 
     @Override
@@ -272,7 +257,7 @@ final class Connection implements ServerConnection, Selectable {
     }
 
     private boolean isReading() {
-        return state == State.LINGERING || (state == State.OPEN && reading && !session.isFull());
+        return state == State.LINGERING || (state == State.OPEN && !session.isFull());
     }
 
     private void updateInterest() {

@@ -1,5 +1,6 @@
 package dev.pinwheel.etcd.embedded.wire.server;
 
+import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.StandardSocketOptions;
@@ -172,7 +173,7 @@ final class EventLoop {
     }
 
     /** Closes a channel. Call this on the loop's thread. */
-    void close(SelectableChannel channel) {
+    void close(Closeable channel) {
         try {
             channel.close();
         } catch (IOException ignored) {
@@ -239,19 +240,10 @@ final class EventLoop {
             for (SelectionKey key : List.copyOf(selector.keys())) {
                 ((Selectable) key.attachment()).kill();
             }
-            close(selector);
+            close(selector); // The system closes the registered sockets only now.
             timers.clear();
             ended = true;
             runTasks();
-        }
-    }
-
-    private static void close(Selector selector) {
-        try {
-            // The system closes the registered sockets only now.
-            selector.close();
-        } catch (IOException ignored) {
-            // The system frees the descriptor in any case.
         }
     }
 

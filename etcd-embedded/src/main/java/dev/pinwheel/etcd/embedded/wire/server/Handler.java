@@ -26,7 +26,4 @@ public interface Handler {
 
     /** Called for each new connection, before the server reads from it. */
     default void accepted(ServerConnection connection) {}
-
-    /** Called for the first bytes of a request, before the server parses them. */
-    default void receiving(ServerConnection connection) {}
 }

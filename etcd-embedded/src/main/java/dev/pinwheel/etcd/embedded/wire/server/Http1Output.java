@@ -37,11 +37,6 @@ record Http1Output(Connection connection, Http1Session session, ServerRequest re
         };
     }
 
-    @Override
-    public void skip(ServerExchange exchange) {
-        connection.perform(() -> finish(exchange, true));
-    }
-
     private void finish(ServerExchange exchange, boolean keepsAlive) {
         exchange.finish();
         session.answered(keepsAlive);

@@ -87,22 +87,14 @@ final class Http1Session implements Session {
         proceeding = true;
         try {
             while (connection.isOpen() && current == null && unread.hasRemaining() && !connection.isCongested()) {
-                parseNext();
+                receiving = true;
+                handle(parser.parse(unread));
             }
         } finally {
             proceeding = false;
         }
         if (inputEnded && current == null && !unread.hasRemaining()) {
             connection.close();
-        }
-    }
-
-    private void parseNext() {
-        if (!receiving) {
-            receiving = true;
-            handler.receiving(connection);
-        } else {
-            handle(parser.parse(unread));
         }
     }
 

@@ -18,7 +18,7 @@ final class Http2Output {
     private final Connection connection;
     private final SendWindow window = new SendWindow();
     /** The streams with data, except those whose own window is used up. */
-    private final Queue<Http2Stream> ready = new ArrayDeque<>();
+    private final Queue<ServerStream> ready = new ArrayDeque<>();
 
     private final Queue<Runnable> onSent = new ArrayDeque<>();
     private ByteArrayOutputStream frames = new ByteArrayOutputStream(SMALL);
@@ -51,14 +51,14 @@ final class Http2Output {
     }
 
     /** Queues a part of a body. */
-    void sendData(Http2Stream stream, byte[] bytes, Runnable whenSent) {
+    void sendData(ServerStream stream, byte[] bytes, Runnable whenSent) {
         stream.data().add(bytes, whenSent);
         waitingBytes += bytes.length;
         resume(stream);
     }
 
     /** Continues to send the data of a stream, if it has any. */
-    void resume(Http2Stream stream) {
+    void resume(ServerStream stream) {
         if (stream.data().size() > 0 && !stream.data().isInTurn()) {
             stream.data().setInTurn(true);
             ready.add(stream);
@@ -67,7 +67,7 @@ final class Http2Output {
     }
 
     /** Forgets a stream that has ended. */
-    void drop(Http2Stream stream) {
+    void drop(ServerStream stream) {
         waitingBytes -= stream.data().size();
         stream.data().clear();
         window.ended(stream.id());
@@ -134,7 +134,7 @@ final class Http2Output {
 
     private void sendBodies() {
         while (frames.size() < BATCH && canSendBodies()) {
-            Http2Stream stream = ready.remove();
+            ServerStream stream = ready.remove();
             sendData(stream);
             if (stream.data().size() == 0) {
                 stream.data().setInTurn(false);
@@ -147,7 +147,7 @@ final class Http2Output {
         }
     }
 
-    private void sendData(Http2Stream stream) {
+    private void sendData(ServerStream stream) {
         StreamData data = stream.data();
         int count = (int) Math.min(Math.min(Frame.MAX_PAYLOAD, data.size()), window.available(stream.id()));
         if (count > 0) {

@@ -109,7 +109,7 @@ final class Http2Session implements Session {
     @Override
     public void flush() {
         if (port.hasTls() && goAway.isBegun()) {
-            streams.all().forEach(Http2Stream::endWithoutStatus);
+            streams.all().forEach(ServerStream::endWithoutStatus);
         }
         output.flush();
         output.passFramesOn(); // The flush may be the caller.
@@ -123,7 +123,7 @@ final class Http2Session implements Session {
     @Override
     public void end() {
         waiting.clear();
-        streams.all().forEach(Http2Stream::cancel);
+        streams.all().forEach(ServerStream::cancel);
     }
 
     /** Notes that the server sends headers or data. */
@@ -131,7 +131,7 @@ final class Http2Session implements Session {
         pings.answered();
     }
 
-    void ended(Http2Stream stream) {
+    void ended(ServerStream stream) {
         streams.remove(stream);
         closeIfDone();
     }
@@ -146,7 +146,7 @@ final class Http2Session implements Session {
         switch (frame.type()) {
             case Frame.DATA -> receiveData(frame);
             case Frame.HEADERS -> receiveHeaders(frame);
-            case Frame.RST_STREAM -> streams.find(frame).ifPresent(Http2Stream::cancel);
+            case Frame.RST_STREAM -> streams.find(frame).ifPresent(ServerStream::cancel);
             case Frame.SETTINGS -> receiveSettings(frame);
             case Frame.PING -> receivePing(frame);
             case Frame.WINDOW_UPDATE -> receiveWindow(frame);
@@ -176,7 +176,7 @@ final class Http2Session implements Session {
             output.send(Frame.ofNumbers(Frame.RST_STREAM, id, code));
             return;
         }
-        Http2Stream stream = new Http2Stream(this, output, id, frame.payload().length);
+        ServerStream stream = new ServerStream(this, output, id, frame.payload().length);
         streams.add(stream);
         if (isLast) {
             stream.noteInputEnd();
@@ -189,7 +189,7 @@ final class Http2Session implements Session {
 
     private void receiveData(Frame frame) throws Http2Exception {
         int size = frame.windowSize();
-        Optional<Http2Stream> found = streams.find(frame);
+        Optional<ServerStream> found = streams.find(frame);
         if (size == 0 && !frame.hasFlag(Frame.END_STREAM)) {
             return; // No window limits how many of them could wait below.
         }
@@ -200,7 +200,7 @@ final class Http2Session implements Session {
             release(window, Frame.CONNECTION, size); // The stream has ended, but the client did not know it.
             return;
         }
-        Http2Stream stream = found.get();
+        ServerStream stream = found.get();
         if (stream.isInputEnded() || !stream.window().receive(size)) {
             stream.reset(stream.isInputEnded() ? ErrorCode.STREAM_CLOSED : ErrorCode.FLOW_CONTROL_ERROR);
         }
@@ -226,7 +226,7 @@ final class Http2Session implements Session {
         }
     }
 
-    private void endInput(Http2Stream stream) {
+    private void endInput(ServerStream stream) {
         stream.noteInputEnd();
         whenResponsesFlow(stream::endInput);
     }
@@ -257,7 +257,7 @@ final class Http2Session implements Session {
     private void resumeStreams() {
         if (hasNewSettings) {
             hasNewSettings = false;
-            streams.all().forEach(Http2Stream::resume);
+            streams.all().forEach(ServerStream::resume);
         }
     }
 
@@ -278,7 +278,7 @@ final class Http2Session implements Session {
             output.receive(frame);
             return;
         }
-        Optional<Http2Stream> stream = streams.find(frame);
+        Optional<ServerStream> stream = streams.find(frame);
         if (stream.isPresent()) {
             output.receive(frame);
             stream.get().resume();

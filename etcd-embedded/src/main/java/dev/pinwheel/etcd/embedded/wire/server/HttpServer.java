@@ -12,6 +12,8 @@ import java.time.Duration;
  * them with a lock that a callback needs.
  */
 public final class HttpServer {
+    private static final int BACKLOG = 4_096;
+
     private final EventLoop loop;
     private final ServerConfig config;
     private final Handler handler;
@@ -33,7 +35,7 @@ public final class HttpServer {
      * @throws IOException if the address cannot be bound
      */
     public static HttpServer start(InetSocketAddress address, ServerConfig config, Handler handler) throws IOException {
-        ServerSocketChannel channel = bound(address, config);
+        ServerSocketChannel channel = bound(address);
         try {
             EventLoop loop = new EventLoop(config.threadPrefix());
             Acceptor acceptor = new Acceptor(loop, channel, config, handler);
@@ -74,7 +76,7 @@ public final class HttpServer {
      * @throws IOException if the port is in use
      */
     public void listenAgain() throws IOException {
-        ServerSocketChannel channel = bound(address, config);
+        ServerSocketChannel channel = bound(address);
         loop.runAndWait(() -> {
             try {
                 acceptor = new Acceptor(loop, channel, config, handler);
@@ -133,10 +135,10 @@ public final class HttpServer {
         loop.stop();
     }
 
-    private static ServerSocketChannel bound(InetSocketAddress address, ServerConfig config) throws IOException {
+    private static ServerSocketChannel bound(InetSocketAddress address) throws IOException {
         ServerSocketChannel channel = ServerSocketChannel.open();
         try {
-            channel.bind(address, config.backlog());
+            channel.bind(address, BACKLOG);
             channel.configureBlocking(false);
             return channel;
         } catch (IOException | RuntimeException failure) {

@@ -13,7 +13,7 @@ final class OpenStreams {
     private static final int MAX = 100_000;
     private static final long MAX_HEADER_BYTES = 64L << 20;
 
-    private final Map<Integer, Http2Stream> byId = new HashMap<>();
+    private final Map<Integer, ServerStream> byId = new HashMap<>();
     private int last;
     /** The size of the compressed headers that the streams keep. */
     private long headerBytes;
@@ -40,23 +40,23 @@ final class OpenStreams {
         return byId.isEmpty();
     }
 
-    void add(Http2Stream stream) {
+    void add(ServerStream stream) {
         byId.put(stream.id(), stream);
         headerBytes += stream.headerBytes();
     }
 
-    void remove(Http2Stream stream) {
+    void remove(ServerStream stream) {
         byId.remove(stream.id());
         headerBytes -= stream.headerBytes();
     }
 
     /** Returns a copy, so that the caller can end streams. */
-    List<Http2Stream> all() {
+    List<ServerStream> all() {
         return List.copyOf(byId.values());
     }
 
     /** Returns the stream of a frame; empty if it has ended. */
-    Optional<Http2Stream> find(Frame frame) throws Http2Exception {
+    Optional<ServerStream> find(Frame frame) throws Http2Exception {
         if (frame.stream() > last) {
             throw new Http2Exception(
                     ErrorCode.PROTOCOL_ERROR, "a frame of type " + frame.type() + " before the stream is open");

@@ -1,11 +1,6 @@
 package dev.pinwheel.etcd.embedded.wire.server;
 
-import dev.pinwheel.etcd.embedded.request.Header;
-import dev.pinwheel.etcd.embedded.request.Headers;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Passes the requests of the streams of one connection to the handler for HTTP/1.1. */
@@ -14,7 +9,6 @@ record PlainRequests(Connection connection, Handler handler, int maxBodyBytes, i
 
     @Override
     public StreamListener open(StreamRequest request, ServerStream stream) {
-        handler.receiving(connection);
         return new PlainRequest(request, stream);
     }
 
@@ -37,7 +31,7 @@ record PlainRequests(Connection connection, Handler handler, int maxBodyBytes, i
         @Override
         public void endInput() {
             ServerRequest complete = new ServerRequest(
-                    request.method(), request.path(), HttpVersion.HTTP_2, headers(), body.text(), Optional.empty());
+                    request.method(), request.path(), HttpVersion.HTTP_2, request.headers(), body.text());
             ServerExchange opened =
                     new ServerExchange(connection, complete, new StreamOutput(stream, complete, maxPendingBytes));
             exchange = opened;
@@ -53,15 +47,6 @@ record PlainRequests(Connection connection, Handler handler, int maxBodyBytes, i
             if (exchange != null) {
                 exchange.notifyClientGone();
             }
-        }
-
-        private Headers headers() {
-            List<Header> all = new ArrayList<>();
-            if (!request.headers().contains("host")) {
-                all.add(new Header("Host", request.authority()));
-            }
-            all.addAll(request.headers().fields());
-            return new Headers(all);
         }
     }
 }

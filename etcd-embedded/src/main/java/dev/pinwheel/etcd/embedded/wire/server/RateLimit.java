@@ -8,20 +8,10 @@ final class RateLimit {
     private final Duration interval;
     private int left;
 
-    private RateLimit(int size, Duration interval) {
+    RateLimit(int size, Duration interval) {
         this.size = size;
         this.interval = interval;
         this.left = size;
-    }
-
-    static RateLimit of(int bytes, Duration interval) {
-        if (bytes < 1) {
-            throw new IllegalArgumentException("bytes is " + bytes + "; give at least 1");
-        }
-        if (interval.compareTo(Duration.ofMillis(1)) < 0) {
-            throw new IllegalArgumentException("interval is " + interval + "; give at least 1 ms");
-        }
-        return new RateLimit(bytes, interval);
     }
 
     static RateLimit unlimited() {

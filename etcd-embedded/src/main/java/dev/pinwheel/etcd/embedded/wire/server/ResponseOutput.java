@@ -9,9 +9,6 @@ interface ResponseOutput {
     /** Sends the head of a response, and returns the output for its body. */
     Body open(ServerExchange exchange, ResponseHead head);
 
-    /** Goes on after a response that a test has written by itself. */
-    void skip(ServerExchange exchange);
-
     /** Sends the body of a response. Thread-safe. */
     interface Body {
 

@@ -10,24 +10,13 @@ import java.util.Optional;
  *
  * @param threadPrefix the start of the thread's name
  * @param tls empty for cleartext
- * @param maxFirstLineBytes limit for the first request line of a cleartext connection; a longer one resets the
- *     connection
- * @param maxHeadBytes limit for the request line and headers; a longer head gets status 431
  * @param maxBodyBytes limit for a request body; {@link Handler#bodyTooLarge} handles longer ones
  * @param maxPendingBytes limit for the bytes of a {@link ResponseStream} that wait for a slow client; more reset the
  *     connection
- * @param backlog how many connections the kernel accepts while the server does not
  * @param http2 empty if the server speaks only HTTP/1.1
  */
 public record ServerConfig(
-        String threadPrefix,
-        Optional<ServerTls> tls,
-        int maxFirstLineBytes,
-        int maxHeadBytes,
-        int maxBodyBytes,
-        int maxPendingBytes,
-        int backlog,
-        Optional<Http2> http2) {
+        String threadPrefix, Optional<ServerTls> tls, int maxBodyBytes, int maxPendingBytes, Optional<Http2> http2) {
 
     /**
      * How the server speaks HTTP/2.
@@ -38,56 +27,34 @@ public record ServerConfig(
     public record Http2(EtcdVersion release, StreamHandler calls) {}
 
     private static final String HTTP_1_1 = "http/1.1";
+    // Like etcd, resets a cleartext connection whose first line is longer.
+    private static final int MAX_FIRST_LINE = 4_094;
+    private static final int MAX_HEAD = (1 << 20) + 4_096;
 
     /** Returns a configuration with the limits of etcd, without TLS. */
     public static ServerConfig named(String threadPrefix) {
-        return new ServerConfig(
-                threadPrefix,
-                Optional.empty(),
-                4_094,
-                (1 << 20) + 4_096,
-                10 * (1 << 20),
-                64 * (1 << 20),
-                4_096,
-                Optional.empty());
+        return new ServerConfig(threadPrefix, Optional.empty(), 10 * (1 << 20), 64 * (1 << 20), Optional.empty());
     }
 
     /** Returns this configuration with TLS. */
     public ServerConfig withTls(ServerTls how) {
-        return new ServerConfig(
-                threadPrefix,
-                Optional.of(how),
-                maxFirstLineBytes,
-                maxHeadBytes,
-                maxBodyBytes,
-                maxPendingBytes,
-                backlog,
-                http2);
+        return new ServerConfig(threadPrefix, Optional.of(how), maxBodyBytes, maxPendingBytes, http2);
     }
 
     /** Returns this configuration with another limit for request bodies. */
     public ServerConfig withMaxBodyBytes(int bytes) {
-        return new ServerConfig(
-                threadPrefix, tls, maxFirstLineBytes, maxHeadBytes, bytes, maxPendingBytes, backlog, http2);
+        return new ServerConfig(threadPrefix, tls, bytes, maxPendingBytes, http2);
     }
 
     /** Returns this configuration with another limit for bytes that wait for a slow client. */
     public ServerConfig withMaxPendingBytes(int bytes) {
-        return new ServerConfig(
-                threadPrefix, tls, maxFirstLineBytes, maxHeadBytes, maxBodyBytes, bytes, backlog, http2);
+        return new ServerConfig(threadPrefix, tls, maxBodyBytes, bytes, http2);
     }
 
     /** Returns this configuration with HTTP/2 on the same port. */
     public ServerConfig withHttp2(EtcdVersion release, StreamHandler calls) {
         return new ServerConfig(
-                threadPrefix,
-                tls,
-                maxFirstLineBytes,
-                maxHeadBytes,
-                maxBodyBytes,
-                maxPendingBytes,
-                backlog,
-                Optional.of(new Http2(release, calls)));
+                threadPrefix, tls, maxBodyBytes, maxPendingBytes, Optional.of(new Http2(release, calls)));
     }
 
     /** Returns the protocols that the server offers by ALPN, the best first. */
@@ -109,8 +76,8 @@ public record ServerConfig(
 
     private Http1Session newHttp1Session(Connection connection, Handler handler) {
         RequestParser parser = tls.isPresent()
-                ? RequestParser.ofTls(maxHeadBytes, maxBodyBytes)
-                : RequestParser.ofCleartext(maxFirstLineBytes, maxHeadBytes, maxBodyBytes);
+                ? RequestParser.ofTls(MAX_HEAD, maxBodyBytes)
+                : RequestParser.ofCleartext(MAX_FIRST_LINE, MAX_HEAD, maxBodyBytes);
         return new Http1Session(connection, handler, parser);
     }
 

@@ -1,6 +1,5 @@
 package dev.pinwheel.etcd.embedded.wire.server;
 
-import java.net.InetSocketAddress;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.Optional;
@@ -12,9 +11,6 @@ import java.util.Optional;
  */
 public interface ServerConnection {
 
-    /** Returns the address and port of the client. */
-    InetSocketAddress client();
-
     /**
      * Returns the certificate of the client; empty if the server does not require one. Call this after a request has
      * arrived.
@@ -24,14 +20,7 @@ public interface ServerConnection {
     /** Sends a copy of these bytes, without any check. */
     void writeRaw(byte[] bytes);
 
-    /** Stops reading from this client. */
-    void stopReading();
-
-    /**
-     * Sends at most {@code bytes} in each interval from now on.
-     *
-     * @throws IllegalArgumentException if {@code bytes} is less than 1, or {@code interval} is less than 1 ms
-     */
+    /** Sends at most {@code bytes} in each interval from now on. */
     void slowDown(int bytes, Duration interval);
 
     /** Ends {@link #slowDown}. */

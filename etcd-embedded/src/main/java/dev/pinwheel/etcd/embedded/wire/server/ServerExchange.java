@@ -56,17 +56,6 @@ public final class ServerExchange {
     }
 
     /**
-     * Declares the bytes of {@link ServerConnection#writeRaw} a complete response. The connection continues with the
-     * next request.
-     *
-     * @throws IllegalStateException if there is a response already
-     */
-    public void answeredRaw() {
-        requireFirst();
-        output.skip(this);
-    }
-
-    /**
      * Runs a task on the server's thread if the connection ends before the response is complete, or at once if it has
      * ended. The task must not block.
      *

@@ -32,14 +32,6 @@ record StreamOutput(ServerStream stream, ServerRequest request, int maxPendingBy
         return new StreamBody(exchange, hasNoBody(head));
     }
 
-    @Override
-    public void skip(ServerExchange exchange) {
-        stream.run(() -> {
-            exchange.finish();
-            stream.reset(ErrorCode.INTERNAL_ERROR);
-        });
-    }
-
     private boolean hasNoBody(ResponseHead head) {
         return request.isHead() || head.excludesBody();
     }

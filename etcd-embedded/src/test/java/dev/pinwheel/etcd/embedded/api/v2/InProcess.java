@@ -1,11 +1,13 @@
 package dev.pinwheel.etcd.embedded.api.v2;
 
 import dev.pinwheel.etcd.embedded.SettableClock;
+import dev.pinwheel.etcd.embedded.api.v2.auth.Accounts;
+import dev.pinwheel.etcd.embedded.cluster.Replication;
 import dev.pinwheel.etcd.embedded.cluster.Scheduler;
 import dev.pinwheel.etcd.embedded.cluster.Timeouts;
 import dev.pinwheel.etcd.embedded.cluster.members.Member;
 import dev.pinwheel.etcd.embedded.cluster.members.Membership;
-import dev.pinwheel.etcd.embedded.state.v2.Bytes;
+import dev.pinwheel.etcd.embedded.state.Bytes;
 import dev.pinwheel.etcd.embedded.version.EtcdVersion;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -33,7 +35,10 @@ final class InProcess {
                 IntStream.range(0, members).mapToObj(InProcess::founder).toList();
         Timeouts timeouts = new Timeouts(REQUEST_TIMEOUT, Duration.ofNanos(1), Duration.ZERO);
         Scheduler scheduler = (delay, task) -> scheduledTasks.add(task);
-        V2Cluster cluster = V2Cluster.of(0xabc, EtcdVersion.V3_4, new Membership(founders), clock, timeouts, scheduler);
+        Membership membership = new Membership(founders);
+        Replication replication = new Replication(membership, clock, timeouts, scheduler, EtcdVersion.V3_4);
+        V2Cluster cluster = new V2Cluster(
+                0xabc, membership, new Accounts(), replication, timeouts.request(), clock, EtcdVersion.V3_4, true);
         this.apis = founders.stream()
                 .map(founder -> new V2Api(cluster, founder, removed::add))
                 .toList();

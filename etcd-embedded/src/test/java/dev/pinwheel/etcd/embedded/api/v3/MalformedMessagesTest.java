@@ -3,7 +3,7 @@ package dev.pinwheel.etcd.embedded.api.v3;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pinwheel.etcd.embedded.EmbeddedEtcd;
-import dev.pinwheel.etcd.embedded.state.v2.Bytes;
+import dev.pinwheel.etcd.embedded.state.Bytes;
 import dev.pinwheel.etcd.embedded.wire.grpc.GrpcStatus;
 import dev.pinwheel.etcd.embedded.wire.grpc.TestCall;
 import dev.pinwheel.etcd.embedded.wire.proto.ProtoWriter;

@@ -2,7 +2,7 @@ package dev.pinwheel.etcd.embedded.api.v3;
 
 import dev.pinwheel.etcd.embedded.wire.grpc.GrpcStatus;
 import dev.pinwheel.etcd.embedded.wire.grpc.TestCall;
-import dev.pinwheel.etcd.embedded.wire.proto.ProtoReader;
+import dev.pinwheel.etcd.embedded.wire.proto.ProtoMessage;
 import dev.pinwheel.etcd.embedded.wire.proto.ProtoWriter;
 import dev.pinwheel.etcd.embedded.wire.proto.ProtoWriter.Content;
 import java.io.IOException;
@@ -35,25 +35,13 @@ record V3Client(URI server) {
     /** Returns the value of a key by a read that this member answers alone; empty if there is no such key. */
     String get(String key) throws IOException {
         Answer answer = call(RANGE, request -> request.item(1, key).flag(7, true));
-        String value = "";
-        for (ProtoReader response = new ProtoReader(answer.messages().get(0)); response.next(); ) {
-            if (response.field() == 2) {
-                for (ProtoReader keyValue = response.message(); keyValue.next(); ) {
-                    value = keyValue.field() == 5 ? keyValue.text() : value;
-                }
-            }
-        }
-        return value;
+        return new ProtoMessage(answer.messages().get(0)).message(2).text(5);
     }
 
     /** Returns how many keys have this name: 1 or 0. */
     long count(String key) throws IOException {
         Answer answer = call(RANGE, request -> request.item(1, key));
-        long count = 0;
-        for (ProtoReader response = new ProtoReader(answer.messages().get(0)); response.next(); ) {
-            count = response.field() == 4 ? response.number() : count;
-        }
-        return count;
+        return new ProtoMessage(answer.messages().get(0)).number(4);
     }
 
     Answer call(String method, Content request) throws IOException {

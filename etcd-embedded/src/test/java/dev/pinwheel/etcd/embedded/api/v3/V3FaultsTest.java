@@ -10,7 +10,7 @@ import dev.pinwheel.etcd.embedded.journal.Entry;
 import dev.pinwheel.etcd.embedded.request.Requests;
 import dev.pinwheel.etcd.embedded.wire.grpc.GrpcStatus;
 import dev.pinwheel.etcd.embedded.wire.grpc.TestCall;
-import dev.pinwheel.etcd.embedded.wire.proto.ProtoReader;
+import dev.pinwheel.etcd.embedded.wire.proto.ProtoMessage;
 import dev.pinwheel.etcd.embedded.wire.proto.ProtoWriter;
 import java.io.IOException;
 import java.time.Duration;
@@ -74,13 +74,9 @@ final class V3FaultsTest {
     void compactedWatch_isCreatedThenCancelled() throws IOException {
         etcd.faults().next(1).matching(Requests.path("/" + V3Client.WATCH)).inject(Fault.compactedWatch(7));
         try (TestCall watch = client.watch("k", Map.of())) {
-            ProtoReader cancelled = new ProtoReader(
+            ProtoMessage cancelled = new ProtoMessage(
                     watch.next(V3Client.LONG).orElseThrow().message().orElseThrow());
-            long compacted = 0;
-            while (cancelled.next()) {
-                compacted = cancelled.field() == 5 ? cancelled.number() : compacted;
-            }
-            assertThat(compacted).isEqualTo(7);
+            assertThat(cancelled.number(5)).isEqualTo(7);
         }
     }
 

@@ -7,7 +7,7 @@ import dev.pinwheel.etcd.embedded.EmbeddedEtcd;
 import dev.pinwheel.etcd.embedded.EmbeddedMember;
 import dev.pinwheel.etcd.embedded.wire.grpc.GrpcStatus;
 import dev.pinwheel.etcd.embedded.wire.grpc.TestCall;
-import dev.pinwheel.etcd.embedded.wire.proto.ProtoReader;
+import dev.pinwheel.etcd.embedded.wire.proto.ProtoMessage;
 import dev.pinwheel.etcd.embedded.wire.proto.ProtoWriter;
 import java.io.IOException;
 import java.time.Duration;
@@ -127,14 +127,6 @@ final class V3LifecycleTest {
     }
 
     private static long idOfAddedMember(V3Client.Answer answer) {
-        long id = 0;
-        for (ProtoReader response = new ProtoReader(answer.messages().get(0)); response.next(); ) {
-            if (response.field() == 2) {
-                ProtoReader member = response.message();
-                member.next();
-                id = member.number();
-            }
-        }
-        return id;
+        return new ProtoMessage(answer.messages().get(0)).message(2).number(1);
     }
 }

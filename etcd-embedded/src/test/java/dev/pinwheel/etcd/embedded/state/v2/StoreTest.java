@@ -3,6 +3,7 @@ package dev.pinwheel.etcd.embedded.state.v2;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
+import dev.pinwheel.etcd.embedded.state.Bytes;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;

@@ -5,7 +5,7 @@ import static dev.pinwheel.etcd.embedded.state.v3.TestStore.key;
 import static dev.pinwheel.etcd.embedded.state.v3.TestStore.put;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.pinwheel.etcd.embedded.state.v2.Bytes;
+import dev.pinwheel.etcd.embedded.state.Bytes;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 

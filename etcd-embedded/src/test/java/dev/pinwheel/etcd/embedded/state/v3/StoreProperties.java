@@ -2,7 +2,7 @@ package dev.pinwheel.etcd.embedded.state.v3;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.pinwheel.etcd.embedded.state.v2.Bytes;
+import dev.pinwheel.etcd.embedded.state.Bytes;
 import java.util.List;
 import java.util.Optional;
 import net.jqwik.api.Arbitraries;

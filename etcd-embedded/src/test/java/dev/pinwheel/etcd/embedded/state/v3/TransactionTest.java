@@ -7,7 +7,7 @@ import static dev.pinwheel.etcd.embedded.state.v3.TestStore.transaction;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
-import dev.pinwheel.etcd.embedded.state.v2.Bytes;
+import dev.pinwheel.etcd.embedded.state.Bytes;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

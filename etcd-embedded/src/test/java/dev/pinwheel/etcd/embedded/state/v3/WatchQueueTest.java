@@ -8,7 +8,7 @@ import static dev.pinwheel.etcd.embedded.state.v3.TestStore.watch;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
-import dev.pinwheel.etcd.embedded.state.v2.Bytes;
+import dev.pinwheel.etcd.embedded.state.Bytes;
 import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;

@@ -37,7 +37,7 @@ public final class GrpcTestServer implements AutoCloseable {
                 (request.method() + " " + request.target() + " " + request.body()).getBytes(ISO_8859_1));
         HttpServer server = HttpServer.start(
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
-                config.withHttp2(release, GrpcServer.of(this::open)),
+                config.withHttp2(release, new GrpcServer(this::open)),
                 plain);
         started.add(server);
         return server;

@@ -11,7 +11,6 @@ import java.net.ConnectException;
 import java.time.Duration;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -91,19 +90,6 @@ final class FaultsTest {
     }
 
     @Test
-    void rawResponse_keepsConnectionOpen() throws Exception {
-        HttpServer server = servers.start((request, exchange) -> {
-            exchange.connection().writeRaw(bytes("HTTP/1.1 299 Odd\r\nContent-Length: 1\r\n\r\n!"));
-            exchange.answeredRaw();
-        });
-        try (RawClient client = new RawClient(server)) {
-            client.send(RawClient.GET + RawClient.GET);
-            assertThat(client.answer()).isEqualTo("299 Odd|!");
-            assertThat(client.answer()).isEqualTo("299 Odd|!");
-        }
-    }
-
-    @Test
     void noResponse() throws Exception {
         try (RawClient client = new RawClient(servers.start((request, exchange) -> {}))) {
             client.send(RawClient.GET);
@@ -146,15 +132,6 @@ final class FaultsTest {
     }
 
     @Test
-    void resetOnFirstBytes() throws Exception {
-        try (RawClient client = new RawClient(servers.start(new OnFirstBytes()))) {
-            assertThat(client.isSilentFor(A_WHILE)).isTrue();
-            client.send("G");
-            assertThat(client.rest()).isEqualTo("<reset>");
-        }
-    }
-
-    @Test
     void slowDown_endsWithSpeedUp() throws Exception {
         BlockingQueue<ServerConnection> slow = new LinkedBlockingQueue<>();
         HttpServer server = servers.start((request, exchange) -> {
@@ -168,19 +145,6 @@ final class FaultsTest {
             assertThat(client.isSilentFor(A_WHILE)).isTrue();
             slow.take().speedUp();
             assertThat(client.readThrough("late")).startsWith("1 200 OK\r\n");
-        }
-    }
-
-    @Test
-    void slowDown_withInvalidArguments_isRefused() throws Exception {
-        BlockingQueue<ServerConnection> open = new LinkedBlockingQueue<>();
-        try (RawClient client = new RawClient(servers.start(new NeverReading(open)))) {
-            assertThat(client.isSilentFor(1)).isTrue();
-            ServerConnection connection = open.take();
-            assertThatThrownBy(() -> connection.slowDown(0, Duration.ofSeconds(1)))
-                    .isInstanceOf(IllegalArgumentException.class);
-            assertThatThrownBy(() -> connection.slowDown(1, Duration.ZERO))
-                    .isInstanceOf(IllegalArgumentException.class);
         }
     }
 
@@ -199,18 +163,6 @@ final class FaultsTest {
                 other.send(RawClient.GET);
                 assertThat(other.answer()).isEqualTo("200 OK|/");
             }
-        }
-    }
-
-    @Test
-    void stopReading() throws Exception {
-        BlockingQueue<ServerConnection> open = new LinkedBlockingQueue<>();
-        try (RawClient client = new RawClient(servers.start(new NeverReading(open)))) {
-            client.send(RawClient.GET);
-            assertThat(client.isSilentFor(A_WHILE)).isTrue();
-            ServerConnection connection = open.poll(10, TimeUnit.SECONDS);
-            assertThat(connection).isNotNull();
-            assertThat(connection.client().getPort()).isEqualTo(client.localPort());
         }
     }
 
@@ -268,29 +220,6 @@ final class FaultsTest {
         @Override
         public void accepted(ServerConnection connection) {
             connection.reset();
-        }
-    }
-
-    private static final class OnFirstBytes implements Handler {
-        @Override
-        public void handle(ServerRequest request, ServerExchange exchange) {}
-
-        @Override
-        public void receiving(ServerConnection connection) {
-            connection.reset();
-        }
-    }
-
-    private record NeverReading(BlockingQueue<ServerConnection> open) implements Handler {
-        @Override
-        public void handle(ServerRequest request, ServerExchange exchange) {
-            respond(exchange, "read");
-        }
-
-        @Override
-        public void accepted(ServerConnection connection) {
-            connection.stopReading();
-            open.add(connection);
         }
     }
 }

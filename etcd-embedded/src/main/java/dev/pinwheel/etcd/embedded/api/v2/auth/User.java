@@ -1,5 +1,6 @@
 package dev.pinwheel.etcd.embedded.api.v2.auth;
 
+import dev.pinwheel.etcd.embedded.api.Password;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -1,24 +1,28 @@
 package dev.pinwheel.etcd.embedded.api.v3.auth;
 
 import dev.pinwheel.etcd.embedded.api.v3.status.EtcdError;
-import dev.pinwheel.etcd.embedded.state.v2.Bytes;
+import dev.pinwheel.etcd.embedded.state.Bytes;
 import dev.pinwheel.etcd.embedded.state.v3.Interval;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/** Refuses what the sender of a request may not do. Permits everything while authentication is disabled. */
-public record AccessCheck(Accounts accounts, Caller identity) {
+/**
+ * Refuses what the sender of a request may not do. Permits everything while authentication is disabled.
+ *
+ * @param sender the name from the token or the client's certificate, perhaps not that of a user; empty without either
+ */
+public record AccessCheck(Accounts accounts, Optional<String> sender) {
 
     /** Returns whether the sender needs permissions for keys. */
     public boolean isRestricted() {
         return accounts.isEnabled()
-                && !identity.user().flatMap(accounts::find).map(User::isRoot).orElse(false);
+                && !sender.flatMap(accounts::find).map(User::isRoot).orElse(false);
     }
 
     /** Requires a token or a certificate. */
     public void requireIdentity() {
-        if (accounts.isEnabled() && identity.user().isEmpty()) {
+        if (accounts.isEnabled() && sender.isEmpty()) {
             throw EtcdError.USER_NAME_EMPTY.exception();
         }
     }
@@ -27,7 +31,7 @@ public record AccessCheck(Accounts accounts, Caller identity) {
         if (!accounts.isEnabled()) {
             return;
         }
-        String name = identity.user().filter(user -> !user.isEmpty()).orElseThrow(EtcdError.USER_NAME_EMPTY::exception);
+        String name = sender.filter(user -> !user.isEmpty()).orElseThrow(EtcdError.USER_NAME_EMPTY::exception);
         User user = accounts.find(name).orElseThrow(EtcdError.PERMISSION_DENIED::exception);
         if (!user.isRoot()) {
             throw EtcdError.PERMISSION_DENIED.exception();
@@ -36,15 +40,14 @@ public record AccessCheck(Accounts accounts, Caller identity) {
 
     /** Requires the user itself, or root. */
     public void requireUser(String name) {
-        if (!identity.user().equals(Optional.of(name))) {
+        if (!sender.equals(Optional.of(name))) {
             requireRoot();
         }
     }
 
     /** Requires a user with this role, or root. */
     public void requireRole(String role) {
-        if (identity.user()
-                .flatMap(accounts::find)
+        if (sender.flatMap(accounts::find)
                 .filter(user -> user.roles().contains(role))
                 .isEmpty()) {
             requireRoot();
@@ -63,7 +66,7 @@ public record AccessCheck(Accounts accounts, Caller identity) {
         if (!accounts.isEnabled()) {
             return;
         }
-        String name = identity.user().orElseThrow(EtcdError.USER_NAME_EMPTY::exception);
+        String name = sender.orElseThrow(EtcdError.USER_NAME_EMPTY::exception);
         User user = accounts.find(name).orElseThrow(EtcdError.PERMISSION_DENIED::exception);
         List<Interval> permitted = accounts.permissions(user).stream()
                 .filter(kind)

@@ -1,8 +1,8 @@
 package dev.pinwheel.etcd.embedded.api.v3.auth;
 
-import dev.pinwheel.etcd.embedded.api.v2.auth.Password;
+import dev.pinwheel.etcd.embedded.api.Password;
 import dev.pinwheel.etcd.embedded.api.v3.status.EtcdError;
-import dev.pinwheel.etcd.embedded.state.v2.Bytes;
+import dev.pinwheel.etcd.embedded.state.Bytes;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -70,8 +70,8 @@ public final class Accounts {
     }
 
     /** Returns the user of a token that a client sends to a member. */
-    public Caller identify(String token, long member, Instant now) {
-        return Caller.of(tokens.user(token, member, now).orElseThrow(EtcdError.INVALID_TOKEN::exception));
+    public String identify(String token, long member, Instant now) {
+        return tokens.user(token, member, now).orElseThrow(EtcdError.INVALID_TOKEN::exception);
     }
 
     public synchronized List<String> users() {

@@ -1,6 +1,6 @@
 package dev.pinwheel.etcd.embedded.api.v3.auth;
 
-import dev.pinwheel.etcd.embedded.state.v2.Bytes;
+import dev.pinwheel.etcd.embedded.state.Bytes;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

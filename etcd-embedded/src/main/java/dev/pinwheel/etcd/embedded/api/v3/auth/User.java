@@ -1,6 +1,6 @@
 package dev.pinwheel.etcd.embedded.api.v3.auth;
 
-import dev.pinwheel.etcd.embedded.api.v2.auth.Password;
+import dev.pinwheel.etcd.embedded.api.Password;
 import java.util.Collections;
 import java.util.Optional;
 import java.util.SortedSet;

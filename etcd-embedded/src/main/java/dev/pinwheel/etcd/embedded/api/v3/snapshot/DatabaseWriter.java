@@ -1,6 +1,6 @@
 package dev.pinwheel.etcd.embedded.api.v3.snapshot;
 
-import dev.pinwheel.etcd.embedded.state.v2.Bytes;
+import dev.pinwheel.etcd.embedded.state.Bytes;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;

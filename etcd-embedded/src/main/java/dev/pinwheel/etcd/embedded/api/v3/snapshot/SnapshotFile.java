@@ -1,7 +1,7 @@
 package dev.pinwheel.etcd.embedded.api.v3.snapshot;
 
 import dev.pinwheel.etcd.embedded.cluster.Position;
-import dev.pinwheel.etcd.embedded.state.v2.Bytes;
+import dev.pinwheel.etcd.embedded.state.Bytes;
 import dev.pinwheel.etcd.embedded.state.v3.KeyValue;
 import dev.pinwheel.etcd.embedded.state.v3.Lease;
 import dev.pinwheel.etcd.embedded.state.v3.Snapshot;

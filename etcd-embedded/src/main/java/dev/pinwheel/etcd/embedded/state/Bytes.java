@@ -1,4 +1,4 @@
-package dev.pinwheel.etcd.embedded.state.v2;
+package dev.pinwheel.etcd.embedded.state;
 
 import java.nio.charset.StandardCharsets;
 

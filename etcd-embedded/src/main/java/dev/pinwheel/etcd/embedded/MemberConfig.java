@@ -1,5 +1,7 @@
-package dev.pinwheel.etcd.embedded.api.v2;
+package dev.pinwheel.etcd.embedded;
 
+import dev.pinwheel.etcd.embedded.api.v2.V2Api;
+import dev.pinwheel.etcd.embedded.api.v3.V3Api;
 import dev.pinwheel.etcd.embedded.control.ActiveFaults;
 import dev.pinwheel.etcd.embedded.control.RequestJournal;
 import dev.pinwheel.etcd.embedded.tls.ServerTls;
@@ -12,20 +14,21 @@ import java.net.URI;
 import java.util.Optional;
 
 /** The configuration of one member's HTTP server. Without TLS, the server uses cleartext. */
-public record MemberConfig(String name, Optional<ServerTls> tls, RequestJournal journal, ActiveFaults faults) {
+record MemberConfig(
+        String name, Optional<ServerTls> tls, RequestJournal journal, ActiveFaults faults, V2Api v2, V3Api v3) {
     /** More than the limit for forms, so that the keys API can respond with etcd's error. */
     private static final int MAX_BODY = 64 * (1 << 20);
 
     /** Starts the member's server. */
-    public HttpServer start(InetSocketAddress address, V2Api api) throws IOException {
+    HttpServer start(InetSocketAddress address) throws IOException {
         ServerConfig config = ServerConfig.named("embedded-etcd-" + name)
                 .withMaxBodyBytes(MAX_BODY)
-                .withHttp2(api.etcdVersion(), GrpcServer.of(api.v3().handler(name, journal, faults)));
-        return HttpServer.start(address, tls.map(config::withTls).orElse(config), new RequestHandler(this, api));
+                .withHttp2(v3.version(), new GrpcServer(v3.handler(name, journal, faults)));
+        return HttpServer.start(address, tls.map(config::withTls).orElse(config), v2.handler(name, journal, faults));
     }
 
     /** Returns the URL that clients use for a member at this address. */
-    public static URI uri(InetSocketAddress address, Optional<ServerTls> tls) {
+    static URI uri(InetSocketAddress address, Optional<ServerTls> tls) {
         String scheme = tls.isPresent() ? "https" : "http";
         return URI.create(scheme + "://" + address.getHostString() + ":" + address.getPort());
     }

@@ -1,4 +1,4 @@
-package dev.pinwheel.etcd.embedded.api.v2.auth;
+package dev.pinwheel.etcd.embedded.api;
 
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
