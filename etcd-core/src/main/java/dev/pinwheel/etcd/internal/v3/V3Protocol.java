@@ -35,8 +35,10 @@ import dev.pinwheel.etcd.v3.kv.Get;
 import dev.pinwheel.etcd.v3.kv.Header;
 import java.net.URI;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 
 /** The gRPC of the v3 API, as far as the engine needs to know it. */
 public final class V3Protocol implements Protocol {
@@ -67,6 +69,11 @@ public final class V3Protocol implements Protocol {
     private static final byte[] HEALTH =
             new KvRequests(Namespace.NONE).get(Get.key("health").countOnly());
 
+    private static final int MAX_ENDPOINTS = 100;
+
+    /** By endpoint and path. Parsing a URI would take a twentieth of the client's time for a call. */
+    private final Map<URI, Map<String, URI>> uris = new ConcurrentHashMap<>();
+
     @Override
     public HttpRequest httpRequest(URI endpoint, Request request, String authorization, Optional<Deadline> deadline) {
         Headers headers = request.kind().isLocal() ? PLAIN : NEEDS_LEADER;
@@ -78,10 +85,18 @@ public final class V3Protocol implements Protocol {
             // Members take either header. Their proxy passes only the second one on.
             headers = headers.with("Authorization", authorization).with("token", authorization);
         }
-        HttpRequest.Builder http = HttpRequest.builder("POST", URI.create(endpoint + request.path()))
-                .headers(headers);
+        HttpRequest.Builder http =
+                HttpRequest.builder("POST", uri(endpoint, request.path())).headers(headers);
         RequestBody body = request.body();
         return (body == null ? http.openBody() : http.body(body.bytes())).build();
+    }
+
+    private URI uri(URI endpoint, String path) {
+        if (uris.size() > MAX_ENDPOINTS) { // Members come and go.
+            uris.clear();
+        }
+        return uris.computeIfAbsent(endpoint, unknown -> new ConcurrentHashMap<>())
+                .computeIfAbsent(path, unknown -> URI.create(endpoint + path));
     }
 
     @Override

@@ -2,6 +2,7 @@ package dev.pinwheel.etcd.transport.jdk;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.pinwheel.etcd.spi.Headers;
 import dev.pinwheel.etcd.spi.HttpRequest;
 import dev.pinwheel.etcd.spi.ResponseListener;
 import dev.pinwheel.etcd.spi.Transport;
@@ -23,6 +24,9 @@ final class JdkTransport implements Transport {
     private final OpenExchanges exchanges = new OpenExchanges();
     private final Map<String, ConnectionPool> pools = new ConcurrentHashMap<>(); // By scheme and authority.
     private volatile boolean isClosed;
+    private volatile @Nullable Route lastRoute;
+
+    private record Route(URI uri, Headers headers, ConnectionPool pool) {}
 
     JdkTransport(TransportConfig config) {
         this.config = config;
@@ -56,9 +60,7 @@ final class JdkTransport implements Transport {
     private @Nullable Stream send(
             HttpRequest request, SerialExchange exchange, Executor signals, @Nullable Thread reader) {
         try {
-            HttpUris.requireHttp(request.uri());
-            HeaderEncoder.requireSendable(request);
-            ConnectionPool pool = poolFor(request.uri());
+            ConnectionPool pool = route(request).pool();
             Stream stream = new Stream(request, exchange, signals, reader, pool);
             pool.submit(stream);
             exchange.attach(stream);
@@ -67,6 +69,20 @@ final class JdkTransport implements Transport {
             exchange.fail(TransportFailures.notAccepted(request.uri(), refused));
             return null;
         }
+    }
+
+    /** Checks a request and finds its pool, unless it differs from the last one only in its body. */
+    private Route route(HttpRequest request) {
+        Route route = lastRoute;
+        if (route == null
+                || !route.uri().equals(request.uri())
+                || !route.headers().equals(request.headers())) {
+            HttpUris.requireHttp(request.uri());
+            HeaderEncoder.requireSendable(request);
+            route = new Route(request.uri(), request.headers(), poolFor(request.uri()));
+            lastRoute = route;
+        }
+        return route;
     }
 
     private ConnectionPool poolFor(URI uri) {
