@@ -15,7 +15,7 @@ done
 (cd "$here/../peers/clientv3" && go build -o "$build/clientv3" .)
 
 jetcd=$here/../peers/jetcd
-if [ ! -x "$build/jetcd" ] || [ -n "$(find "$jetcd" -newer "$build/jetcd" -print -quit)" ]; then
+if [ ! -x "$build/jetcd" ] || [ -n "$(find "$jetcd" "$here/../src/main" -newer "$build/jetcd" -print -quit)" ]; then
     mvn -q -B -ntp -f "$jetcd/pom.xml" dependency:copy-dependencies -DincludeScope=runtime -DoutputDirectory="$build/jetcd-lib" >&2
     javac -sourcepath "$here/../src/main/java" -cp "$build/jetcd-lib/*" -d "$build/jetcd-classes" "$jetcd"/*.java
     cat >"$build/jetcd" <<SCRIPT

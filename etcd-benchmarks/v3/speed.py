@@ -1,52 +1,78 @@
 #!/usr/bin/env python3
 """Measures how fast clients of the v3 API are on one etcd 3.6 with its data in memory, and bare HTTP stacks ("raw").
 
-All clients stay connected and take turns of half a second, so that a busy machine slows all of them down. The first
-rounds do not count, because a JVM needs some 20 s of load to compile a client. Then each client delivers events to 1,000
-watches. Prints tables with the medians of all rounds.
+All clients stay connected and take short turns in a random order, so that a busy machine slows all of them down. The
+first rounds do not count, because a JVM needs some 20 s of load to compile a client. Prints tables with the medians of
+all rounds. drivers.md says what the operations do.
 """
 import argparse
 import collections
+import contextlib
 import itertools
 import os
+import random
 import re
-import statistics
 import subprocess
 import sys
 import urllib.request
+from statistics import median
 
 from cluster import BUILD, HERE
 
+OPERATIONS = ["get", "put", "range", "watch", "first", "memory"]
+DRIVERS = ["jdk", "raw-apache", "apache", "raw-okhttp", "okhttp", "raw-jetty", "jetty", "jetcd", "clientv3"]
 CALLERS = ["1", "8", "64"]
-WATCHES = "1000"
+COLD_STARTS = 5
+
+Turn = collections.namedtuple("Turn", "rate p50 p99 errors server_cpu server_calls")
 
 
-class Driver:
+class Driver(contextlib.AbstractContextManager):
     """One client that measures when it is told to. Its name can end with ":expert", see drivers.md."""
 
-    def __init__(self, name, endpoint, operations, callers, warm_up, seconds):
+    def __init__(self, name, endpoint, operations, callers, seconds=1):
         self.endpoint = endpoint
         program, _, settings = name.partition(":")
         self.process = subprocess.Popen(
             [f"{BUILD}/{program}", "--endpoints", endpoint, "--settings", settings or "default",
-             "--bench", ",".join(operations), "--concurrency", ",".join(callers),
-             "--warmup", str(warm_up), "--seconds", str(seconds), "--turns"],
+             "--bench", ",".join([*operations, "first"]),  # The last turn never comes, and keeps the client open.
+             "--concurrency", ",".join(callers), "--warmup", str(seconds / 5), "--seconds", str(seconds), "--turns"],
             stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
 
-    def measure(self):
-        """Returns calls per second, median and 99th percentile in µs, errors, and the server's CPU time and calls."""
-        cpu, calls = work_of(self.endpoint)
-        self.process.stdin.write("\n")
-        self.process.stdin.flush()
+    def figures(self):
+        """Runs the next measurement."""
+        print(file=self.process.stdin, flush=True)
         line = self.process.stdout.readline()
         if not line:
             raise RuntimeError(f"{self.process.args[0]} ended with {self.process.wait()}")
-        cpu_after, calls_after = work_of(self.endpoint)
-        return [*map(int, line.split()[3:]), cpu_after - cpu, calls_after - calls]
+        return [int(word) for word in line.split()[3:]]
 
-    def close(self):
-        self.process.stdin.close()
+    def turn(self):
+        cpu, calls = work_of(self.endpoint)
+        figures = self.figures()
+        cpu_after, calls_after = work_of(self.endpoint)
+        return Turn(*figures, cpu_after - cpu, calls_after - calls)
+
+    def status(self, field):
+        """Returns a figure that Linux has about the process; 0 on other systems."""
+        with contextlib.suppress(FileNotFoundError), open(f"/proc/{self.process.pid}/status") as status:
+            return int(re.search(rf"^{field}:\s*(\d+)", status.read(), re.MULTILINE)[1])
+        return 0
+
+    def __exit__(self, *failure):
+        self.process.kill()
         self.process.wait()
+
+
+@contextlib.contextmanager
+def server():
+    """Runs a new etcd, and gives its URL."""
+    with subprocess.Popen([f"{HERE}/../../bin/real-etcd", "3.6"], env={**os.environ, "TMPDIR": "/dev/shm"},
+                          stdout=subprocess.PIPE, text=True) as process:
+        try:
+            yield process.stdout.readline().split()[1]
+        finally:
+            process.terminate()
 
 
 def work_of(endpoint):
@@ -58,76 +84,101 @@ def work_of(endpoint):
     return float(seconds) * 1e6, sum(map(float, calls))
 
 
-def measure_calls(names, operations, endpoint, warm_up, rounds):
-    """Returns the figures of each client, operation and number of callers."""
-    drivers = {name: Driver(name, endpoint, operations * (warm_up + rounds), CALLERS, 0.1, 0.5) for name in names}
-    figures = collections.defaultdict(list)
-    try:
-        for number in range(warm_up + rounds):
-            for measurement in itertools.product(operations, CALLERS):
-                for name, driver in drivers.items():
-                    result = driver.measure()
-                    if number >= warm_up:
-                        figures[name, measurement].append(result)
-            print(f"round {number + 1} of {warm_up + rounds}", file=sys.stderr)
-    finally:
-        for driver in drivers.values():
-            driver.close()
-    return figures
+def take_turns(names, operations, callers, options):
+    """Returns the turns by client, and by operation with its number of callers."""
+    rounds = options.warmup + options.rounds
+    turns = {name: collections.defaultdict(list) for name in names}
+    with server() as endpoint, contextlib.ExitStack() as running:
+        drivers = {name: running.enter_context(Driver(name, endpoint, operations * rounds, callers, options.seconds))
+                   for name in names}
+        for number in range(rounds):
+            for column in map(", ".join, itertools.product(operations, callers)):
+                for name in random.sample(names, len(names)):
+                    turn = drivers[name].turn()
+                    if number >= options.warmup:
+                        turns[name][column].append(turn)
+            print(f"round {number + 1} of {rounds}", file=sys.stderr)
+    return turns
 
 
-def measure_watches(names, endpoint):
-    figures = {}
+def measure_calls(names, operations, options):
+    turns = take_turns(names, operations, CALLERS, options)
+
+    def table(heading, cell):
+        print_table(heading, {name: {column: cell(runs) for column, runs in turns[name].items()} for name in names})
+
+    def ratios(name, base):
+        return {column: f"{median(one.rate / max(1, other.rate) for one, other in zip(runs, turns[base][column])):.2f}"
+                for column, runs in turns[name].items()}
+
+    table("calls per second", lambda runs: f"{median(run.rate for run in runs):,.0f}")
+    print_table("multiple of clientv3", {name: ratios(name, "clientv3") for name in names if "clientv3" in names})
+    print_table("multiple of the bare stack", {name: ratios(name, f"raw-{name}") for name in names if f"raw-{name}" in names})
+    table("99th percentile, µs", lambda runs: f"{median(run.p99 for run in runs):,.0f}")
+    table("µs of the server's CPU for each call",
+          lambda runs: f"{sum(run.server_cpu for run in runs) / sum(run.server_calls for run in runs):,.0f}")
+    print(f"{sum(run.errors for name in names for runs in turns[name].values() for run in runs)} calls failed.\n")
+
+
+def measure_watches(names, options):
+    turns = take_turns(names, ["watch"] * 3, ["1000"], options)  # Three turns in a round, like each kind of call.
+    print_table("ms from a write to the last of 1,000 watches", {
+        name: {"median": f"{median(run.p50 for run in runs) / 1000:.1f}",
+               "slowest of a turn": f"{median(run.p99 for run in runs) / 1000:.1f}"}
+        for name in names for runs in turns[name].values()})
+
+
+def measure_first_calls(names):
+    micros = collections.defaultdict(list)
+    with server() as endpoint:
+        for name in names * COLD_STARTS:
+            with Driver(name, endpoint, ["first"], ["1"]) as driver:
+                micros[name] += driver.figures()
+    print_table("a new process builds a client and reads", {name: {"ms": f"{median(micros[name]) / 1000:,.0f}"} for name in names})
+
+
+def measure_memory(names):
+    rows = {}
     for name in names:
-        driver = Driver(name, endpoint, ["watch"], [WATCHES], 12, 4)
-        try:
-            figures[name, "watch"] = [driver.measure()]
-        finally:
-            driver.close()
-    return figures
+        with server() as endpoint, Driver(name, endpoint, ["memory"], ["10000"]) as driver:
+            rows[name] = {"heap, MiB": driver.figures()[0] // 1024, "most resident, MiB": driver.status("VmHWM") // 1024,
+                          "threads": driver.status("Threads")}
+    print_table("10,000 watches and 10,000 leases", rows)
+
+
+def print_table(heading, rows):
+    """Prints cells, which are given by row and column."""
+    if not rows:
+        return
+    columns = next(iter(rows.values()))
+    print(f"| {heading} | " + " | ".join(columns) + " |")
+    print("|---|" + "---:|" * len(columns))
+    for name, cells in rows.items():
+        print(f"| {name} | " + " | ".join(map(str, cells.values())) + " |")
+    print(flush=True)
 
 
 def main():
+    def names(text):
+        return text.split(",")
+
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("--drivers", default="jdk,raw-apache,apache,raw-okhttp,okhttp,raw-jetty,jetty,jetcd,clientv3,"
-                        "clientv3:expert",
-                        help="default: all")
-    parser.add_argument("--operations", default="get,put,range,watch", help="default: all")
+    parser.add_argument("--drivers", type=names, default=DRIVERS,
+                        help=f"default: {','.join(DRIVERS)}; clientv3:expert sends a timeout and asks for a leader")
+    parser.add_argument("--operations", type=names, default=OPERATIONS, help="default: " + ",".join(OPERATIONS))
     parser.add_argument("--rounds", type=int, default=15)
-    parser.add_argument("--warmup", type=int, default=6, help="rounds that do not count")
+    parser.add_argument("--warmup", type=int, default=7, help="rounds that do not count")
+    parser.add_argument("--seconds", type=float, default=0.25, help="the length of a turn")
     options = parser.parse_args()
-    names = options.drivers.split(",")
-    operations = [operation for operation in options.operations.split(",") if operation != "watch"]
-    measurements = list(itertools.product(operations, CALLERS))
-    clients = [name for name in names if not name.startswith("raw-") and "watch" in options.operations]
-    server = subprocess.Popen([f"{HERE}/../../bin/real-etcd", "3.6"], env={**os.environ, "TMPDIR": "/dev/shm"},
-                              stdout=subprocess.PIPE, text=True)
-    try:
-        endpoint = server.stdout.readline().split()[1]
-        calls = measure_calls(names, operations, endpoint, options.warmup, options.rounds)
-        watches = measure_watches(clients, endpoint)
-    finally:
-        server.terminate()
-        server.wait()
-
-    def median(runs, column):
-        return statistics.median(run[column] for run in runs)
-
-    print_table("calls per second", names, measurements, calls, lambda runs: f"{median(runs, 0):,.0f}")
-    print_table("99th percentile, µs", names, measurements, calls, lambda runs: f"{median(runs, 2):,.0f}")
-    print_table("µs of the server's CPU for each call", names, measurements, calls,
-                lambda runs: f"{sum(run[4] for run in runs) / sum(run[5] for run in runs):,.0f}")
-    print_table("ms from a write to the last watch (99th percentile)", clients, ["watch"], watches,
-                lambda runs: f"{median(runs, 1) / 1000:.1f} ({median(runs, 2) / 1000:.1f})")
-    print(f"{sum(run[3] for runs in [*calls.values(), *watches.values()] for run in runs)} calls failed.")
-
-
-def print_table(heading, drivers, measurements, figures, cell):
-    print(f"| {heading} | " + " | ".join(one if one == "watch" else ", ".join(one) for one in measurements) + " |")
-    print("|---|" + "---:|" * len(measurements))
-    for driver in drivers:
-        print(f"| {driver} | " + " | ".join(cell(figures[driver, one]) for one in measurements) + " |")
-    print()
+    clients = [name for name in options.drivers if not name.startswith("raw-")]
+    if calls := [operation for operation in options.operations if operation not in ("watch", "first", "memory")]:
+        measure_calls(options.drivers, calls, options)
+    if "watch" in options.operations:
+        measure_watches(clients, options)
+    if "first" in options.operations:
+        measure_first_calls(clients)
+    if "memory" in options.operations:
+        measure_memory(clients)
 
 
 if __name__ == "__main__":

@@ -16,7 +16,15 @@ const keys = 1000
 
 var value = strings.Repeat("v", 64)
 
-func key(number int) string { return fmt.Sprintf("/bench/k%04d", number%keys) }
+// names are formatted before the measurement, as in the other drivers.
+var names = func() (all [keys]string) {
+	for i := range all {
+		all[i] = fmt.Sprintf("/bench/k%04d", i)
+	}
+	return all
+}()
+
+func key(number int) string { return names[number%keys] }
 
 // measure prints "bench OPERATION CONCURRENCY CALLS_PER_SECOND P50_US P99_US ERRORS".
 func measure(ctx context.Context, timeout time.Duration, client *clientv3.Client, operation string, concurrency int, warmUp, seconds float64) {

@@ -6,21 +6,26 @@ import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
 import io.etcd.jetcd.KV;
 import io.etcd.jetcd.options.GetOption;
+import io.etcd.jetcd.options.PutOption;
 import io.etcd.jetcd.options.WatchOption;
+import io.etcd.jetcd.support.Observers;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 
 /** Measures one operation, as {@link KvLoad} does for Pinwheel. */
-final class JetcdLoad {
+final class JetcdLoad implements WatchLoad.Client {
     private static final int KEYS = 1_000;
     private static final ByteSequence PREFIX = bytes("/bench/");
     private static final ByteSequence VALUE = bytes("v".repeat(64));
     private static final GetOption ALL = GetOption.builder().isPrefix(true).build();
+    private static final WatchOption NOTIFYING =
+            WatchOption.builder().withCreateNotify(true).build();
 
     private final Client client;
     private final KV kv;
@@ -43,7 +48,8 @@ final class JetcdLoad {
         this.takesTurns = options.has("--turns");
     }
 
-    void run(PrintStream out) throws Exception {
+    void run(long firstMicros, PrintStream out) throws Exception {
+        WatchLoad watches = new WatchLoad(this);
         if (kv.get(keys.get(KEYS - 1)).get().getCount() == 0) {
             for (ByteSequence key : keys) {
                 kv.put(key, VALUE).get();
@@ -54,27 +60,37 @@ final class JetcdLoad {
                 if (takesTurns && System.in.read() < 0) {
                     return;
                 }
-                if (operation.equals("watch")) {
-                    measureWatches(concurrency, out);
-                } else {
-                    measure(operation, concurrency, out);
+                switch (operation) {
+                    case "first" -> out.println("bench first 1 " + firstMicros);
+                    case "watch" -> watches.delivery(concurrency, time, warmUp, out);
+                    case "memory" -> watches.memory(concurrency, out);
+                    default -> measure(operation, concurrency, out);
                 }
             }
         }
     }
 
-    private void measureWatches(int watches, PrintStream out) throws Exception {
-        ByteSequence key = bytes(WatchLoad.KEY);
-        WatchOption fromNow = WatchOption.builder()
-                .withRevision(kv.put(key, VALUE).get().getHeader().getRevision() + 1)
-                .build();
-        new WatchLoad(watches, time, warmUp)
-                .run(
-                        whenEvent -> client.getWatchClient()
-                                .watch(key, fromNow, response -> response.getEvents()
-                                        .forEach(event -> whenEvent.run())),
-                        () -> kv.put(key, VALUE).join(),
-                        out);
+    @Override
+    public void watch(String key, Runnable whenEvent) {
+        CompletableFuture<Void> created = new CompletableFuture<>();
+        client.getWatchClient().watch(bytes(key), NOTIFYING, response -> {
+            created.complete(null);
+            response.getEvents().forEach(event -> whenEvent.run());
+        });
+        created.join();
+    }
+
+    @Override
+    public void put(String key, String value) {
+        kv.put(bytes(key), bytes(value)).join();
+    }
+
+    @Override
+    public void putLeased(String key, String value, Duration ttl) {
+        long lease = client.getLeaseClient().grant(ttl.toSeconds()).join().getID();
+        client.getLeaseClient().keepAlive(lease, Observers.observer(renewed -> {}));
+        PutOption leased = PutOption.builder().withLeaseId(lease).build();
+        kv.put(bytes(key), bytes(value), leased).join();
     }
 
     private void measure(String operation, int concurrency, PrintStream out) throws InterruptedException {
@@ -116,7 +132,7 @@ final class JetcdLoad {
                 case "get" -> expect(1, kv.get(key).get().getKvs().size());
                 case "put" -> kv.put(key, VALUE).get();
                 case "range" -> expect(KEYS, kv.get(PREFIX, ALL).get().getKvs().size());
-                default -> throw new IllegalArgumentException(operation + " is not one of get, put, range, watch");
+                default -> throw new IllegalArgumentException(operation + " is no operation; see drivers.md");
             }
             results.succeeded(worker, System.nanoTime() - begin);
         } catch (ExecutionException | InterruptedException failed) {

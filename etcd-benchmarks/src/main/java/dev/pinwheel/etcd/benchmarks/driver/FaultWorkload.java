@@ -43,7 +43,7 @@ record FaultWorkload(List<String> endpoints, Settings settings, Variant variant)
                 options.parse("--variant", "apache", name -> Options.named(Variant.class, name)));
         Options.check(
                 workload.variant.isPinwheel(),
-                "the bare HTTP stacks have no failover; give --variant apache, okhttp or jetty, or --bench");
+                "the bare HTTP stacks have no failover; give --variant jdk, apache, okhttp or jetty, or --bench");
         return workload;
     }
 

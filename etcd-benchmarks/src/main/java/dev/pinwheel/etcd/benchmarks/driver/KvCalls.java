@@ -11,22 +11,23 @@ import dev.pinwheel.etcd.v3.kv.KeyRange;
 import dev.pinwheel.etcd.v3.kv.Kv;
 import dev.pinwheel.etcd.v3.kv.OnceOption;
 import dev.pinwheel.etcd.v3.kv.Put;
+import dev.pinwheel.etcd.v3.lease.Lease;
 import dev.pinwheel.etcd.v3.watch.WatchOptions;
 import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
 /** The calls that {@link KvLoad} makes, by the client or by the HTTP stack alone. */
-interface KvCalls extends AutoCloseable {
+interface KvCalls extends WatchLoad.Client, AutoCloseable {
     /** Returns the number of entries. */
     int get(Get get) throws IOException;
-
-    void put(String key, String value) throws IOException;
 
     /** Writes exactly once. */
     default void putOnce(String key, String value) {
         throw new IllegalStateException(
-                "the bare HTTP stacks cannot write exactly once; give --variant apache, okhttp or jetty");
+                "the bare HTTP stacks cannot write exactly once; give --variant jdk, apache, okhttp or jetty");
     }
 
     /** Writes exactly once, perhaps together with other threads. */
@@ -34,22 +35,33 @@ interface KvCalls extends AutoCloseable {
         putOnce(key, value);
     }
 
-    /** Watches a key, and runs the action for each event from now on. */
+    @Override
     default void watch(String key, Runnable whenEvent) {
-        throw new IllegalStateException("the bare HTTP stacks cannot watch; give --variant apache, okhttp or jetty");
+        throw new IllegalStateException(
+                "the bare HTTP stacks cannot watch; give --variant jdk, apache, okhttp or jetty");
+    }
+
+    @Override
+    default void putLeased(String key, String value, Duration ttl) {
+        throw new IllegalStateException(
+                "the bare HTTP stacks keep no leases; give --variant jdk, apache, okhttp or jetty");
     }
 
     @Override
     void close();
 
     /** Calls by the client. */
-    record Pinwheel(EtcdClient client, Kv once, Kv joined) implements KvCalls {
+    record Pinwheel(EtcdClient client, Kv once, Kv joined, List<Lease> leases) implements KvCalls {
         static Pinwheel connect(List<String> endpoints, String transport) {
             EtcdClient client = EtcdClient.builder()
                     .endpoints(endpoints.toArray(String[]::new))
                     .transport(transport)
                     .build();
-            return new Pinwheel(client, client.kv().exactlyOnce(), client.kv().exactlyOnce(OnceOption.JOIN_PUTS));
+            return new Pinwheel(
+                    client,
+                    client.kv().exactlyOnce(),
+                    client.kv().exactlyOnce(OnceOption.JOIN_PUTS),
+                    new ArrayList<>());
         }
 
         @Override
@@ -66,6 +78,13 @@ interface KvCalls extends AutoCloseable {
         @SuppressWarnings("FutureReturnValueIgnored") // The watch runs until the client closes.
         public void watch(String key, Runnable whenEvent) {
             client.async().kv().watch(KeyRange.key(key), WatchOptions.fromNow(), event -> whenEvent.run());
+        }
+
+        @Override
+        public void putLeased(String key, String value, Duration ttl) {
+            Lease lease = client.leases().grant(ttl);
+            leases.add(lease); // The client ends a lease that is no longer reachable.
+            client.kv().put(Put.of(key, value).withLease(lease));
         }
 
         @Override

@@ -34,15 +34,14 @@ record KvLoad(Operation operation, int concurrency, Duration time, Duration warm
         /** Reads all 1,000 keys. */
         RANGE,
         /** Writes a key that many watches observe; see {@link WatchLoad}. */
-        WATCH
+        WATCH,
+        /** Keeps many watches and leases; see {@link WatchLoad}. */
+        MEMORY,
+        /** Builds the client of the process, and reads a key. */
+        FIRST
     }
 
-    void run(KvCalls kv, PrintStream out) throws IOException, InterruptedException {
-        if (operation == Operation.WATCH) {
-            new WatchLoad(concurrency, time, warmUp)
-                    .run(whenEvent -> kv.watch(WatchLoad.KEY, whenEvent), () -> kv.put(WatchLoad.KEY, VALUE), out);
-            return;
-        }
+    void run(KvCalls kv, PrintStream out) throws InterruptedException {
         Results results = measure(kv);
         LatencyHistogram latencies = results.latencies();
         out.printf(
@@ -94,7 +93,9 @@ record KvLoad(Operation operation, int concurrency, Duration time, Duration warm
                 case PUT -> kv.put(key, VALUE);
                 case PUT_ONCE -> kv.putOnce(key, VALUE);
                 case PUT_JOINED -> kv.putJoined(key, VALUE);
-                case WATCH -> throw new IllegalArgumentException("--compare cannot measure watches; use --bench");
+                case WATCH, MEMORY, FIRST ->
+                    throw new IllegalArgumentException(
+                            "--compare cannot measure " + Options.nameOf(operation) + "; use --bench");
                 case RANGE -> expect(KEYS, kv.get(Get.prefix(PREFIX)));
             }
             results.succeeded(worker, System.nanoTime() - begin);

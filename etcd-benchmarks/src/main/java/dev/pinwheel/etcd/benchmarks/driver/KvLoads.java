@@ -1,6 +1,7 @@
 package dev.pinwheel.etcd.benchmarks.driver;
 
 import dev.pinwheel.etcd.benchmarks.driver.KvLoad.Operation;
+import dev.pinwheel.etcd.v3.kv.Get;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.time.Duration;
@@ -29,13 +30,22 @@ record KvLoads(List<String> endpoints, Variant variant, List<KvLoad> all, boolea
     }
 
     void run(PrintStream out) throws IOException, InterruptedException {
+        long begin = System.nanoTime();
         try (KvCalls kv = variant.connectV3(endpoints)) {
+            kv.get(Get.key("/first"));
+            long firstMicros = (System.nanoTime() - begin) / 1_000;
             KvLoad.createKeys(kv);
+            WatchLoad watches = new WatchLoad(kv);
             for (KvLoad load : all) {
                 if (takesTurns && System.in.read() < 0) {
                     return;
                 }
-                load.run(kv, out);
+                switch (load.operation()) {
+                    case FIRST -> out.println("bench first 1 " + firstMicros);
+                    case WATCH -> watches.delivery(load.concurrency(), load.time(), load.warmUp(), out);
+                    case MEMORY -> watches.memory(load.concurrency(), out);
+                    default -> load.run(kv, out);
+                }
             }
         }
     }

@@ -1,0 +1,22 @@
+package dev.pinwheel.etcd.benchmarks.driver;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pinwheel.etcd.embedded.EmbeddedEtcd;
+import org.junit.jupiter.api.Test;
+
+class KvLoadsTest {
+
+    @Test
+    void firstCallWatchesAndMemory_printTheirLines() {
+        try (EmbeddedEtcd cluster = EmbeddedEtcd.start(1)) {
+            Run run = Run.of(
+                    ("--api v3 --variant jdk --endpoints " + cluster.endpoints().get(0)
+                                    + " --bench first,watch,watch,memory --concurrency 5 --seconds .2 --warmup 0")
+                            .split(" "));
+            assertThat(run.err()).isEmpty();
+            assertThat(String.join(";", run.out()))
+                    .matches("bench first 1 [1-9]\\d*;(bench watch 5 \\d+ \\d+ \\d+ 0;){2}bench memory 5 [1-9]\\d*");
+        }
+    }
+}
