@@ -72,7 +72,7 @@ final class V2Client extends SharedClient implements EtcdV2Client {
 
     @Override
     public AsyncEtcdV2Client async() {
-        return new AsyncV2Client(parts, calls());
+        return new FutureV2Client(parts, calls());
     }
 
     @Override

@@ -77,7 +77,7 @@ final class V3Client extends SharedClient implements EtcdClient {
 
     @Override
     public AsyncEtcdClient async() {
-        return new AsyncV3Client(this, parts, calls(), namespace);
+        return new FutureV3Client(this, parts, calls(), namespace);
     }
 
     @Override

@@ -2,9 +2,9 @@ package dev.pinwheel.etcd.internal.cluster;
 
 import dev.pinwheel.etcd.EndpointHealth;
 import dev.pinwheel.etcd.EndpointHealth.Status;
+import dev.pinwheel.etcd.internal.engine.ApiCall;
 import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.engine.Deadline;
-import dev.pinwheel.etcd.internal.engine.Operation;
 import dev.pinwheel.etcd.internal.engine.Probes;
 import dev.pinwheel.etcd.internal.engine.Protocol;
 import java.net.URI;
@@ -33,7 +33,7 @@ record HealthCheck(Calls calls, Protocol protocol, Probes probes) {
 
     /** An endpoint that does not tell its alarms, perhaps because it wants to know the user, still reaches a quorum. */
     private CompletableFuture<EndpointHealth> withAlarms(
-            EndpointHealth health, Operation<List<String>> alarms, Optional<Deadline> until) {
+            EndpointHealth health, ApiCall<List<String>> alarms, Optional<Deadline> until) {
         URI endpoint = health.endpoint();
         Calls there = calls.trusts(endpoint) ? calls.atMembers(List.of(endpoint)) : calls.at(endpoint);
         return until.map(time -> there.within(time.left()))

@@ -27,11 +27,11 @@ final class Authorization {
     /** No credentials. */
     static final Authorization NONE = new Authorization("", Optional.empty());
 
-    private final Optional<Operation<String>> login;
+    private final Optional<ApiCall<String>> login;
     private final AtomicReference<@Nullable CompletableFuture<Optional<CallResult>>> running = new AtomicReference<>();
     private volatile String value;
 
-    private Authorization(String value, Optional<Operation<String>> login) {
+    private Authorization(String value, Optional<ApiCall<String>> login) {
         this.value = value;
         this.login = login;
     }
@@ -69,7 +69,7 @@ final class Authorization {
             return;
         }
         var unused = mine.thenAccept(then);
-        Operation<String> operation = login.orElseThrow();
+        ApiCall<String> operation = login.orElseThrow();
         Call.start(context.forOneEndpoint(), rings, operation.request(), Optional.of(Deadline.in(LOGIN_TIMEOUT)))
                 .whenEnded(result -> {
                     Optional<CallResult> failure = loggedIn(operation, result);
@@ -78,7 +78,7 @@ final class Authorization {
                 });
     }
 
-    private Optional<CallResult> loggedIn(Operation<String> operation, CallResult result) {
+    private Optional<CallResult> loggedIn(ApiCall<String> operation, CallResult result) {
         if (!(result instanceof Response response)) {
             return Optional.of(result);
         }

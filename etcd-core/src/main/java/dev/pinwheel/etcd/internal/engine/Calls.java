@@ -152,7 +152,7 @@ public final class Calls {
     }
 
     /** Runs an operation and waits for its end. */
-    public <T> T await(Operation<T> operation) {
+    public <T> T await(ApiCall<T> operation) {
         Request request = operation.request();
         Optional<Deadline> until = deadlines.get();
         Response response = dispatcher.call(request, until);
@@ -169,7 +169,7 @@ public final class Calls {
      *
      * @return the result; cancelling it, or a future derived from it, aborts the call (TC6)
      */
-    public <T> CompletableFuture<T> start(Operation<T> operation) {
+    public <T> CompletableFuture<T> start(ApiCall<T> operation) {
         Optional<Deadline> until = deadlines.get();
         Call call = dispatcher.start(operation.request(), until);
         CallFuture<T> future = new CallFuture<>(() -> call.cancel("its future was cancelled"));
@@ -266,7 +266,7 @@ public final class Calls {
     }
 
     private <T> void settle(
-            Operation<T> operation, CallResult result, Optional<Deadline> until, CompletableFuture<T> future) {
+            ApiCall<T> operation, CallResult result, Optional<Deadline> until, CompletableFuture<T> future) {
         Request request = operation.request();
         if (!(result instanceof Response response)) {
             future.completeExceptionally(CallExceptions.of(request, result));

@@ -33,7 +33,7 @@ public interface Protocol {
     String authorization(Credentials credentials);
 
     /** Returns the call that logs a user in. Its result is the value of the Authorization header. */
-    Optional<Operation<String>> login(Credentials credentials);
+    Optional<ApiCall<String>> login(Credentials credentials);
 
     /**
      * Judges a response.
@@ -61,7 +61,7 @@ public interface Protocol {
     }
 
     /** Returns the call that lists the alarms which a member knows; empty if its health check has them. */
-    default Optional<Operation<List<String>>> alarms() {
+    default Optional<ApiCall<List<String>>> alarms() {
         return Optional.empty();
     }
 
@@ -72,10 +72,10 @@ public interface Protocol {
     EndpointHealth health(Response response);
 
     /** Returns the call that lists the cluster's members. */
-    Operation<List<MemberAddress>> members();
+    ApiCall<List<MemberAddress>> members();
 
     /** Returns the call that finds the id of the leader; empty if there is none. */
-    Operation<String> leaderId();
+    ApiCall<String> leaderId();
 
     /** Whether a server failed to answer {@link #leaderId} because it knows no leader. */
     boolean isWithoutLeader(EndpointFailure failure);

@@ -1,6 +1,6 @@
 package dev.pinwheel.etcd.internal.v2;
 
-import dev.pinwheel.etcd.internal.engine.Operation;
+import dev.pinwheel.etcd.internal.engine.ApiCall;
 import dev.pinwheel.etcd.internal.engine.Request;
 import dev.pinwheel.etcd.internal.engine.RequestBody;
 import dev.pinwheel.etcd.internal.failover.CallKind;
@@ -13,13 +13,13 @@ public final class RawCalls {
     private RawCalls() {}
 
     /** The request as a call that accepts every response. */
-    public static Operation<RawResponse> of(RawRequest request) {
+    public static ApiCall<RawResponse> of(RawRequest request) {
         String[] target = request.target().split("\\?", 2);
         @Nullable
         RequestBody body = request.body()
                 .map(given -> new RequestBody(given.contentType(), given.bytes()))
                 .orElse(null);
-        return new Operation<>(
+        return new ApiCall<>(
                 new Request(request.method(), target[0], target.length > 1 ? target[1] : "", body, kind(request)),
                 (asked, answer) ->
                         new RawResponse(answer.endpoint(), answer.status(), answer.headers(), answer.body()));

@@ -5,10 +5,10 @@ import dev.pinwheel.etcd.EndpointFailure;
 import dev.pinwheel.etcd.EndpointHealth;
 import dev.pinwheel.etcd.EndpointHealth.Status;
 import dev.pinwheel.etcd.MemberAddress;
+import dev.pinwheel.etcd.internal.engine.ApiCall;
 import dev.pinwheel.etcd.internal.engine.AttemptResult;
 import dev.pinwheel.etcd.internal.engine.Deadline;
 import dev.pinwheel.etcd.internal.engine.FailedAttempt;
-import dev.pinwheel.etcd.internal.engine.Operation;
 import dev.pinwheel.etcd.internal.engine.Protocol;
 import dev.pinwheel.etcd.internal.engine.Request;
 import dev.pinwheel.etcd.internal.engine.RequestBody;
@@ -85,7 +85,7 @@ public final class V2Protocol implements Protocol {
 
     /** The v2 API sends the password with each request. */
     @Override
-    public Optional<Operation<String>> login(Credentials credentials) {
+    public Optional<ApiCall<String>> login(Credentials credentials) {
         return Optional.empty();
     }
 
@@ -148,12 +148,12 @@ public final class V2Protocol implements Protocol {
     }
 
     @Override
-    public Operation<List<MemberAddress>> members() {
+    public ApiCall<List<MemberAddress>> members() {
         return members.list().map(all -> all.stream().map(V2Protocol::address).toList());
     }
 
     @Override
-    public Operation<String> leaderId() {
+    public ApiCall<String> leaderId() {
         return members.leader().map(Member::id);
     }
 

@@ -1,6 +1,6 @@
 package dev.pinwheel.etcd.internal.v3;
 
-import dev.pinwheel.etcd.internal.engine.Operation;
+import dev.pinwheel.etcd.internal.engine.ApiCall;
 import dev.pinwheel.etcd.internal.engine.Request;
 import dev.pinwheel.etcd.internal.engine.RequestBody;
 import dev.pinwheel.etcd.internal.engine.Response;
@@ -31,11 +31,11 @@ public final class GrpcCalls {
      * @param message what to send, with gRPC's prefix
      * @param subject what messages call the request, by its {@code toString}; without secrets
      */
-    public static <T> Operation<T> of(
+    public static <T> ApiCall<T> of(
             String method, byte[] message, CallKind kind, Object subject, MessageReader<T> reader) {
         RequestBody body = new RequestBody("application/grpc", message);
         Request request = new Request("POST", "/etcdserverpb." + method, "", body, kind, subject);
-        return new Operation<>(request, (sent, response) -> read(sent, response, reader));
+        return new ApiCall<>(request, (sent, response) -> read(sent, response, reader));
     }
 
     /** Says whether a server has refused a request for this reason, which can go on. */

@@ -1,9 +1,9 @@
 package dev.pinwheel.etcd.internal.v3;
 
 import dev.pinwheel.etcd.EtcdException;
+import dev.pinwheel.etcd.internal.engine.ApiCall;
 import dev.pinwheel.etcd.internal.engine.CallSequence;
 import dev.pinwheel.etcd.internal.engine.Calls;
-import dev.pinwheel.etcd.internal.engine.Operation;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -24,7 +24,7 @@ public sealed interface Plan<T> {
     }
 
     /** A single call. */
-    record Call<T>(Operation<T> operation) implements Work<T> {
+    record Call<T>(ApiCall<T> operation) implements Work<T> {
         @Override
         public T await(Calls calls) {
             return calls.await(operation);
@@ -46,7 +46,7 @@ public sealed interface Plan<T> {
             implements Plan<T> {
 
         /** A call. */
-        public Step(Operation<A> call, Function<A, Plan<T>> then, Function<EtcdException, Plan<T>> orElse) {
+        public Step(ApiCall<A> call, Function<A, Plan<T>> then, Function<EtcdException, Plan<T>> orElse) {
             this(new Call<>(call), then, orElse);
         }
 
@@ -79,7 +79,7 @@ public sealed interface Plan<T> {
     }
 
     /** Returns a plan that is a single call. */
-    static <T> Plan<T> of(Operation<T> call) {
+    static <T> Plan<T> of(ApiCall<T> call) {
         return call(call, Result::new);
     }
 
@@ -91,7 +91,7 @@ public sealed interface Plan<T> {
     }
 
     /** Returns a plan that begins with a call. Its failure ends the work. */
-    static <A, T> Plan<T> call(Operation<A> call, Function<A, Plan<T>> then) {
+    static <A, T> Plan<T> call(ApiCall<A> call, Function<A, Plan<T>> then) {
         return new Step<>(call, then, failure -> {
             throw failure;
         });

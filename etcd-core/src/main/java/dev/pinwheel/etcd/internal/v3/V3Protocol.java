@@ -5,11 +5,11 @@ import dev.pinwheel.etcd.EndpointFailure;
 import dev.pinwheel.etcd.EndpointHealth;
 import dev.pinwheel.etcd.EndpointHealth.Status;
 import dev.pinwheel.etcd.MemberAddress;
+import dev.pinwheel.etcd.internal.engine.ApiCall;
 import dev.pinwheel.etcd.internal.engine.AttemptResult;
 import dev.pinwheel.etcd.internal.engine.Deadline;
 import dev.pinwheel.etcd.internal.engine.FailedAttempt;
 import dev.pinwheel.etcd.internal.engine.InvalidResponse;
-import dev.pinwheel.etcd.internal.engine.Operation;
 import dev.pinwheel.etcd.internal.engine.Protocol;
 import dev.pinwheel.etcd.internal.engine.RefusedToken;
 import dev.pinwheel.etcd.internal.engine.Request;
@@ -111,14 +111,14 @@ public final class V3Protocol implements Protocol {
     }
 
     @Override
-    public Optional<Operation<String>> login(Credentials credentials) {
-        Operation<String> login = GrpcCalls.of(
+    public Optional<ApiCall<String>> login(Credentials credentials) {
+        ApiCall<String> login = GrpcCalls.of(
                 "Auth/Authenticate",
                 AuthMessages.authenticate(credentials),
                 CallKind.READ,
                 "the login of " + credentials.userName(),
                 AuthMessages::token);
-        return Optional.of(new Operation<>(
+        return Optional.of(new ApiCall<>(
                 login.request(),
                 (request, response) -> GrpcCalls.isRefusal(response, "authentication is not enabled")
                         ? ""
@@ -198,7 +198,7 @@ public final class V3Protocol implements Protocol {
 
     /** Asks for the status, because the list of alarms costs a write to the log of the cluster. */
     @Override
-    public Optional<Operation<List<String>>> alarms() {
+    public Optional<ApiCall<List<String>>> alarms() {
         return Optional.of(GrpcCalls.of(
                 "Maintenance/Status",
                 MaintenanceMessages.empty(),
@@ -222,7 +222,7 @@ public final class V3Protocol implements Protocol {
     }
 
     @Override
-    public Operation<List<MemberAddress>> members() {
+    public ApiCall<List<MemberAddress>> members() {
         return GrpcCalls.of(
                 "Cluster/MemberList",
                 ClusterMessages.memberList(true),
@@ -242,7 +242,7 @@ public final class V3Protocol implements Protocol {
     }
 
     @Override
-    public Operation<String> leaderId() {
+    public ApiCall<String> leaderId() {
         return GrpcCalls.of(
                 "Maintenance/Status",
                 MaintenanceMessages.empty(),

@@ -1,6 +1,6 @@
 package dev.pinwheel.etcd.internal.v2.auth;
 
-import dev.pinwheel.etcd.internal.engine.Operation;
+import dev.pinwheel.etcd.internal.engine.ApiCall;
 import dev.pinwheel.etcd.internal.engine.Request;
 import dev.pinwheel.etcd.internal.v2.json.JsonApi;
 import dev.pinwheel.etcd.v2.auth.AuthException;
@@ -21,15 +21,15 @@ public final class AuthOperations {
         this.roles = new RolesOperations(api);
     }
 
-    Operation<Boolean> isEnabled() {
+    ApiCall<Boolean> isEnabled() {
         return api.operation(Request.read(PATH), answer -> answer.flag("enabled"));
     }
 
-    Operation<Void> enable() {
+    ApiCall<Void> enable() {
         return api.operation(Request.write("PUT", PATH, null));
     }
 
-    Operation<Void> disable() {
+    ApiCall<Void> disable() {
         return api.operation(Request.write("DELETE", PATH, null));
     }
 

@@ -1,7 +1,7 @@
 package dev.pinwheel.etcd.internal.v2.auth;
 
+import dev.pinwheel.etcd.internal.engine.ApiCall;
 import dev.pinwheel.etcd.internal.engine.Calls;
-import dev.pinwheel.etcd.internal.engine.Operation;
 import dev.pinwheel.etcd.v2.auth.User;
 import dev.pinwheel.etcd.v2.auth.UsersApi;
 import java.util.List;
@@ -21,7 +21,7 @@ record BlockingUsers(Calls calls, UsersOperations operations) implements UsersAp
 
     @Override
     public User add(String name, String password, String... roles) {
-        Operation<User> add = operations.add(name, password, roles);
+        ApiCall<User> add = operations.add(name, password, roles);
         if (roles.length > 0) {
             return calls.await(add);
         }
@@ -47,7 +47,7 @@ record BlockingUsers(Calls calls, UsersOperations operations) implements UsersAp
 
     @Override
     public User changePassword(String name, String password) {
-        Operation<User> change = operations.changePassword(name, password);
+        ApiCall<User> change = operations.changePassword(name, password);
         Calls together = calls.asOne();
         together.await(operations.requirePresent(name));
         return together.await(change);

@@ -1,6 +1,6 @@
 package dev.pinwheel.etcd.internal.v2.auth;
 
-import dev.pinwheel.etcd.internal.engine.Operation;
+import dev.pinwheel.etcd.internal.engine.ApiCall;
 import dev.pinwheel.etcd.internal.engine.Request;
 import dev.pinwheel.etcd.internal.engine.UnreadableResponseException;
 import dev.pinwheel.etcd.internal.v2.json.JsonApi;
@@ -13,33 +13,33 @@ import java.util.List;
 record RolesOperations(JsonApi api) {
     private static final String PATH = "/v2/auth/roles";
 
-    Operation<List<Role>> list() {
+    ApiCall<List<Role>> list() {
         return api.operation(
                 Request.read(PATH),
                 answer -> answer.list("roles", element -> role(JsonObject.objectIn("roles", element))));
     }
 
-    Operation<Role> get(String name) {
+    ApiCall<Role> get(String name) {
         return api.operation(Request.read(pathOf(name)), RolesOperations::role);
     }
 
-    Operation<Role> add(String name, Permissions permissions) {
+    ApiCall<Role> add(String name, Permissions permissions) {
         return put(name, "permissions", permissions);
     }
 
-    Operation<Void> remove(String name) {
+    ApiCall<Void> remove(String name) {
         return api.operation(Request.write("DELETE", pathOf(name), null));
     }
 
-    Operation<Role> grant(String name, Permissions permissions) {
+    ApiCall<Role> grant(String name, Permissions permissions) {
         return put(name, "grant", atLeastOne(permissions));
     }
 
-    Operation<Role> revoke(String name, Permissions permissions) {
+    ApiCall<Role> revoke(String name, Permissions permissions) {
         return put(name, "revoke", atLeastOne(permissions));
     }
 
-    private Operation<Role> put(String name, String field, Permissions permissions) {
+    private ApiCall<Role> put(String name, String field, Permissions permissions) {
         permissions.read().forEach(Names::requirePattern);
         permissions.write().forEach(Names::requirePattern);
         return api.operation(

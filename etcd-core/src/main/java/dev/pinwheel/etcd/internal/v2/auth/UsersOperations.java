@@ -1,6 +1,6 @@
 package dev.pinwheel.etcd.internal.v2.auth;
 
-import dev.pinwheel.etcd.internal.engine.Operation;
+import dev.pinwheel.etcd.internal.engine.ApiCall;
 import dev.pinwheel.etcd.internal.engine.Request;
 import dev.pinwheel.etcd.internal.engine.Response;
 import dev.pinwheel.etcd.internal.engine.UnreadableResponseException;
@@ -17,17 +17,17 @@ import tools.jackson.core.JsonGenerator;
 record UsersOperations(JsonApi api) {
     private static final String PATH = "/v2/auth/users";
 
-    Operation<List<User>> list() {
+    ApiCall<List<User>> list() {
         return api.operation(
                 Request.read(PATH),
                 answer -> answer.list("users", element -> user(JsonObject.objectIn("users", element))));
     }
 
-    Operation<User> get(String name) {
+    ApiCall<User> get(String name) {
         return api.operation(Request.read(pathOf(name)), UsersOperations::user);
     }
 
-    Operation<User> add(String name, String password, String... roles) {
+    ApiCall<User> add(String name, String password, String... roles) {
         Names.requirePassword(password);
         List<String> granted = checked(roles);
         return put(name, json -> {
@@ -38,28 +38,28 @@ record UsersOperations(JsonApi api) {
         });
     }
 
-    Operation<Void> remove(String name) {
+    ApiCall<Void> remove(String name) {
         return api.operation(Request.write("DELETE", pathOf(name), null));
     }
 
-    Operation<User> grant(String name, String... roles) {
+    ApiCall<User> grant(String name, String... roles) {
         List<String> granted = atLeastOne(roles);
         return put(name, json -> JsonApi.writeTexts(json, "grant", granted));
     }
 
-    Operation<User> revoke(String name, String... roles) {
+    ApiCall<User> revoke(String name, String... roles) {
         List<String> revoked = atLeastOne(roles);
         return put(name, json -> JsonApi.writeTexts(json, "revoke", revoked));
     }
 
-    Operation<User> changePassword(String name, String password) {
+    ApiCall<User> changePassword(String name, String password) {
         Names.requirePassword(password);
         return put(name, json -> json.writeStringProperty("password", password));
     }
 
     /** Fails like a refusal by etcd if the user exists, because adding the user again would change the password. */
-    Operation<Boolean> requireMissing(String name) {
-        return new Operation<>(Request.read(pathOf(name)), (request, answer) -> {
+    ApiCall<Boolean> requireMissing(String name) {
+        return new ApiCall<>(Request.read(pathOf(name)), (request, answer) -> {
             if (!exists(request, answer)) {
                 return true;
             }
@@ -69,8 +69,8 @@ record UsersOperations(JsonApi api) {
     }
 
     /** Fails with etcd's refusal if the user does not exist, because changing the password would add the user. */
-    Operation<Boolean> requirePresent(String name) {
-        return new Operation<>(Request.read(pathOf(name)), (request, answer) -> {
+    ApiCall<Boolean> requirePresent(String name) {
+        return new ApiCall<>(Request.read(pathOf(name)), (request, answer) -> {
             if (exists(request, answer)) {
                 return true;
             }
@@ -99,7 +99,7 @@ record UsersOperations(JsonApi api) {
         throw new UnreadableResponseException("a status that etcd does not use");
     }
 
-    private Operation<User> put(String name, Consumer<JsonGenerator> change) {
+    private ApiCall<User> put(String name, Consumer<JsonGenerator> change) {
         return api.operation(
                 Request.write("PUT", pathOf(name), api.body(json -> {
                     json.writeStringProperty("user", name);

@@ -1,7 +1,7 @@
 package dev.pinwheel.etcd.internal.v2.json;
 
 import dev.pinwheel.etcd.EtcdException;
-import dev.pinwheel.etcd.internal.engine.Operation;
+import dev.pinwheel.etcd.internal.engine.ApiCall;
 import dev.pinwheel.etcd.internal.engine.Request;
 import dev.pinwheel.etcd.internal.engine.RequestBody;
 import dev.pinwheel.etcd.internal.engine.Response;
@@ -39,13 +39,13 @@ public record JsonApi(JsonFactory json, Refusal refusal) {
     }
 
     /** A call whose response is a JSON object. */
-    public <T> Operation<T> operation(Request request, ObjectReader<T> reader) {
-        return new Operation<>(request, answered(reader));
+    public <T> ApiCall<T> operation(Request request, ObjectReader<T> reader) {
+        return new ApiCall<>(request, answered(reader));
     }
 
     /** A call whose response has no result. */
-    public Operation<Void> operation(Request request) {
-        return new Operation<>(request, this::nothing);
+    public ApiCall<Void> operation(Request request) {
+        return new ApiCall<>(request, this::nothing);
     }
 
     /** Reads the object of a success, and throws a refusal. */

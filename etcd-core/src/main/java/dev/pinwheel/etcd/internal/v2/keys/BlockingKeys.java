@@ -1,7 +1,7 @@
 package dev.pinwheel.etcd.internal.v2.keys;
 
+import dev.pinwheel.etcd.internal.engine.ApiCall;
 import dev.pinwheel.etcd.internal.engine.Calls;
-import dev.pinwheel.etcd.internal.engine.Operation;
 import dev.pinwheel.etcd.internal.v2.watch.OpenWatches;
 import dev.pinwheel.etcd.v2.keys.CreateInOrderOptions;
 import dev.pinwheel.etcd.v2.keys.DeleteOptions;
@@ -52,7 +52,7 @@ public final class BlockingKeys implements KeysApi {
         Calls together = calls.asOne();
         for (int attempt = 1; ; attempt++) {
             KeysResponse read = together.await(operations.get(key, GetOptions.quorum()));
-            Optional<Operation<KeysResponse>> removal = operations.removeTtl(key, read);
+            Optional<ApiCall<KeysResponse>> removal = operations.removeTtl(key, read);
             if (removal.isEmpty()) {
                 return read;
             }

@@ -1,6 +1,6 @@
 package dev.pinwheel.etcd.internal.v2.keys;
 
-import dev.pinwheel.etcd.internal.engine.Operation;
+import dev.pinwheel.etcd.internal.engine.ApiCall;
 import dev.pinwheel.etcd.internal.engine.Request;
 import dev.pinwheel.etcd.internal.failover.CallKind;
 import dev.pinwheel.etcd.internal.v2.nodes.KeySpace;
@@ -56,7 +56,7 @@ public final class KeysOperations {
         return new KeysOperations(json, space.below(dir), unconditionalSets);
     }
 
-    Operation<KeysResponse> get(String key, GetOptions options) {
+    ApiCall<KeysResponse> get(String key, GetOptions options) {
         String query = new Form()
                 .flag("recursive", options.isRecursive())
                 .flag("sorted", options.isSorted())
@@ -67,7 +67,7 @@ public final class KeysOperations {
         return operation(request, space.asked(key, Match.SAME), NodeExpected.ALWAYS);
     }
 
-    Operation<KeysResponse> set(String key, String value, SetOptions options) {
+    ApiCall<KeysResponse> set(String key, String value, SetOptions options) {
         if (!value.isEmpty() && (options.isDir() || options.isRefresh())) {
             throw new IllegalArgumentException(
                     "value is not empty, but " + (options.isDir() ? "a directory" : "a refresh")
@@ -94,7 +94,7 @@ public final class KeysOperations {
         return operation(request, space.asked(key, Match.SAME), unless(options.isNoValueOnSuccess()));
     }
 
-    Operation<KeysResponse> delete(String key, DeleteOptions options) {
+    ApiCall<KeysResponse> delete(String key, DeleteOptions options) {
         Form query = new Form();
         options.prevValue().ifPresent(expected -> query.text("prevValue", expected));
         query.number("prevIndex", options.prevIndex())
@@ -104,7 +104,7 @@ public final class KeysOperations {
         return operation(request, space.asked(key, Match.SAME), NodeExpected.ALWAYS);
     }
 
-    Operation<KeysResponse> createInOrder(String dir, String value, CreateInOrderOptions options) {
+    ApiCall<KeysResponse> createInOrder(String dir, String value, CreateInOrderOptions options) {
         Form form = new Form().text("value", value);
         options.ttl().ifPresent(ttl -> form.seconds("ttl", ttl));
         form.flag("noValueOnSuccess", options.isNoValueOnSuccess());
@@ -113,7 +113,7 @@ public final class KeysOperations {
     }
 
     /** Returns the call that removes the time to live of a node; empty if the node has none. */
-    Optional<Operation<KeysResponse>> removeTtl(String key, KeysResponse read) {
+    Optional<ApiCall<KeysResponse>> removeTtl(String key, KeysResponse read) {
         if (read.node().expiration().isEmpty()) {
             return Optional.empty();
         }
@@ -140,8 +140,8 @@ public final class KeysOperations {
         return noValueOnSuccess ? NodeExpected.NOT_ON_SUCCESS : NodeExpected.ALWAYS;
     }
 
-    private Operation<KeysResponse> operation(Request request, RequestedKey asked, NodeExpected expected) {
+    private ApiCall<KeysResponse> operation(Request request, RequestedKey asked, NodeExpected expected) {
         KeysDecoder decoder = new KeysDecoder(json, space, asked);
-        return new Operation<>(request, (sent, response) -> decoder.read(sent, response, expected));
+        return new ApiCall<>(request, (sent, response) -> decoder.read(sent, response, expected));
     }
 }

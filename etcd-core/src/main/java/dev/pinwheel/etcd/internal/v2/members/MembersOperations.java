@@ -1,6 +1,6 @@
 package dev.pinwheel.etcd.internal.v2.members;
 
-import dev.pinwheel.etcd.internal.engine.Operation;
+import dev.pinwheel.etcd.internal.engine.ApiCall;
 import dev.pinwheel.etcd.internal.engine.Request;
 import dev.pinwheel.etcd.internal.engine.RequestBody;
 import dev.pinwheel.etcd.internal.engine.UnreadableResponseException;
@@ -26,26 +26,26 @@ public final class MembersOperations {
     }
 
     /** All members. */
-    public Operation<List<Member>> list() {
+    public ApiCall<List<Member>> list() {
         return api.operation(
                 Request.read(PATH),
                 answer -> answer.list("members", element -> member(JsonObject.objectIn("members", element))));
     }
 
     /** The leader. */
-    public Operation<Member> leader() {
+    public ApiCall<Member> leader() {
         return api.operation(Request.read(PATH + "/leader"), MembersOperations::member);
     }
 
-    Operation<Member> add(String... peerUrls) {
+    ApiCall<Member> add(String... peerUrls) {
         return api.operation(Request.write("POST", PATH, body(peerUrls)), MembersOperations::member);
     }
 
-    Operation<Void> update(String id, String... peerUrls) {
+    ApiCall<Void> update(String id, String... peerUrls) {
         return api.operation(Request.write("PUT", pathOf(id), body(peerUrls)));
     }
 
-    Operation<Void> remove(String id) {
+    ApiCall<Void> remove(String id) {
         return api.operation(Request.write("DELETE", pathOf(id), null));
     }
 

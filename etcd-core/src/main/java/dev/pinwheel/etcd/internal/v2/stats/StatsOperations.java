@@ -1,6 +1,6 @@
 package dev.pinwheel.etcd.internal.v2.stats;
 
-import dev.pinwheel.etcd.internal.engine.Operation;
+import dev.pinwheel.etcd.internal.engine.ApiCall;
 import dev.pinwheel.etcd.internal.engine.Request;
 import dev.pinwheel.etcd.internal.engine.Response;
 import dev.pinwheel.etcd.internal.engine.UnreadableResponseException;
@@ -31,27 +31,27 @@ public final class StatsOperations {
     }
 
     /** The version of the etcd that answers. */
-    public Operation<Versions> version() {
+    public ApiCall<Versions> version() {
         return api.operation(
                 Request.read("/version"),
                 answer -> new Versions(answer.text("etcdserver"), answer.text("etcdcluster")));
     }
 
-    Operation<SelfStats> self() {
+    ApiCall<SelfStats> self() {
         return api.operation(Request.read("/v2/stats/self"), StatsOperations::selfStats);
     }
 
     /** The leader's statistics; empty if another member is asked. */
-    Operation<Optional<LeaderStats>> leader() {
-        return new Operation<>(
+    ApiCall<Optional<LeaderStats>> leader() {
+        return new ApiCall<>(
                 Request.read("/v2/stats/leader"),
                 (request, answer) -> isNotLeader(answer)
                         ? Optional.empty()
                         : Optional.of(api.answered(StatsOperations::leaderStats).read(request, answer)));
     }
 
-    Operation<StoreStats> store() {
-        return new Operation<>(
+    ApiCall<StoreStats> store() {
+        return new ApiCall<>(
                 Request.read("/v2/stats/store"),
                 (request, answer) -> api.answered(stats -> storeStats(stats, answer.endpoint()))
                         .read(request, answer));

@@ -21,7 +21,7 @@ public final class OpenWatches implements AutoCloseable {
     private final Dispatcher dispatcher;
     private final Calls.Callbacks callbacks;
     private final RandomGenerator random;
-    private final Set<Watch> open = ConcurrentHashMap.newKeySet();
+    private final Set<PollingWatch> open = ConcurrentHashMap.newKeySet();
     private final StoreProgress progress;
     private final long began = System.nanoTime();
 
@@ -42,7 +42,7 @@ public final class OpenWatches implements AutoCloseable {
     public Watcher watcher(WatchedKey key, WatchOptions options, Calls calls) {
         dispatcher.requireOpen();
         return new KeysWatcher(new BlockingWatcher<>("a change of " + key, WatchEvent::position, listener -> {
-            Watch watch = new Watch(this, key, options, calls.onEngine(), listener);
+            PollingWatch watch = new PollingWatch(this, key, options, calls.onEngine(), listener);
             watch.startOnCaller();
             return watch;
         }));
@@ -51,25 +51,25 @@ public final class OpenWatches implements AutoCloseable {
     /** A publisher that opens a watch for each subscriber. */
     public Flow.Publisher<WatchEvent> publisher(WatchedKey key, WatchOptions options, Calls calls) {
         return new EventPublisher<>(
-                callbacks.executor(), listener -> new Watch(this, key, options, calls.onEngine(), listener));
+                callbacks.executor(), listener -> new PollingWatch(this, key, options, calls.onEngine(), listener));
     }
 
     /** Adds a watch that begins. Ends it at once if the client is closed. */
-    void add(Watch watch) {
+    void add(PollingWatch watch) {
         open.add(watch);
         if (isClosed) {
             watch.clientClosed();
         }
     }
 
-    void remove(Watch watch) {
+    void remove(PollingWatch watch) {
         open.remove(watch);
     }
 
     @Override
     public void close() {
         isClosed = true;
-        open.forEach(Watch::clientClosed);
+        open.forEach(PollingWatch::clientClosed);
     }
 
     boolean isClosed() {

@@ -32,7 +32,7 @@ final class WatchExchange implements MessageStream.Listener {
     private final OpenWatches watches;
     private final WatchedKey key;
     private final Executor inOrder;
-    private final Consumer<Function<WatchState, WatchStep>> advance;
+    private final Consumer<Function<PollingState, PollingStep>> advance;
 
     private EndpointChoice endpoint = EndpointChoice.NONE;
     private @Nullable Object current;
@@ -47,7 +47,10 @@ final class WatchExchange implements MessageStream.Listener {
      * @param advance gets every result, as a transition of the watch's state
      */
     WatchExchange(
-            OpenWatches watches, WatchedKey key, Executor inOrder, Consumer<Function<WatchState, WatchStep>> advance) {
+            OpenWatches watches,
+            WatchedKey key,
+            Executor inOrder,
+            Consumer<Function<PollingState, PollingStep>> advance) {
         this.watches = watches;
         this.key = key;
         this.inOrder = inOrder;

@@ -1,11 +1,11 @@
 package dev.pinwheel.etcd.internal.v2.watch;
 
 import dev.pinwheel.etcd.WatchGapException;
+import dev.pinwheel.etcd.internal.engine.ApiCall;
 import dev.pinwheel.etcd.internal.engine.AttemptResult;
 import dev.pinwheel.etcd.internal.engine.CallResult;
 import dev.pinwheel.etcd.internal.engine.Dispatcher;
 import dev.pinwheel.etcd.internal.engine.InvalidResponse;
-import dev.pinwheel.etcd.internal.engine.Operation;
 import dev.pinwheel.etcd.internal.engine.Request;
 import dev.pinwheel.etcd.internal.engine.Response;
 import dev.pinwheel.etcd.internal.engine.UnreadableResponseException;
@@ -88,7 +88,7 @@ public final class WatchedKey {
         boolean isMultiplexed = head.protocol().startsWith("HTTP/2");
         boolean isDirect = !isRedirected && headers.first("Via").isEmpty() && (isMultiplexed || hasFraming(headers));
         return Optional.of(index(headers))
-                .filter(WatchState::isIndex)
+                .filter(PollingState::isIndex)
                 .map(index -> new PollHead(endpoint, clusterId(headers), index, isDirect, isMultiplexed, at));
     }
 
@@ -161,9 +161,9 @@ public final class WatchedKey {
     }
 
     /** The quorum read with which a watch begins that starts from now. */
-    Operation<ReadEnd.Found> firstRead(boolean withTree) {
-        return new Operation<>(read(withTree), (request, response) -> {
-            Optional<ReadEnd.Found> found = found(response).filter(read -> WatchState.isIndex(read.index()));
+    ApiCall<ReadEnd.Found> firstRead(boolean withTree) {
+        return new ApiCall<>(read(withTree), (request, response) -> {
+            Optional<ReadEnd.Found> found = found(response).filter(read -> PollingState.isIndex(read.index()));
             if (found.isPresent()) {
                 return found.get();
             }

@@ -2,8 +2,8 @@
  * Watches of the v2 API: every visible change once and in order, or a gap that names the indexes in which changes may
  * be missing.
  *
- * <p>{@link dev.pinwheel.etcd.internal.v2.watch.WatchState} decides, without I/O, clock or thread.
- * {@link dev.pinwheel.etcd.internal.v2.watch.Watch} does what it decides, and reports the results.
+ * <p>{@link dev.pinwheel.etcd.internal.v2.watch.PollingState} decides, without I/O, clock or thread.
+ * {@link dev.pinwheel.etcd.internal.v2.watch.PollingWatch} does what it decides, and reports the results.
  *
  * <p><b>Why no change is lost.</b> Let {@code w} be the smallest index that the watch has not decided. Every visible
  * change below {@code w} was delivered, or lies in a gap that was reported. Let {@code S} be the index in the head of a

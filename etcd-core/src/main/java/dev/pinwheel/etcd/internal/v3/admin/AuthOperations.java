@@ -1,6 +1,6 @@
 package dev.pinwheel.etcd.internal.v3.admin;
 
-import dev.pinwheel.etcd.internal.engine.Operation;
+import dev.pinwheel.etcd.internal.engine.ApiCall;
 import dev.pinwheel.etcd.internal.failover.CallKind;
 import dev.pinwheel.etcd.internal.v3.GrpcCalls;
 import dev.pinwheel.etcd.internal.v3.wire.AuthMessages;
@@ -12,14 +12,14 @@ final class AuthOperations {
     private AuthOperations() {}
 
     /** Whether authentication is on; empty if the server is too old for this call, as etcd 3.4 is. */
-    static Operation<Optional<Boolean>> status() {
-        Operation<Boolean> status = GrpcCalls.of(
+    static ApiCall<Optional<Boolean>> status() {
+        ApiCall<Boolean> status = GrpcCalls.of(
                 "Auth/AuthStatus",
                 AuthMessages.texts(),
                 CallKind.READ,
                 "the status of authentication",
                 AuthMessages::isEnabled);
-        return new Operation<>(
+        return new ApiCall<>(
                 status.request(),
                 (request, response) -> GrpcCalls.isRefusal(response, "unknown method")
                         ? Optional.empty()
@@ -27,31 +27,31 @@ final class AuthOperations {
     }
 
     /** Returns false if no user can log in, because authentication is off. Otherwise, it is refused. */
-    static Operation<Boolean> loginWithoutName() {
-        Operation<String> login = GrpcCalls.of(
+    static ApiCall<Boolean> loginWithoutName() {
+        ApiCall<String> login = GrpcCalls.of(
                 "Auth/Authenticate",
                 AuthMessages.texts(),
                 CallKind.READ,
                 "a login that shows whether authentication is on",
                 AuthMessages::token);
-        return new Operation<>(
+        return new ApiCall<>(
                 login.request(),
                 (request, response) -> !GrpcCalls.isRefusal(response, "authentication is not enabled")
                         && !login.reader().read(request, response).isEmpty());
     }
 
     /** A read that results in names. */
-    static Operation<List<String>> names(String method, Object subject, String... texts) {
+    static ApiCall<List<String>> names(String method, Object subject, String... texts) {
         return GrpcCalls.of("Auth/" + method, AuthMessages.texts(texts), CallKind.READ, subject, AuthMessages::names);
     }
 
     /** A change. Its result says nothing. */
-    static Operation<byte[]> change(String method, Object subject, String... texts) {
+    static ApiCall<byte[]> change(String method, Object subject, String... texts) {
         return change(method, subject, AuthMessages.texts(texts));
     }
 
     /** A change. Its result says nothing. */
-    static Operation<byte[]> change(String method, Object subject, byte[] message) {
+    static ApiCall<byte[]> change(String method, Object subject, byte[] message) {
         return GrpcCalls.of("Auth/" + method, message, CallKind.WRITE, subject, response -> response);
     }
 }

@@ -5,8 +5,9 @@ import dev.pinwheel.etcd.EndpointFailure;
 import dev.pinwheel.etcd.MemberAddress;
 import dev.pinwheel.etcd.NoLeaderException;
 import dev.pinwheel.etcd.internal.cluster.Cluster;
+import dev.pinwheel.etcd.internal.engine.ApiCall;
 import dev.pinwheel.etcd.internal.engine.Calls;
-import dev.pinwheel.etcd.internal.engine.Operation;
+import dev.pinwheel.etcd.v2.members.Member;
 import dev.pinwheel.etcd.v3.admin.Members;
 import java.net.URI;
 import java.util.List;
@@ -65,7 +66,7 @@ public record BlockingMembers(Calls calls, Cluster cluster) implements Members {
     /** Only the leader accepts this call. If no endpoint is the leader, the cluster knows where it is. */
     @Override
     public void moveLeader(String id) {
-        Operation<byte[]> move = MembersOperations.moveLeader(id);
+        ApiCall<byte[]> move = MembersOperations.moveLeader(id);
         Calls together = calls.asOne();
         try {
             together.await(move);

@@ -2,7 +2,7 @@ package dev.pinwheel.etcd.internal.v3.admin;
 
 import dev.pinwheel.etcd.RefusedException;
 import dev.pinwheel.etcd.RefusedException.Reason;
-import dev.pinwheel.etcd.internal.engine.Operation;
+import dev.pinwheel.etcd.internal.engine.ApiCall;
 import dev.pinwheel.etcd.internal.failover.CallKind;
 import dev.pinwheel.etcd.internal.v3.GrpcCalls;
 import dev.pinwheel.etcd.internal.v3.wire.KvRequests;
@@ -18,7 +18,7 @@ import java.util.List;
 final class MaintenanceOperations {
     private MaintenanceOperations() {}
 
-    static Operation<Status> status(URI endpoint) {
+    static ApiCall<Status> status(URI endpoint) {
         return GrpcCalls.of(
                 "Maintenance/Status",
                 MaintenanceMessages.empty(),
@@ -27,7 +27,7 @@ final class MaintenanceOperations {
                 MaintenanceMessages::status);
     }
 
-    static Operation<KvHash> hashKv(URI endpoint, long revision) {
+    static ApiCall<KvHash> hashKv(URI endpoint, long revision) {
         if (revision < 0) {
             throw new IllegalArgumentException(
                     "revision is " + revision + "; give that of a status, or 0 for the latest of the member");
@@ -40,7 +40,7 @@ final class MaintenanceOperations {
                 message -> MaintenanceMessages.hashKv(revision, message));
     }
 
-    static Operation<List<Alarm>> alarms() {
+    static ApiCall<List<Alarm>> alarms() {
         return GrpcCalls.of(
                 "Maintenance/Alarm",
                 MaintenanceMessages.empty(),
@@ -49,7 +49,7 @@ final class MaintenanceOperations {
                 MaintenanceMessages::alarms);
     }
 
-    static Operation<byte[]> disarm(Alarm alarm) {
+    static ApiCall<byte[]> disarm(Alarm alarm) {
         return GrpcCalls.of(
                 "Maintenance/Alarm",
                 MaintenanceMessages.disarm(Arguments.memberId(alarm.memberId()), alarm.type()),
@@ -59,18 +59,18 @@ final class MaintenanceOperations {
     }
 
     /** May be repeated: if the history is compacted then, the first attempt was applied. */
-    static Operation<Boolean> compact(long revision) {
+    static ApiCall<Boolean> compact(long revision) {
         if (revision < 1) {
             throw new IllegalArgumentException(
                     "revision is " + revision + "; give the first revision to keep, such as that of a result's header");
         }
-        Operation<Boolean> compact = GrpcCalls.of(
+        ApiCall<Boolean> compact = GrpcCalls.of(
                 "KV/Compact",
                 KvRequests.compact(revision, true),
                 CallKind.REPEATABLE_WRITE,
                 "compact up to revision " + revision,
                 message -> KvResponses.compact(message).revision() > 0);
-        return new Operation<>(compact.request(), (request, response) -> {
+        return new ApiCall<>(compact.request(), (request, response) -> {
             try {
                 return compact.reader().read(request, response);
             } catch (RefusedException refused) {
@@ -82,7 +82,7 @@ final class MaintenanceOperations {
         });
     }
 
-    static Operation<byte[]> defragment(URI endpoint) {
+    static ApiCall<byte[]> defragment(URI endpoint) {
         return GrpcCalls.of(
                 "Maintenance/Defragment",
                 MaintenanceMessages.empty(),

@@ -1,6 +1,6 @@
 package dev.pinwheel.etcd.internal.v3.admin;
 
-import dev.pinwheel.etcd.internal.engine.Operation;
+import dev.pinwheel.etcd.internal.engine.ApiCall;
 import dev.pinwheel.etcd.internal.failover.CallKind;
 import dev.pinwheel.etcd.internal.v3.GrpcCalls;
 import dev.pinwheel.etcd.internal.v3.GrpcCalls.MessageReader;
@@ -17,16 +17,16 @@ import java.util.List;
 final class MembersOperations {
     private MembersOperations() {}
 
-    static Operation<List<Member>> list() {
+    static ApiCall<List<Member>> list() {
         return list(CallKind.READ);
     }
 
     /** The members as one member knows them, which needs no leader. */
-    static Operation<List<Member>> listLocally() {
+    static ApiCall<List<Member>> listLocally() {
         return list(CallKind.LOCAL_READ);
     }
 
-    private static Operation<List<Member>> list(CallKind kind) {
+    private static ApiCall<List<Member>> list(CallKind kind) {
         return GrpcCalls.of(
                 "Cluster/MemberList",
                 ClusterMessages.memberList(!kind.isLocal()),
@@ -35,7 +35,7 @@ final class MembersOperations {
                 MembersOperations::members);
     }
 
-    static Operation<String> leaderId() {
+    static ApiCall<String> leaderId() {
         return GrpcCalls.of(
                 "Maintenance/Status",
                 MaintenanceMessages.empty(),
@@ -44,7 +44,7 @@ final class MembersOperations {
                 message -> MaintenanceMessages.status(message).leaderId());
     }
 
-    static Operation<Member> add(boolean isLearner, String... peerUrls) {
+    static ApiCall<Member> add(boolean isLearner, String... peerUrls) {
         List<String> urls = Arguments.peerUrls(peerUrls);
         return write(
                 "Cluster/MemberAdd",
@@ -53,11 +53,11 @@ final class MembersOperations {
                 message -> member(ClusterMessages.added(message)));
     }
 
-    static Operation<byte[]> promote(String id) {
+    static ApiCall<byte[]> promote(String id) {
         return change("Cluster/MemberPromote", ClusterMessages.member(Arguments.memberId(id)), "promote member " + id);
     }
 
-    static Operation<byte[]> update(String id, String... peerUrls) {
+    static ApiCall<byte[]> update(String id, String... peerUrls) {
         List<String> urls = Arguments.peerUrls(peerUrls);
         return change(
                 "Cluster/MemberUpdate",
@@ -65,12 +65,12 @@ final class MembersOperations {
                 "update member " + id + " to " + urls);
     }
 
-    static Operation<byte[]> remove(String id) {
+    static ApiCall<byte[]> remove(String id) {
         return change("Cluster/MemberRemove", ClusterMessages.member(Arguments.memberId(id)), "remove member " + id);
     }
 
     /** May be repeated: if the member is the leader already, nothing happens. */
-    static Operation<byte[]> moveLeader(String id) {
+    static ApiCall<byte[]> moveLeader(String id) {
         return GrpcCalls.of(
                 "Maintenance/MoveLeader",
                 ClusterMessages.member(Arguments.memberId(id)),
@@ -79,11 +79,11 @@ final class MembersOperations {
                 message -> message);
     }
 
-    private static Operation<byte[]> change(String method, byte[] message, String subject) {
+    private static ApiCall<byte[]> change(String method, byte[] message, String subject) {
         return write(method, message, subject, response -> response);
     }
 
-    private static <T> Operation<T> write(String method, byte[] message, String subject, MessageReader<T> reader) {
+    private static <T> ApiCall<T> write(String method, byte[] message, String subject, MessageReader<T> reader) {
         return GrpcCalls.of(method, message, CallKind.WRITE, subject, reader);
     }
 

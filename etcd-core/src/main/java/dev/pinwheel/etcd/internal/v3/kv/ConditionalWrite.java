@@ -5,7 +5,7 @@ import dev.pinwheel.etcd.ClusterException;
 import dev.pinwheel.etcd.EtcdException;
 import dev.pinwheel.etcd.Outcome;
 import dev.pinwheel.etcd.RefusedException;
-import dev.pinwheel.etcd.internal.engine.Operation;
+import dev.pinwheel.etcd.internal.engine.ApiCall;
 import dev.pinwheel.etcd.internal.v3.Plan;
 import dev.pinwheel.etcd.v3.kv.Condition;
 import dev.pinwheel.etcd.v3.kv.Delete;
@@ -52,8 +52,8 @@ record ConditionalWrite(Txn txn, Bytes key, Optional<KeyValue> before, Optional<
 
     /** Returns how to apply the transaction. The result says whether it wrote. */
     Plan<Txn.Result> plan(KvOperations operations) {
-        Operation<Txn.Result> commit = operations.commitRepeatably(txn);
-        Operation<Answer> answered = new Operation<>(commit.request(), (request, response) -> {
+        ApiCall<Txn.Result> commit = operations.commitRepeatably(txn);
+        ApiCall<Answer> answered = new ApiCall<>(commit.request(), (request, response) -> {
             try {
                 return new Answer(commit.reader().read(request, response), response.isRepeated());
             } catch (RefusedException refused) {

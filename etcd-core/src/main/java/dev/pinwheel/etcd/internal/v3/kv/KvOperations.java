@@ -1,8 +1,8 @@
 package dev.pinwheel.etcd.internal.v3.kv;
 
 import dev.pinwheel.etcd.Outcome;
+import dev.pinwheel.etcd.internal.engine.ApiCall;
 import dev.pinwheel.etcd.internal.engine.Calls;
-import dev.pinwheel.etcd.internal.engine.Operation;
 import dev.pinwheel.etcd.internal.failover.CallKind;
 import dev.pinwheel.etcd.internal.v3.GrpcCalls;
 import dev.pinwheel.etcd.internal.v3.watch.WatchedRange;
@@ -12,6 +12,7 @@ import dev.pinwheel.etcd.internal.v3.wire.Namespace;
 import dev.pinwheel.etcd.v3.kv.Delete;
 import dev.pinwheel.etcd.v3.kv.Get;
 import dev.pinwheel.etcd.v3.kv.KeyRange;
+import dev.pinwheel.etcd.v3.kv.Operation;
 import dev.pinwheel.etcd.v3.kv.OperationResult;
 import dev.pinwheel.etcd.v3.kv.Put;
 import dev.pinwheel.etcd.v3.kv.Txn;
@@ -58,46 +59,45 @@ public final class KvOperations {
     }
 
     /** Reads a key or a range. */
-    public Operation<Get.Result> get(Get get) {
+    public ApiCall<Get.Result> get(Get get) {
         CallKind kind = get.isSerializable() ? CallKind.LOCAL_READ : CallKind.READ;
         Object subject = new ReadSubject(get);
         return GrpcCalls.of("KV/Range", requests.get(get), kind, subject, message -> responses.get(get, message));
     }
 
     /** Writes a key. */
-    public Operation<Put.Result> put(Put put) {
+    public ApiCall<Put.Result> put(Put put) {
         return guard.isPresent()
                 ? guarded(guard.get(), put, Put.Result.class)
                 : GrpcCalls.of("KV/Put", requests.put(put), CallKind.WRITE, put, responses::put);
     }
 
-    Operation<Delete.Result> delete(Delete delete) {
+    ApiCall<Delete.Result> delete(Delete delete) {
         return guard.isPresent()
                 ? guarded(guard.get(), delete, Delete.Result.class)
                 : GrpcCalls.of("KV/DeleteRange", requests.delete(delete), CallKind.WRITE, delete, responses::delete);
     }
 
-    private <R extends OperationResult> Operation<R> guarded(
-            Guard lock, dev.pinwheel.etcd.v3.kv.Operation write, Class<R> type) {
+    private <R extends OperationResult> ApiCall<R> guarded(Guard lock, Operation write, Class<R> type) {
         return guarded(lock, Txn.when().then(write), CallKind.WRITE, write)
                 .map(result -> type.cast(result.results().get(0)));
     }
 
-    Operation<Txn.Result> commit(Txn txn) {
+    ApiCall<Txn.Result> commit(Txn txn) {
         return isReadOnly(txn) ? unguarded(txn, CallKind.READ) : commit(txn, CallKind.WRITE);
     }
 
     /** Returns reads that belong to one revision. */
-    public Operation<Txn.Result> read(Get... reads) {
+    public ApiCall<Txn.Result> read(Get... reads) {
         return unguarded(Txn.when().then(reads), CallKind.READ);
     }
 
     /** Returns a transaction that the client may send again after an attempt that was perhaps applied. */
-    public Operation<Txn.Result> commitRepeatably(Txn txn) {
+    public ApiCall<Txn.Result> commitRepeatably(Txn txn) {
         return commit(txn, CallKind.REPEATABLE_WRITE);
     }
 
-    private Operation<Txn.Result> commit(Txn txn, CallKind kind) {
+    private ApiCall<Txn.Result> commit(Txn txn, CallKind kind) {
         if (guard.isEmpty()) {
             return unguarded(txn, kind);
         }
@@ -107,16 +107,16 @@ public final class KvOperations {
                         .map(result -> (Txn.Result) result.results().get(0));
     }
 
-    private Operation<Txn.Result> unguarded(Txn txn, CallKind kind) {
+    private ApiCall<Txn.Result> unguarded(Txn txn, CallKind kind) {
         return GrpcCalls.of("KV/Txn", requests.commit(txn), kind, txn, message -> responses.commit(txn, message));
     }
 
     /** Adds the condition that the lock is held to a transaction without conditions. */
-    private Operation<Txn.Result> guarded(Guard lock, Txn txn, CallKind kind, Object subject) {
+    private ApiCall<Txn.Result> guarded(Guard lock, Txn txn, CallKind kind, Object subject) {
         byte[] message = requests.commitWhile(lock.guardKey(), lock.fencingToken(), txn);
-        Operation<Txn.Result> commit =
+        ApiCall<Txn.Result> commit =
                 GrpcCalls.of("KV/Txn", message, kind, subject, answer -> responses.commit(txn, answer));
-        return new Operation<>(commit.request(), (request, response) -> {
+        return new ApiCall<>(commit.request(), (request, response) -> {
             Txn.Result result = commit.reader().read(request, response);
             if (!result.succeeded()) {
                 throw lock.lost(response.isRepeated() ? Outcome.UNKNOWN : Outcome.NOT_APPLIED);

@@ -2,9 +2,9 @@ package dev.pinwheel.etcd.internal.v3.kv;
 
 import dev.pinwheel.etcd.RefusedException;
 import dev.pinwheel.etcd.RefusedException.Reason;
+import dev.pinwheel.etcd.internal.engine.ApiCall;
 import dev.pinwheel.etcd.internal.engine.CallSequence;
 import dev.pinwheel.etcd.internal.engine.Calls;
-import dev.pinwheel.etcd.internal.engine.Operation;
 import dev.pinwheel.etcd.internal.v3.watch.RangeRead;
 import dev.pinwheel.etcd.internal.v3.watch.RangeReader;
 import dev.pinwheel.etcd.internal.v3.watch.WatchedRange;
@@ -71,7 +71,7 @@ record RangeReads(Calls calls, KvOperations operations, KeyRange range, Optional
     }
 
     /** Counts a single key, which costs etcd less than the range, and needs no other permission. */
-    private Operation<RangeRead> revision() {
+    private ApiCall<RangeRead> revision() {
         return operations
                 .get(Get.range(KeyRange.key(range.start())).countOnly())
                 .map(result -> new RangeRead(List.of(), result.position()));

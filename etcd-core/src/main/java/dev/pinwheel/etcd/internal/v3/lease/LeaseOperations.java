@@ -2,7 +2,7 @@ package dev.pinwheel.etcd.internal.v3.lease;
 
 import dev.pinwheel.etcd.RefusedException;
 import dev.pinwheel.etcd.RefusedException.Reason;
-import dev.pinwheel.etcd.internal.engine.Operation;
+import dev.pinwheel.etcd.internal.engine.ApiCall;
 import dev.pinwheel.etcd.internal.engine.Timer;
 import dev.pinwheel.etcd.internal.failover.CallKind;
 import dev.pinwheel.etcd.internal.v3.GrpcCalls;
@@ -28,13 +28,13 @@ final class LeaseOperations {
 
     /** Grants a lease. The plan can be repeated, because the client chooses the id. */
     static Plan<LeaseTiming> grant(long id, Duration ttl) {
-        Operation<Renewal> grant = GrpcCalls.of(
+        ApiCall<Renewal> grant = GrpcCalls.of(
                 "Lease/LeaseGrant",
                 LeaseMessages.grant(id, Ttl.require(ttl)),
                 CallKind.REPEATABLE_WRITE,
                 "the grant of a lease",
                 LeaseMessages::granted);
-        Operation<Optional<LeaseTiming>> granted = new Operation<>(grant.request(), (request, response) -> {
+        ApiCall<Optional<LeaseTiming>> granted = new ApiCall<>(grant.request(), (request, response) -> {
             try {
                 Renewal lease = grant.reader().read(request, response);
                 return Optional.of(LeaseTiming.startingAt(response.sentAt(), lease.ttl()));
@@ -52,8 +52,8 @@ final class LeaseOperations {
 
     /** Reads how long a lease still lives that an earlier attempt has granted. On a busy system, it may have ended. */
     private static Plan<LeaseTiming> readOrGrant(long id, Duration ttl) {
-        Operation<Times> times = times(id);
-        Operation<LeaseTiming> timing = new Operation<>(times.request(), (request, response) -> {
+        ApiCall<Times> times = times(id);
+        ApiCall<LeaseTiming> timing = new ApiCall<>(times.request(), (request, response) -> {
             Times found = times.reader().read(request, response);
             Duration elapsed = found.granted().minus(found.remaining());
             return LeaseTiming.startingAt(response.sentAt() - Timer.nanos(elapsed), found.granted());
@@ -67,14 +67,14 @@ final class LeaseOperations {
     }
 
     /** Revokes a lease. Returns whether it existed, as far as that is known. */
-    static Operation<Boolean> revoke(long id) {
-        Operation<Boolean> revoke = GrpcCalls.of(
+    static ApiCall<Boolean> revoke(long id) {
+        ApiCall<Boolean> revoke = GrpcCalls.of(
                 "Lease/LeaseRevoke",
                 LeaseMessages.revoke(id),
                 CallKind.REPEATABLE_WRITE,
                 "the end of " + name(id),
                 message -> true);
-        return new Operation<>(revoke.request(), (request, response) -> {
+        return new ApiCall<>(revoke.request(), (request, response) -> {
             try {
                 return revoke.reader().read(request, response);
             } catch (RefusedException refused) {
@@ -86,16 +86,16 @@ final class LeaseOperations {
         });
     }
 
-    static Operation<TimeToLive> timeToLive(long id, Namespace namespace) {
+    static ApiCall<TimeToLive> timeToLive(long id, Namespace namespace) {
         return state(id, namespace, true);
     }
 
-    static Operation<Times> times(long id) {
+    static ApiCall<Times> times(long id) {
         return state(id, Namespace.NONE, false).map(state -> new Times(state.granted(), state.remaining()));
     }
 
-    private static Operation<TimeToLive> state(long id, Namespace namespace, boolean withKeys) {
-        Operation<Optional<TimeToLive>> read = GrpcCalls.of(
+    private static ApiCall<TimeToLive> state(long id, Namespace namespace, boolean withKeys) {
+        ApiCall<Optional<TimeToLive>> read = GrpcCalls.of(
                 "Lease/LeaseTimeToLive",
                 LeaseMessages.timeToLive(id, withKeys),
                 CallKind.READ,
@@ -104,7 +104,7 @@ final class LeaseOperations {
         return read.map(found -> found.orElseThrow(() -> missing(id)));
     }
 
-    static Operation<List<Long>> list() {
+    static ApiCall<List<Long>> list() {
         return GrpcCalls.of(
                 "Lease/LeaseLeases", LeaseMessages.list(), CallKind.READ, "the list of leases", LeaseMessages::ids);
     }

@@ -1,8 +1,8 @@
 package dev.pinwheel.etcd.internal.v3.lock;
 
 import dev.pinwheel.etcd.Bytes;
+import dev.pinwheel.etcd.internal.engine.ApiCall;
 import dev.pinwheel.etcd.internal.engine.Calls;
-import dev.pinwheel.etcd.internal.engine.Operation;
 import dev.pinwheel.etcd.internal.v3.kv.KvOperations;
 import dev.pinwheel.etcd.v3.kv.Txn;
 import java.time.Duration;
@@ -35,7 +35,7 @@ record Queues(LockServices services, Calls requests, String namespace, KvOperati
         return KeyDeletion.of(services, requests, operations, key, created, revision);
     }
 
-    private static <T> CompletableFuture<T> commit(Calls calls, Operation<T> operation) {
+    private static <T> CompletableFuture<T> commit(Calls calls, ApiCall<T> operation) {
         try {
             return calls.start(operation);
         } catch (IllegalStateException closed) {
@@ -51,9 +51,9 @@ record Queues(LockServices services, Calls requests, String namespace, KvOperati
         if (!wasHeld) {
             return services.lease().leases().end(holding.lease(), together).thenApply(existed -> false);
         }
-        Operation<Txn.Result> leave = operations.commitRepeatably(
+        ApiCall<Txn.Result> leave = operations.commitRepeatably(
                 holding.queue().leave(holding.lease().id(), holding.token()));
-        Operation<Boolean> left = new Operation<>(
+        ApiCall<Boolean> left = new ApiCall<>(
                 leave.request(),
                 (request, response) -> leave.reader().read(request, response).succeeded() || response.isRepeated());
         return commit(together, left)

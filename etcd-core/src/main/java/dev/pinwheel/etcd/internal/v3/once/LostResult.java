@@ -2,7 +2,7 @@ package dev.pinwheel.etcd.internal.v3.once;
 
 import dev.pinwheel.etcd.internal.v3.Plan;
 import dev.pinwheel.etcd.internal.v3.kv.KvOperations;
-import dev.pinwheel.etcd.internal.v3.once.Task.Applied;
+import dev.pinwheel.etcd.internal.v3.once.WriteTask.Applied;
 import dev.pinwheel.etcd.v3.kv.Delete;
 import dev.pinwheel.etcd.v3.kv.Get;
 import dev.pinwheel.etcd.v3.kv.Header;

@@ -1,7 +1,7 @@
 package dev.pinwheel.etcd.internal.v3.once;
 
 import dev.pinwheel.etcd.RefusedException;
-import dev.pinwheel.etcd.internal.engine.Operation;
+import dev.pinwheel.etcd.internal.engine.ApiCall;
 import dev.pinwheel.etcd.internal.failover.CallKind;
 import dev.pinwheel.etcd.internal.v3.GrpcCalls;
 import dev.pinwheel.etcd.internal.v3.kv.Guard;
@@ -54,7 +54,7 @@ record OnceRequests(KvOperations view, Txn txn, long lockToken, Object subject) 
     }
 
     /** Changes the guard and applies the caller's operations, if the guard is as the client knows it. */
-    Operation<Reply> write(String guard, long revision) {
+    ApiCall<Reply> write(String guard, long revision) {
         List<Condition> conditions = new ArrayList<>();
         conditions.add(Condition.modRevision(guard).is(revision));
         view.lock()
@@ -74,14 +74,14 @@ record OnceRequests(KvOperations view, Txn txn, long lockToken, Object subject) 
     }
 
     /** Makes a guard. */
-    Operation<Reply> make(String guard, long lease) {
+    ApiCall<Reply> make(String guard, long lease) {
         Put made = Put.of(guard, Mark.MADE.value()).withLease(lease);
         Txn own = Txn.when(Condition.missing(guard)).then(made).otherwise(Get.key(guard));
         return send(new MergedTxn(own, Optional.empty(), NOTHING), Mark.MADE);
     }
 
     /** Changes the guard, so that no copy of the write can be applied later. */
-    Operation<Reply> fence(String guard, long revision) {
+    ApiCall<Reply> fence(String guard, long revision) {
         Txn own = Txn.when(Condition.modRevision(guard).is(revision))
                 .then(put(guard, Mark.FENCED))
                 .otherwise(Get.key(guard));
@@ -92,8 +92,8 @@ record OnceRequests(KvOperations view, Txn txn, long lockToken, Object subject) 
      * Deletes the guard for the same purpose, whatever has changed it. Without free space, etcd before 3.4.20 and 3.5.7
      * refuses all transactions, even if they only delete.
      */
-    Operation<Reply> delete(String guard, long revision) {
-        Operation<Delete.Result> call = GrpcCalls.of(
+    ApiCall<Reply> delete(String guard, long revision) {
+        ApiCall<Delete.Result> call = GrpcCalls.of(
                 "KV/DeleteRange",
                 new KvRequests(Namespace.NONE).delete(Delete.key(guard).returnPrevious()),
                 CallKind.EXACTLY_ONCE,
@@ -124,8 +124,8 @@ record OnceRequests(KvOperations view, Txn txn, long lockToken, Object subject) 
         return Put.of(guard, mark.value()).keepLease();
     }
 
-    private Operation<Reply> send(MergedTxn merged, Mark mark) {
-        Operation<MergedTxn.Result> call = GrpcCalls.of(
+    private ApiCall<Reply> send(MergedTxn merged, Mark mark) {
+        ApiCall<MergedTxn.Result> call = GrpcCalls.of(
                 "KV/Txn",
                 merged.request(view.namespace()),
                 CallKind.EXACTLY_ONCE,
@@ -134,9 +134,9 @@ record OnceRequests(KvOperations view, Txn txn, long lockToken, Object subject) 
         return replying(call, result -> answer(merged, result, mark), MergedTxn.Result::callers);
     }
 
-    private static <T> Operation<Reply> replying(
-            Operation<T> call, Function<T, Answer> answer, Function<T, Txn.Result> callers) {
-        return new Operation<>(call.request(), (request, response) -> {
+    private static <T> ApiCall<Reply> replying(
+            ApiCall<T> call, Function<T, Answer> answer, Function<T, Txn.Result> callers) {
+        return new ApiCall<>(call.request(), (request, response) -> {
             try {
                 T result = call.reader().read(request, response);
                 return new Reply(

@@ -3,17 +3,17 @@ package dev.pinwheel.etcd.internal.v3.once;
 import dev.pinwheel.etcd.EtcdException;
 import dev.pinwheel.etcd.RefusedException;
 import dev.pinwheel.etcd.RefusedException.Reason;
+import dev.pinwheel.etcd.internal.engine.ApiCall;
 import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.engine.Deadline;
-import dev.pinwheel.etcd.internal.engine.Operation;
 import dev.pinwheel.etcd.internal.stream.SerialExecutor;
 import dev.pinwheel.etcd.internal.v3.lease.KeptLease;
 import dev.pinwheel.etcd.internal.v3.once.Answer.Changed;
 import dev.pinwheel.etcd.internal.v3.once.Answer.Plain;
-import dev.pinwheel.etcd.internal.v3.once.Task.Applied;
-import dev.pinwheel.etcd.internal.v3.once.Task.Cause;
-import dev.pinwheel.etcd.internal.v3.once.Task.NotApplied;
-import dev.pinwheel.etcd.internal.v3.once.Task.Request;
+import dev.pinwheel.etcd.internal.v3.once.WriteTask.Applied;
+import dev.pinwheel.etcd.internal.v3.once.WriteTask.Cause;
+import dev.pinwheel.etcd.internal.v3.once.WriteTask.NotApplied;
+import dev.pinwheel.etcd.internal.v3.once.WriteTask.Request;
 import dev.pinwheel.etcd.v3.kv.Txn;
 import java.time.Duration;
 import java.util.Optional;
@@ -126,7 +126,7 @@ final class OnceWrite implements PendingWrite {
         return limits.calls(client.calls(), request, repetitions.count());
     }
 
-    private Operation<Reply> operation(Request request) {
+    private ApiCall<Reply> operation(Request request) {
         return switch (request) {
             case MAKE_GUARD -> requests.make(guard.name(), guard.leaseId());
             case WRITE -> requests.write(guard.name(), state.guard());

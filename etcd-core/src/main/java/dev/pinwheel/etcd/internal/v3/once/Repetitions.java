@@ -1,6 +1,6 @@
 package dev.pinwheel.etcd.internal.v3.once;
 
-import dev.pinwheel.etcd.internal.v3.once.Task.Request;
+import dev.pinwheel.etcd.internal.v3.once.WriteTask.Request;
 import java.time.Duration;
 
 /** Counts how often a write has repeated a request, and decides how long it waits in between. Not thread-safe. */
@@ -8,11 +8,11 @@ final class Repetitions {
     private static final Duration FIRST_PAUSE = Duration.ofMillis(10);
     private static final int MOST_DOUBLINGS = 6;
 
-    private Task last = Request.WRITE;
+    private WriteTask last = Request.WRITE;
     private int count;
 
     /** The write begins with this task, or goes on with it. */
-    void begin(Task task) {
+    void begin(WriteTask task) {
         if (!task.equals(last) && !(isSettling(task) && isSettling(last))) {
             count = 0;
         }
@@ -20,7 +20,7 @@ final class Repetitions {
     }
 
     /** If etcd refuses both of these requests, they take turns. */
-    private static boolean isSettling(Task task) {
+    private static boolean isSettling(WriteTask task) {
         return task == Request.FENCE || task == Request.DELETE_GUARD;
     }
 

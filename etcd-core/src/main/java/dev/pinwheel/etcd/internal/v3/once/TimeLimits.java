@@ -2,7 +2,7 @@ package dev.pinwheel.etcd.internal.v3.once;
 
 import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.engine.Deadline;
-import dev.pinwheel.etcd.internal.v3.once.Task.Request;
+import dev.pinwheel.etcd.internal.v3.once.WriteTask.Request;
 import java.time.Duration;
 import java.util.Optional;
 

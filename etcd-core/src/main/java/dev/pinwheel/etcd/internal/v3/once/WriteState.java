@@ -3,11 +3,11 @@ package dev.pinwheel.etcd.internal.v3.once;
 import dev.pinwheel.etcd.internal.v3.once.Answer.Changed;
 import dev.pinwheel.etcd.internal.v3.once.Answer.FirstChange;
 import dev.pinwheel.etcd.internal.v3.once.Answer.Found;
-import dev.pinwheel.etcd.internal.v3.once.Task.Applied;
-import dev.pinwheel.etcd.internal.v3.once.Task.Cause;
-import dev.pinwheel.etcd.internal.v3.once.Task.NotApplied;
-import dev.pinwheel.etcd.internal.v3.once.Task.Request;
-import dev.pinwheel.etcd.internal.v3.once.Task.Unknown;
+import dev.pinwheel.etcd.internal.v3.once.WriteTask.Applied;
+import dev.pinwheel.etcd.internal.v3.once.WriteTask.Cause;
+import dev.pinwheel.etcd.internal.v3.once.WriteTask.NotApplied;
+import dev.pinwheel.etcd.internal.v3.once.WriteTask.Request;
+import dev.pinwheel.etcd.internal.v3.once.WriteTask.Unknown;
 
 /**
  * What is known about a write that takes effect once or not at all, and what to do next. Immutable, without I/O or
@@ -17,7 +17,7 @@ import dev.pinwheel.etcd.internal.v3.once.Task.Unknown;
  * @param isOpen whether a copy of the write is without an answer, and so may still be applied
  * @param cause why the write ends if it turns out that it was not applied
  */
-record WriteState(Task task, long guard, boolean isOpen, Cause cause) {
+record WriteState(WriteTask task, long guard, boolean isOpen, Cause cause) {
 
     /** A write that begins with a guard, or has to make one if {@code guard} is 0. */
     static WriteState begin(long guard) {
@@ -111,7 +111,7 @@ record WriteState(Task task, long guard, boolean isOpen, Cause cause) {
         return cause == Cause.NONE ? writeWith(next) : end(new NotApplied(cause), next);
     }
 
-    private WriteState end(Task end, long next) {
+    private WriteState end(WriteTask end, long next) {
         return new WriteState(end, next, false, cause);
     }
 }

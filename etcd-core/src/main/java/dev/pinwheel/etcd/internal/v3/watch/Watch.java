@@ -66,7 +66,7 @@ final class Watch implements EventSource {
 
     /** Starts; if the watch begins with a read, waits for its result on this thread. */
     void startOnCaller() {
-        Optional<RangeRead> first = state.task() instanceof Task.Read read
+        Optional<RangeRead> first = state.task() instanceof WatchTask.Read read
                 ? Optional.of(range.reader().await(read.withEntries()))
                 : Optional.empty();
         begin(() -> first.ifPresentOrElse(found -> advance(state.read(found)), this::act));
@@ -132,7 +132,7 @@ final class Watch implements EventSource {
         if (!hasBegun || hasEnded || current != null) {
             return;
         }
-        boolean canWait = isBehind || !(state.task() instanceof Task.Receive);
+        boolean canWait = isBehind || !(state.task() instanceof WatchTask.Receive);
         if (canWait && !backlog.isEmpty()) {
             return;
         }
@@ -146,10 +146,10 @@ final class Watch implements EventSource {
         }
     }
 
-    private void begin(Task task) {
-        if (task instanceof Task.Read read) {
+    private void begin(WatchTask task) {
+        if (task instanceof WatchTask.Read read) {
             read(read);
-        } else if (task instanceof Task.ReportGap gap) {
+        } else if (task instanceof WatchTask.ReportGap gap) {
             end(() -> WatchExceptions.gap(range, gap));
         } else {
             MemberWatch created = watches.request(this, state.options(), state.next());
@@ -161,8 +161,8 @@ final class Watch implements EventSource {
         }
     }
 
-    private void read(Task.Read task) {
-        CompletableFuture<RangeRead> read = task instanceof Task.Verify
+    private void read(WatchTask.Read task) {
+        CompletableFuture<RangeRead> read = task instanceof WatchTask.Verify
                 ? watches.readRevision(range.reader())
                 : range.reader().start(task.withEntries());
         doing(read, () -> read.cancel(true));
@@ -179,7 +179,7 @@ final class Watch implements EventSource {
     /** A watch that has begun waits for the cluster as long as it takes. */
     private void readFailed(@Nullable Throwable failure) {
         if (failure instanceof RuntimeException reason
-                && (WatchExceptions.isFinal(reason) || state.task() instanceof Task.Begin)) {
+                && (WatchExceptions.isFinal(reason) || state.task() instanceof WatchTask.Begin)) {
             end(() -> reason);
         } else {
             advance(state.failed());
@@ -199,7 +199,7 @@ final class Watch implements EventSource {
     }
 
     private void advance(WatchState next) {
-        boolean isDone = !(next.task() instanceof Task.Receive);
+        boolean isDone = !(next.task() instanceof WatchTask.Receive);
         state = next;
         if (isDone) {
             stopCurrent();

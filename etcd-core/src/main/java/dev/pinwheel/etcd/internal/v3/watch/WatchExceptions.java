@@ -28,7 +28,7 @@ final class WatchExceptions {
         return new IllegalStateException("the watch of " + range + " broke: " + cause, cause);
     }
 
-    static RuntimeException gap(WatchedRange range, Task.ReportGap gap) {
+    static RuntimeException gap(WatchedRange range, WatchTask.ReportGap gap) {
         long to = gap.position().revision();
         String lost = switch (gap.reason()) {
             case HISTORY_CLEARED ->

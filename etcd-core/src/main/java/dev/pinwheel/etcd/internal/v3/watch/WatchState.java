@@ -21,7 +21,7 @@ import java.util.random.RandomGenerator;
  * @param delivered how many changes of that revision were delivered, if a stream has ended between them
  * @param failures how many attempts have failed in a row
  */
-record WatchState(WatchOptions options, String clusterId, long next, int delivered, Task task, int failures) {
+record WatchState(WatchOptions options, String clusterId, long next, int delivered, WatchTask task, int failures) {
     /** Some versions of etcd can answer one read with an old revision, after a pause or a change of the leader. */
     private static final int DENIALS_OF_A_RESTORED_CLUSTER = 2;
 
@@ -29,9 +29,10 @@ record WatchState(WatchOptions options, String clusterId, long next, int deliver
 
     static WatchState of(WatchOptions options) {
         return options.start()
-                .map(from ->
-                        new WatchState(options, known(from.clusterId()), from.revision() + 1, 0, Task.Receive.FIRST, 0))
-                .orElseGet(() -> new WatchState(options, "", 0, 0, new Task.Begin(options.hasSnapshotAtStart()), 0));
+                .map(from -> new WatchState(
+                        options, known(from.clusterId()), from.revision() + 1, 0, WatchTask.Receive.FIRST, 0))
+                .orElseGet(
+                        () -> new WatchState(options, "", 0, 0, new WatchTask.Begin(options.hasSnapshotAtStart()), 0));
     }
 
     /** Returns the position after the last revision that was delivered completely. */
@@ -50,7 +51,7 @@ record WatchState(WatchOptions options, String clusterId, long next, int deliver
 
     /** Returns how long to wait before the task. */
     Duration pause(RandomGenerator random) {
-        return task instanceof Task.Verify verify && verify.denials() > 0
+        return task instanceof WatchTask.Verify verify && verify.denials() > 0
                 ? PAUSE_AFTER_DENIAL
                 : BackOff.before(failures, random);
     }
@@ -65,7 +66,7 @@ record WatchState(WatchOptions options, String clusterId, long next, int deliver
             return lost(GapReason.OTHER_CLUSTER);
         }
         boolean isBehind = revision < seen() && !receiving().isVerified();
-        Task then = isBehind ? new Task.Verify(0) : new Task.Receive(false, delivered, Optional.empty());
+        WatchTask then = isBehind ? new WatchTask.Verify(0) : new WatchTask.Receive(false, delivered, Optional.empty());
         String cluster = clusterId.isEmpty() ? known(byCluster) : clusterId;
         return new WatchState(options, cluster, next, delivered, then, failures);
     }
@@ -85,7 +86,7 @@ record WatchState(WatchOptions options, String clusterId, long next, int deliver
      * @param isFragment whether more changes of the same response follow
      */
     WatchStep received(List<WatchedChange> arrived, boolean isFragment) {
-        Task.Receive before = receiving();
+        WatchTask.Receive before = receiving();
         List<WatchedChange> changes = new ArrayList<>();
         before.held().ifPresent(changes::add);
         changes.addAll(arrived);
@@ -115,7 +116,7 @@ record WatchState(WatchOptions options, String clusterId, long next, int deliver
         WatchedChange last = changes.get(changes.size() - 1);
         if (isFragment) {
             boolean isNext = last.revision() > at; // Then the revision before it is complete.
-            Task then = new Task.Receive(false, isNext ? 0 : toSkip, Optional.of(last));
+            WatchTask then = new WatchTask.Receive(false, isNext ? 0 : toSkip, Optional.of(last));
             return new WatchStep(
                     new WatchState(
                             options, clusterId, Math.max(at, last.revision()), isNext ? 0 : deliveredAt, then, 0),
@@ -140,12 +141,13 @@ record WatchState(WatchOptions options, String clusterId, long next, int deliver
     private WatchState after(long reached) {
         int left = reached == next ? delivered : 0;
         int toSkip = reached == next ? receiving().toSkip() : 0;
-        return new WatchState(options, clusterId, reached, left, new Task.Receive(false, toSkip, Optional.empty()), 0);
+        return new WatchState(
+                options, clusterId, reached, left, new WatchTask.Receive(false, toSkip, Optional.empty()), 0);
     }
 
     /** The stream has ended, or the watch has to leave it. The next one continues at the same revision. */
     WatchState interrupted() {
-        return task instanceof Task.Receive ? then(Task.Receive.FIRST) : this;
+        return task instanceof WatchTask.Receive ? then(WatchTask.Receive.FIRST) : this;
     }
 
     /** An attempt has failed for a reason that concerns only this watch. */
@@ -165,43 +167,46 @@ record WatchState(WatchOptions options, String clusterId, long next, int deliver
                 clusterId,
                 next,
                 delivered,
-                new Task.Resync(next, reason, options.hasSnapshotAfterGap()),
+                new WatchTask.Resync(next, reason, options.hasSnapshotAfterGap()),
                 failures + 1);
     }
 
     /** A read has ended. */
     WatchStep read(RangeRead found) {
         long revision = found.position().revision();
-        if (task instanceof Task.Verify verify) {
+        if (task instanceof WatchTask.Verify verify) {
             return step(verified(verify, found.position()));
         }
-        if (task instanceof Task.Resync gap && !gap.withEntries()) {
-            return step(then(new Task.ReportGap(gap.from(), gap.reason(), found.position())));
+        if (task instanceof WatchTask.Resync gap && !gap.withEntries()) {
+            return step(then(new WatchTask.ReportGap(gap.from(), gap.reason(), found.position())));
         }
         String cluster = known(found.position().clusterId());
-        WatchState begun = new WatchState(options, cluster, revision + 1, 0, Task.Receive.FIRST, failures);
-        boolean isAfterGap = task instanceof Task.Resync;
-        return ((Task.Read) task).withEntries()
+        WatchState begun = new WatchState(options, cluster, revision + 1, 0, WatchTask.Receive.FIRST, failures);
+        boolean isAfterGap = task instanceof WatchTask.Resync;
+        return ((WatchTask.Read) task).withEntries()
                 ? new WatchStep(begun, List.of(new WatchEvent.Snapshot(found.entries(), isAfterGap, found.position())))
                 : step(begun);
     }
 
-    private WatchState verified(Task.Verify verify, WatchPosition present) {
+    private WatchState verified(WatchTask.Verify verify, WatchPosition present) {
         if (isAnother(present.clusterId())) {
             return lost(GapReason.OTHER_CLUSTER);
         }
         if (present.revision() >= seen()) {
-            return then(new Task.Receive(true, 0, Optional.empty())); // The member lags, but will deliver everything.
+            return then(
+                    new WatchTask.Receive(true, 0, Optional.empty())); // The member lags, but will deliver everything.
         }
         int denials = verify.denials() + 1;
-        return denials < DENIALS_OF_A_RESTORED_CLUSTER ? then(new Task.Verify(denials)) : lost(GapReason.WENT_BACK);
+        return denials < DENIALS_OF_A_RESTORED_CLUSTER
+                ? then(new WatchTask.Verify(denials))
+                : lost(GapReason.WENT_BACK);
     }
 
-    private Task.Receive receiving() {
-        return (Task.Receive) task;
+    private WatchTask.Receive receiving() {
+        return (WatchTask.Receive) task;
     }
 
-    private WatchState then(Task following) {
+    private WatchState then(WatchTask following) {
         return new WatchState(options, clusterId, next, delivered, following, failures);
     }
 

@@ -60,12 +60,12 @@ public final class KvResponses {
         Header header = null;
         while (reader.next()) {
             if (reader.field() == 1) {
-                header = Headers.read(reader.message());
+                header = HeaderMessages.read(reader.message());
             } else {
                 reader.skip();
             }
         }
-        return Headers.require(header);
+        return HeaderMessages.require(header);
     }
 
     // In a transaction, the results have empty headers, so they get that of the transaction.
@@ -77,14 +77,14 @@ public final class KvResponses {
         long count = 0;
         while (reader.next()) {
             switch (reader.field()) {
-                case 1 -> own = Headers.read(reader.message());
+                case 1 -> own = HeaderMessages.read(reader.message());
                 case 2 -> entries.add(entry(reader));
                 case 3 -> hasMore = reader.flag();
                 case 4 -> count = reader.number();
                 default -> reader.skip();
             }
         }
-        Header header = Headers.require(outer == null ? own : outer);
+        Header header = HeaderMessages.require(outer == null ? own : outer);
         long revision = request.revision() == 0 ? header.revision() : request.revision();
         return new Get.Result(header, entries, count, hasMore, revision);
     }
@@ -94,12 +94,12 @@ public final class KvResponses {
         Optional<KeyValue> previous = Optional.empty();
         while (reader.next()) {
             switch (reader.field()) {
-                case 1 -> own = Headers.read(reader.message());
+                case 1 -> own = HeaderMessages.read(reader.message());
                 case 2 -> previous = Optional.of(entry(reader));
                 default -> reader.skip();
             }
         }
-        return new Put.Result(Headers.require(outer == null ? own : outer), previous);
+        return new Put.Result(HeaderMessages.require(outer == null ? own : outer), previous);
     }
 
     private Delete.Result delete(ProtoReader reader, @Nullable Header outer) throws MalformedMessageException {
@@ -108,13 +108,13 @@ public final class KvResponses {
         List<KeyValue> previous = new ArrayList<>();
         while (reader.next()) {
             switch (reader.field()) {
-                case 1 -> own = Headers.read(reader.message());
+                case 1 -> own = HeaderMessages.read(reader.message());
                 case 2 -> deleted = reader.number();
                 case 3 -> previous.add(entry(reader));
                 default -> reader.skip();
             }
         }
-        return new Delete.Result(Headers.require(outer == null ? own : outer), deleted, previous);
+        return new Delete.Result(HeaderMessages.require(outer == null ? own : outer), deleted, previous);
     }
 
     private Txn.Result commit(Txn request, ProtoReader reader, @Nullable Header outer)
@@ -133,13 +133,13 @@ public final class KvResponses {
             List<ProtoReader> results = new ArrayList<>();
             while (reader.next()) {
                 switch (reader.field()) {
-                    case 1 -> own = Headers.read(reader.message());
+                    case 1 -> own = HeaderMessages.read(reader.message());
                     case 2 -> succeeded = reader.flag();
                     case 3 -> results.add(reader.message());
                     default -> reader.skip();
                 }
             }
-            return new TxnParts(Headers.require(outer == null ? own : outer), succeeded, results);
+            return new TxnParts(HeaderMessages.require(outer == null ? own : outer), succeeded, results);
         }
 
         /** Returns the branch that was applied. */

@@ -62,13 +62,13 @@ public final class LeaseMessages {
         long seconds = 0;
         while (reader.next()) {
             switch (reader.field()) {
-                case 1 -> header = Headers.read(reader.message());
+                case 1 -> header = HeaderMessages.read(reader.message());
                 case 2 -> id = reader.number();
                 case 3 -> seconds = reader.number();
                 default -> reader.skip();
             }
         }
-        Headers.require(header);
+        HeaderMessages.require(header);
         return new Renewal(id, seconds);
     }
 
@@ -87,14 +87,14 @@ public final class LeaseMessages {
         List<Bytes> keys = new ArrayList<>();
         while (reader.next()) {
             switch (reader.field()) {
-                case 1 -> header = Headers.read(reader.message());
+                case 1 -> header = HeaderMessages.read(reader.message());
                 case 3 -> seconds = reader.number();
                 case 4 -> granted = reader.number();
                 case 5 -> namespace.inside(reader.bytes()).ifPresent(keys::add);
                 default -> reader.skip();
             }
         }
-        Headers.require(header);
+        HeaderMessages.require(header);
         return seconds < 0
                 ? Optional.empty()
                 : Optional.of(new TimeToLive(Duration.ofSeconds(granted), Duration.ofSeconds(seconds), keys));
@@ -112,12 +112,12 @@ public final class LeaseMessages {
         List<Long> ids = new ArrayList<>();
         while (reader.next()) {
             switch (reader.field()) {
-                case 1 -> header = Headers.read(reader.message());
+                case 1 -> header = HeaderMessages.read(reader.message());
                 case 2 -> ids.add(id(reader.message()));
                 default -> reader.skip();
             }
         }
-        Headers.require(header);
+        HeaderMessages.require(header);
         return ids;
     }
 

@@ -90,7 +90,7 @@ public final class MaintenanceMessages {
         List<String> errors = new ArrayList<>();
         while (reader.next()) {
             switch (reader.field()) {
-                case 1 -> header = Headers.read(reader.message());
+                case 1 -> header = HeaderMessages.read(reader.message());
                 case 2 -> status.version(reader.text());
                 case 3 -> status.dbSize(reader.number());
                 case 4 -> status.leaderId(Long.toHexString(reader.number()));
@@ -104,7 +104,7 @@ public final class MaintenanceMessages {
                 default -> reader.skip();
             }
         }
-        Header found = Headers.require(header);
+        Header found = HeaderMessages.require(header);
         return status.memberId(found.memberId())
                 .revision(found.revision())
                 .errors(errors)
@@ -129,14 +129,14 @@ public final class MaintenanceMessages {
         long revision = asked;
         while (reader.next()) {
             switch (reader.field()) {
-                case 1 -> header = Headers.read(reader.message());
+                case 1 -> header = HeaderMessages.read(reader.message());
                 case 2 -> hash = reader.number();
                 case 3 -> compactRevision = reader.number();
                 case 4 -> revision = reader.number();
                 default -> reader.skip();
             }
         }
-        long latest = Headers.require(header).revision();
+        long latest = HeaderMessages.require(header).revision();
         return new KvHash(hash, revision == 0 ? latest : revision, compactRevision);
     }
 }

@@ -94,7 +94,7 @@ public record WatchResponse(
         List<ProtoReader> changes = new ArrayList<>();
         while (reader.next()) {
             switch (reader.field()) {
-                case 1 -> header = Headers.read(reader.message());
+                case 1 -> header = HeaderMessages.read(reader.message());
                 case 2 -> id = reader.number();
                 case 3 -> isCreated = reader.flag();
                 case 4 -> isCanceled = reader.flag();
@@ -106,7 +106,7 @@ public record WatchResponse(
             }
         }
         return new WatchResponse(
-                Headers.require(header),
+                HeaderMessages.require(header),
                 id,
                 isCreated,
                 isCanceled,

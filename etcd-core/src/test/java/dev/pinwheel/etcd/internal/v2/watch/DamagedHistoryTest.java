@@ -46,7 +46,7 @@ class DamagedHistoryTest {
     @ParameterizedTest
     @MethodSource("damaged") // W3
     void damagedEvent_isPolledAtAnotherEndpoint(PollEnd.Event event) {
-        WatchStep step = open(watch("/foo", 5), 9).after(event);
+        PollingStep step = open(watch("/foo", 5), 9).after(event);
 
         assertThat(step.event()).isEmpty();
         assertPolls(step.state(), 6, Target.ANOTHER_ENDPOINT, 1);
@@ -61,10 +61,10 @@ class DamagedHistoryTest {
     @Test // W6
     void damageEverywhere_isAGap_unlessTheKeyIsOlder() {
         PollEnd.Event damaged = change(Action.CREATE, file("/foo", 7), file("/foo", 3));
-        WatchState watch = watch("/foo", 5);
+        PollingState watch = watch("/foo", 5);
         watch = open(watch, 9).after(damaged).state();
         watch = open(watch, 9).after(damaged).state();
-        WatchStep third = open(watch, 9).after(damaged);
+        PollingStep third = open(watch, 9).after(damaged);
 
         assertReads(third, Phase.Purpose.HISTORY_CLEARED);
         assertThat(third.state().after(found(9, file("/foo", 7))).state().phase())

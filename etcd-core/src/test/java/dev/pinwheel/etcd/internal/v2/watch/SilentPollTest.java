@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 class SilentPollTest {
     private static final PollEnd SILENCE = new PollEnd.TimeUp(Duration.ofSeconds(50));
 
-    private final WatchState watch = watch("/foo", 5);
+    private final PollingState watch = watch("/foo", 5);
 
     @Test
     void oneSilentPoll_provesNothing() {
@@ -29,9 +29,9 @@ class SilentPollTest {
 
     @Test
     void twoSilentPolls_moveTheWatch() {
-        WatchState once = open(watch, 900).after(SILENCE).state();
+        PollingState once = open(watch, 900).after(SILENCE).state();
 
-        WatchStep twice = open(once, 950).after(SILENCE);
+        PollingStep twice = open(once, 950).after(SILENCE);
 
         assertAsksAgain(twice, 901);
         assertAsksAgain(open(twice.state(), 990).after(SILENCE), 951);
@@ -39,16 +39,16 @@ class SilentPollTest {
 
     @Test
     void secondPollAtSlowerMember_movesTheWatchOnlyAsFarAsThat() {
-        WatchState once = open(watch, 900).after(SILENCE).state();
+        PollingState once = open(watch, 900).after(SILENCE).state();
 
         assertAsksAgain(open(once, 700).after(SILENCE), 701);
     }
 
     @Test
     void lateEvent_isDeliveredByTheNextPoll() {
-        WatchState once = open(watch, 900).after(SILENCE).state();
+        PollingState once = open(watch, 900).after(SILENCE).state();
 
-        WatchStep late = open(once, 900).after(set("/foo", 300));
+        PollingStep late = open(once, 900).after(set("/foo", 300));
 
         assertHandsOut(late, 300);
         assertAsksAgain(open(late.state(), 900).after(SILENCE), 301);
@@ -56,15 +56,15 @@ class SilentPollTest {
 
     @Test
     void veryShortSilence_provesNothing() {
-        WatchState once = open(watch, 900).after(SILENCE).state();
+        PollingState once = open(watch, 900).after(SILENCE).state();
 
         assertAsksAgain(open(once, 1_500).after(new PollEnd.TimeUp(Duration.ofMillis(200))), 6);
     }
 
     @Test
     void brokenConnectionBetweenTwoSilentPolls_changesNothing() {
-        WatchState once = open(watch, 900).after(SILENCE).state();
-        WatchState broken = open(once, 920)
+        PollingState once = open(watch, 900).after(SILENCE).state();
+        PollingState broken = open(once, 920)
                 .after(new PollEnd.Interrupted(Duration.ofSeconds(30)))
                 .state();
 
@@ -75,7 +75,7 @@ class SilentPollTest {
     @Test
     void silenceBehindProxy_provesNothing() {
         PollHead head = new PollHead(A, ID, 900, false, false, Duration.ZERO);
-        WatchState once = watch.after(head).state().after(SILENCE).state();
+        PollingState once = watch.after(head).state().after(SILENCE).state();
 
         assertAsksAgain(once.after(head).state().after(SILENCE), 6);
         assertAsksAgain(once.after(head).state().after(new PollEnd.Empty(Duration.ofSeconds(50))), 6);
@@ -88,21 +88,21 @@ class SilentPollTest {
         assertPolls(afterHttp2Poll(5), 6, Target.SAME_ENDPOINT, 0);
     }
 
-    private WatchState afterHttp2Poll(long index) {
+    private PollingState afterHttp2Poll(long index) {
         PollHead head = new PollHead(A, ID, index, true, true, Duration.ZERO);
         return watch.after(head).state().after(SILENCE).state();
     }
 
     @Test
     void silentLaggingFollower_isLeft() {
-        WatchState slow = watch.after(head(3)).state().after(nothing(20)).state();
+        PollingState slow = watch.after(head(3)).state().after(nothing(20)).state();
 
         assertPolls(open(slow, 3).after(SILENCE).state(), 6, Target.ANOTHER_ENDPOINT, 0);
     }
 
     @Test
     void pollEndsEarly_whenTheStoreHasChangedOften() {
-        WatchState open = open(watch, 9);
+        PollingState open = open(watch, 9);
         Duration later = Duration.ofSeconds(1);
 
         assertThat(open.isOvertaken(9 + 249, later)).isFalse();
@@ -123,7 +123,7 @@ class SilentPollTest {
     void pollIsShorter_afterABrokenConnection() {
         assertThat(open(watch, 9).pollTime()).isEqualTo(Duration.ofSeconds(55));
 
-        WatchState broken = open(watch, 9)
+        PollingState broken = open(watch, 9)
                 .after(new PollEnd.Interrupted(Duration.ofSeconds(30)))
                 .state();
 

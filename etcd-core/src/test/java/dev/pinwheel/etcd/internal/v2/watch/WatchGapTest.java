@@ -36,9 +36,9 @@ class WatchGapTest {
 
     @Test // W6
     void clearedHistory_endsTheWatch_withTheRange() {
-        WatchState forgotten = watch("/foo", 5).after(refused(401, 2_000)).state();
+        PollingState forgotten = watch("/foo", 5).after(refused(401, 2_000)).state();
 
-        WatchStep step = forgotten.after(found(2_001, file("/foo", 700)));
+        PollingStep step = forgotten.after(found(2_001, file("/foo", 700)));
 
         assertStops(step, 6, GapReason.HISTORY_CLEARED, new WatchPosition(ApiVersion.V2, ID, 2_001));
         assertThat(step.state().position()).as("as far as it came").isEqualTo(new WatchPosition(ApiVersion.V2, ID, 5));
@@ -47,9 +47,9 @@ class WatchGapTest {
     @Test // W6
     void clearedHistoryWithResync_continuesAfterTheSnapshot() {
         Node tree = dir("/d", 3, file("/d/k", 700));
-        WatchState forgotten = resyncing("/d", 5).after(refused(401, 2_000)).state();
+        PollingState forgotten = resyncing("/d", 5).after(refused(401, 2_000)).state();
 
-        WatchStep step = forgotten.after(found(2_001, tree));
+        PollingStep step = forgotten.after(found(2_001, tree));
 
         assertThat(step.event())
                 .contains(new WatchEvent.Gap(
@@ -64,7 +64,7 @@ class WatchGapTest {
 
     @Test // W6
     void resyncOfAMissingKey_hasAnEmptySnapshot() {
-        WatchState forgotten = resyncing("/d", 5).after(refused(401, 2_000)).state();
+        PollingState forgotten = resyncing("/d", 5).after(refused(401, 2_000)).state();
 
         WatchEvent.Gap gap =
                 (WatchEvent.Gap) forgotten.after(nothing(2_001)).event().orElseThrow();
@@ -74,14 +74,14 @@ class WatchGapTest {
 
     @Test // W6
     void fileOlderThanTheClearedHistory_isNoGap() {
-        WatchState forgotten = recursive("/foo", 5).after(refused(401, 2_000)).state();
+        PollingState forgotten = recursive("/foo", 5).after(refused(401, 2_000)).state();
 
         assertAsksAgain(forgotten.after(found(2_001, file("/foo", 5))), 2_002);
     }
 
     @Test // W6
     void fileWrittenAtTheFirstLostIndex_isAGap() {
-        WatchState forgotten = watch("/foo", 5).after(refused(401, 2_000)).state();
+        PollingState forgotten = watch("/foo", 5).after(refused(401, 2_000)).state();
 
         assertThat(forgotten.after(found(2_001, file("/foo", 6))).state().phase())
                 .isInstanceOf(Phase.Ended.class);
@@ -89,31 +89,31 @@ class WatchGapTest {
 
     @Test // W6
     void oldDirectory_isAGap() {
-        WatchState forgotten = recursive("/d", 5).after(refused(401, 2_000)).state();
+        PollingState forgotten = recursive("/d", 5).after(refused(401, 2_000)).state();
 
         assertThat(forgotten.after(found(2_001, dir("/d", 3))).state().phase()).isInstanceOf(Phase.Ended.class);
     }
 
     @Test // W6
     void missingKey_isAGap() {
-        WatchState forgotten = watch("/foo", 5).after(refused(401, 2_000)).state();
+        PollingState forgotten = watch("/foo", 5).after(refused(401, 2_000)).state();
 
         assertThat(forgotten.after(nothing(2_001)).state().phase()).isInstanceOf(Phase.Ended.class);
     }
 
     @Test // W6
     void memberThatClearedFutureChanges_isIgnored() {
-        WatchState forgotten = watch("/foo", 5).after(refused(401, 2_000)).state();
+        PollingState forgotten = watch("/foo", 5).after(refused(401, 2_000)).state();
 
         assertPolls(forgotten.after(nothing(5)).state(), 6, Target.ANOTHER_ENDPOINT, 1);
     }
 
     @Test // W6
     void lowIndexOfASlowFollower_isNoGap() {
-        WatchStep low = watch("/foo", 8).after(head(7));
+        PollingStep low = watch("/foo", 8).after(head(7));
         assertReads(low, Purpose.LOW_INDEX);
 
-        WatchState slow = low.state().after(nothing(8)).state();
+        PollingState slow = low.state().after(nothing(8)).state();
 
         assertPolls(slow, 9, Target.ANOTHER_ENDPOINT, 0);
         assertThat(open(slow, 7).phase()).isInstanceOf(Phase.Waiting.class);
@@ -126,9 +126,9 @@ class WatchGapTest {
 
     @Test // W6
     void slowFollower_isCheckedForEachPoll() {
-        WatchState slow =
+        PollingState slow =
                 watch("/foo", 8).after(head(7)).state().after(nothing(8)).state();
-        WatchState cut =
+        PollingState cut =
                 open(slow, 7).after(new PollEnd.Interrupted(Duration.ZERO)).state();
 
         assertReads(cut.after(head(7)), Purpose.LOW_INDEX);
@@ -136,16 +136,16 @@ class WatchGapTest {
 
     @Test // W6
     void lowerIndexOfTheCluster_isAGap() {
-        WatchState low = watch("/foo", 8).after(head(5)).state();
+        PollingState low = watch("/foo", 8).after(head(5)).state();
 
         assertStops(low.after(nothing(7)), 9, GapReason.WENT_BACK, new WatchPosition(ApiVersion.V2, ID, 7));
     }
 
     @Test // W6
     void lowerIndexOfTheCluster_isResynced() {
-        WatchState low = resyncing("/d", 8).after(head(5)).state();
+        PollingState low = resyncing("/d", 8).after(head(5)).state();
 
-        WatchStep step = low.after(nothing(5));
+        PollingStep step = low.after(nothing(5));
 
         assertThat(step.event()).get().isInstanceOf(WatchEvent.Gap.class);
         assertThat(step.state().position()).isEqualTo(new WatchPosition(ApiVersion.V2, ID, 5));
@@ -154,19 +154,19 @@ class WatchGapTest {
 
     @Test // W6
     void otherCluster_isAGap_afterAQuorumRead() {
-        WatchStep foreign = watch("/foo", 8).after(head(50, "c2"));
+        PollingStep foreign = watch("/foo", 8).after(head(50, "c2"));
         assertReads(foreign, Purpose.OTHER_CLUSTER);
 
-        WatchStep step = foreign.state().after(new ReadEnd.Found(A, "c2", 50, Optional.empty()));
+        PollingStep step = foreign.state().after(new ReadEnd.Found(A, "c2", 50, Optional.empty()));
 
         assertStops(step, 9, GapReason.OTHER_CLUSTER, new WatchPosition(ApiVersion.V2, "c2", 50));
     }
 
     @Test // W6
     void endpointOfAnotherCluster_isLeftWithoutLoss() {
-        WatchState foreign = watch("/foo", 8).after(head(50, "c2")).state();
+        PollingState foreign = watch("/foo", 8).after(head(50, "c2")).state();
 
-        WatchStep step = foreign.after(nothing(20));
+        PollingStep step = foreign.after(nothing(20));
 
         assertPolls(step.state(), 9, Target.ANOTHER_ENDPOINT, 1);
         assertThat(step.state().position()).isEqualTo(new WatchPosition(ApiVersion.V2, ID, 8));
@@ -190,22 +190,22 @@ class WatchGapTest {
 
     @Test // W11
     void positionOfAnotherCluster_isAGap() {
-        WatchState resumed = Watches.begin("/foo", WatchOptions.from(WatchPosition.parse("v2:c2@8")));
+        PollingState resumed = Watches.begin("/foo", WatchOptions.from(WatchPosition.parse("v2:c2@8")));
 
-        WatchStep step = resumed.after(head(20)).state().after(nothing(20));
+        PollingStep step = resumed.after(head(20)).state().after(nothing(20));
 
         assertStops(step, 9, GapReason.OTHER_CLUSTER, new WatchPosition(ApiVersion.V2, ID, 20));
     }
 
     @Test // W11
     void positionAheadOfTheCluster_isAGap() {
-        WatchState low =
+        PollingState low =
                 Watches.begin("/foo", WatchOptions.after(100)).after(head(20)).state();
 
         assertStops(low.after(nothing(20)), 101, GapReason.WENT_BACK, new WatchPosition(ApiVersion.V2, ID, 20));
     }
 
-    private static void assertStops(WatchStep step, long from, GapReason reason, WatchPosition position) {
+    private static void assertStops(PollingStep step, long from, GapReason reason, WatchPosition position) {
         assertThat(step.event()).isEmpty();
         assertThat(step.state().phase()).isEqualTo(new Phase.Ended(new WatchEnd.Gap(from, reason, position)));
     }

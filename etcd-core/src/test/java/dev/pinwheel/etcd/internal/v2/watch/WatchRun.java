@@ -63,7 +63,7 @@ final class WatchRun {
     private final ModelCluster cluster;
     private final Set<Seen> seen = EnumSet.noneOf(Seen.class);
     private final List<WatchEvent> events = new ArrayList<>();
-    private WatchState watch;
+    private PollingState watch;
     private Duration now = Duration.ZERO;
     private int endpoint;
     private int restores;
@@ -80,7 +80,7 @@ final class WatchRun {
         this.watch = Watches.begin(key, options);
     }
 
-    WatchState watch() {
+    PollingState watch() {
         return watch;
     }
 
@@ -260,7 +260,7 @@ final class WatchRun {
 
     private void arrive(PollEnd.Event event) {
         PollHead head = ((Phase.Waiting) watch.phase()).head();
-        WatchStep step = watch.after(event);
+        PollingStep step = watch.after(event);
         boolean isDecided = step.state().next() == event.node().modifiedIndex() + 1;
         boolean isFromHistory = event.node().modifiedIndex() <= head.index();
         seen.add(isFromHistory ? Seen.FROM_HISTORY : isDecided ? Seen.WOKEN_AND_TRUSTED : Seen.WOKEN_AND_ASKED_AGAIN);
@@ -285,8 +285,8 @@ final class WatchRun {
         }
     }
 
-    private void check(WatchStep step) {
-        WatchState before = watch;
+    private void check(PollingStep step) {
+        PollingState before = watch;
         watch = step.state();
         note(before);
         if (!(watch.phase() instanceof Phase.Waiting)) {
@@ -307,11 +307,11 @@ final class WatchRun {
         }
     }
 
-    private static boolean isPinned(WatchState before) {
+    private static boolean isPinned(PollingState before) {
         return before.phase() instanceof Phase.Reading read && read.purpose() == Phase.Purpose.START;
     }
 
-    private void checkDecided(WatchState before, Optional<WatchEvent> handedOut) {
+    private void checkDecided(PollingState before, Optional<WatchEvent> handedOut) {
         assertThat(watch.next()).isGreaterThanOrEqualTo(before.next());
         List<Long> visible = LongStream.range(before.next(), watch.next())
                 .filter(index -> cluster.store().isVisible(index, watch.scope()))
@@ -329,7 +329,7 @@ final class WatchRun {
         });
     }
 
-    private void checkGap(WatchState before, long from, GapReason reason, WatchPosition position) {
+    private void checkGap(PollingState before, long from, GapReason reason, WatchPosition position) {
         assertThat(from).isEqualTo(before.next());
         assertThat(position)
                 .isEqualTo(new WatchPosition(
@@ -348,7 +348,7 @@ final class WatchRun {
         isFrozen = false;
     }
 
-    private void note(WatchState before) {
+    private void note(PollingState before) {
         if (watch.phase() instanceof Phase.Reading read && before.phase() instanceof Phase.Opening) {
             if (read.purpose() == Phase.Purpose.LOW_INDEX) {
                 seen.add(Seen.LOW_INDEX);

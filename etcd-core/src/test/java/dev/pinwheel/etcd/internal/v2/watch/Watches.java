@@ -26,20 +26,20 @@ final class Watches {
     private Watches() {}
 
     /** A watch that has not done anything yet. */
-    static WatchState begin(String key, WatchOptions options) {
-        return WatchState.of(new Scope(key, options.isRecursive()), options);
+    static PollingState begin(String key, WatchOptions options) {
+        return PollingState.of(new Scope(key, options.isRecursive()), options);
     }
 
     /** A watch of one key in cluster {@link #ID} that has decided everything up to an index. */
-    static WatchState watch(String key, long decided) {
+    static PollingState watch(String key, long decided) {
         return begin(key, WatchOptions.from(new WatchPosition(ApiVersion.V2, ID, decided)));
     }
 
-    static WatchState recursive(String key, long decided) {
+    static PollingState recursive(String key, long decided) {
         return begin(key, WatchOptions.recursive().withFrom(new WatchPosition(ApiVersion.V2, ID, decided)));
     }
 
-    static WatchState resyncing(String key, long decided) {
+    static PollingState resyncing(String key, long decided) {
         return begin(
                 key,
                 WatchOptions.recursive()
@@ -48,8 +48,8 @@ final class Watches {
     }
 
     /** The watch with a poll open at a member of that index. */
-    static WatchState open(WatchState watch, long index) {
-        WatchState open = watch.after(head(index)).state();
+    static PollingState open(PollingState watch, long index) {
+        PollingState open = watch.after(head(index)).state();
         assertThat(open.phase()).isInstanceOf(Phase.Waiting.class);
         return open;
     }
@@ -107,19 +107,19 @@ final class Watches {
         return new Node(key, "", true, List.of(nodes), modified, modified, Optional.empty(), Optional.empty());
     }
 
-    static void assertHandsOut(WatchStep step, long index) {
+    static void assertHandsOut(PollingStep step, long index) {
         assertThat(step.event().map(WatchEvent::index)).contains(index);
         assertThat(step.state().position()).isEqualTo(new WatchPosition(ApiVersion.V2, ID, index));
     }
 
-    static void assertAsksAgain(WatchStep step, long index) {
+    static void assertAsksAgain(PollingStep step, long index) {
         assertThat(step.event()).isEmpty();
         assertThat(step.state().phase()).isInstanceOf(Phase.Opening.class);
         assertThat(step.state().next()).as("waitIndex").isEqualTo(index);
     }
 
     /** Checks the next poll: its waitIndex, its endpoint, and how many attempts have failed in a row. */
-    static void assertPolls(WatchState watch, long index, Target target, int failures) {
+    static void assertPolls(PollingState watch, long index, Target target, int failures) {
         assertThat(watch.phase())
                 .isInstanceOfSatisfying(
                         Phase.Opening.class,
@@ -128,7 +128,7 @@ final class Watches {
         assertThat(watch.failures().count()).as("failures").isEqualTo(failures);
     }
 
-    static void assertReads(WatchStep step, Purpose question) {
+    static void assertReads(PollingStep step, Purpose question) {
         assertThat(step.event()).isEmpty();
         assertThat(step.state().phase()).isEqualTo(new Phase.Reading(question));
     }

@@ -4,7 +4,7 @@ import dev.pinwheel.etcd.internal.v3.once.Answer.Changed;
 import dev.pinwheel.etcd.internal.v3.once.Answer.FirstChange;
 import dev.pinwheel.etcd.internal.v3.once.Answer.Found;
 import dev.pinwheel.etcd.internal.v3.once.Answer.Plain;
-import dev.pinwheel.etcd.internal.v3.once.Task.Request;
+import dev.pinwheel.etcd.internal.v3.once.WriteTask.Request;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -4,9 +4,9 @@ import dev.pinwheel.etcd.internal.v3.once.Answer.Plain;
 import dev.pinwheel.etcd.internal.v3.once.ModelStore.Copy;
 import dev.pinwheel.etcd.internal.v3.once.ModelStore.Effect;
 import dev.pinwheel.etcd.internal.v3.once.ModelStore.Kind;
-import dev.pinwheel.etcd.internal.v3.once.Task.Applied;
-import dev.pinwheel.etcd.internal.v3.once.Task.Request;
-import dev.pinwheel.etcd.internal.v3.once.Task.Unknown;
+import dev.pinwheel.etcd.internal.v3.once.WriteTask.Applied;
+import dev.pinwheel.etcd.internal.v3.once.WriteTask.Request;
+import dev.pinwheel.etcd.internal.v3.once.WriteTask.Unknown;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumSet;
@@ -34,7 +34,7 @@ record ModelWorld(
         WriteState client,
         int name,
         int sent,
-        List<Task> told,
+        List<WriteTask> told,
         int vouched,
         Set<Disaster> past) {
     private static final int OTHER_WRITES = 4;
@@ -162,7 +162,7 @@ record ModelWorld(
             boolean isNewGuard = request == Request.MAKE_GUARD && client.task() != Request.MAKE_GUARD;
             return with(next, isNewGuard ? newName(setup) : name, copies, told);
         }
-        List<Task> more = new ArrayList<>(told);
+        List<WriteTask> more = new ArrayList<>(told);
         more.add(next.task());
         return with(WriteState.begin(next.guard()), next.guard() == 0 ? newName(setup) : name, 0, more);
     }
@@ -171,7 +171,7 @@ record ModelWorld(
         return setup.rules() == Rules.NAME_OF_A_LOST_GUARD_IS_USED_AGAIN ? name : name + 1;
     }
 
-    private ModelWorld with(WriteState state, int guard, int copies, List<Task> results) {
+    private ModelWorld with(WriteState state, int guard, int copies, List<WriteTask> results) {
         return new ModelWorld(store, backup, late, state, guard, copies, List.copyOf(results), vouched, past);
     }
 
@@ -231,7 +231,7 @@ record ModelWorld(
         return Optional.empty();
     }
 
-    private boolean isRight(Task result, List<Effect> effects, Rules rules) {
+    private boolean isRight(WriteTask result, List<Effect> effects, Rules rules) {
         if (result instanceof Unknown) {
             boolean isDeleted = past.contains(Disaster.GUARD_DELETED)
                     || past.contains(Disaster.FENCE_REFUSED)
@@ -269,7 +269,7 @@ record ModelWorld(
         return fingerprint.hash();
     }
 
-    private static void add(Task task, Fingerprint fingerprint) {
+    private static void add(WriteTask task, Fingerprint fingerprint) {
         if (task instanceof Request request) {
             fingerprint.add(request.ordinal());
         } else if (task instanceof Applied applied) {

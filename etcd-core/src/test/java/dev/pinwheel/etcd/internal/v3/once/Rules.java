@@ -2,7 +2,7 @@ package dev.pinwheel.etcd.internal.v3.once;
 
 import dev.pinwheel.etcd.internal.v3.once.Answer.Found;
 import dev.pinwheel.etcd.internal.v3.once.Answer.Plain;
-import dev.pinwheel.etcd.internal.v3.once.Task.Request;
+import dev.pinwheel.etcd.internal.v3.once.WriteTask.Request;
 
 /** The protocol, or the protocol without one of its rules. */
 enum Rules {

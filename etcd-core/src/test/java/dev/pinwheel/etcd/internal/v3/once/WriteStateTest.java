@@ -6,11 +6,11 @@ import dev.pinwheel.etcd.internal.v3.once.Answer.Changed;
 import dev.pinwheel.etcd.internal.v3.once.Answer.FirstChange;
 import dev.pinwheel.etcd.internal.v3.once.Answer.Found;
 import dev.pinwheel.etcd.internal.v3.once.Answer.Plain;
-import dev.pinwheel.etcd.internal.v3.once.Task.Applied;
-import dev.pinwheel.etcd.internal.v3.once.Task.Cause;
-import dev.pinwheel.etcd.internal.v3.once.Task.NotApplied;
-import dev.pinwheel.etcd.internal.v3.once.Task.Request;
-import dev.pinwheel.etcd.internal.v3.once.Task.Unknown;
+import dev.pinwheel.etcd.internal.v3.once.WriteTask.Applied;
+import dev.pinwheel.etcd.internal.v3.once.WriteTask.Cause;
+import dev.pinwheel.etcd.internal.v3.once.WriteTask.NotApplied;
+import dev.pinwheel.etcd.internal.v3.once.WriteTask.Request;
+import dev.pinwheel.etcd.internal.v3.once.WriteTask.Unknown;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -50,7 +50,7 @@ class WriteStateTest {
 
     @ParameterizedTest
     @MethodSource("decisions")
-    void answer_decidesWhatComesNext(WriteState state, Answer answer, Task next) {
+    void answer_decidesWhatComesNext(WriteState state, Answer answer, WriteTask next) {
         assertThat(state.after(answer).task()).isEqualTo(next);
     }
 }

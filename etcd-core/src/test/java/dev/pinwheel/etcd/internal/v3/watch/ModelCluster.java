@@ -130,7 +130,7 @@ final class ModelCluster {
     }
 
     private boolean isDone() {
-        return dueRevision > revision() && state.task() instanceof Task.Receive && isCreated;
+        return dueRevision > revision() && state.task() instanceof WatchTask.Receive && isCreated;
     }
 
     private int revision() {
@@ -215,9 +215,9 @@ final class ModelCluster {
     }
 
     private void step(int number) {
-        if (state.task() instanceof Task.Read read) {
+        if (state.task() instanceof WatchTask.Read read) {
             read(read);
-        } else if (state.task() instanceof Task.ReportGap gap) {
+        } else if (state.task() instanceof WatchTask.ReportGap gap) {
             reported(gap);
         } else if (!isCreated) {
             create();
@@ -226,20 +226,20 @@ final class ModelCluster {
         }
     }
 
-    private void read(Task.Read read) {
-        boolean isOld = isNextReadOld && read instanceof Task.Verify verify && verify.denials() == 0;
+    private void read(WatchTask.Read read) {
+        boolean isOld = isNextReadOld && read instanceof WatchTask.Verify verify && verify.denials() == 0;
         int present = isOld ? 1 : revision();
         isNextReadOld = false;
-        if (read instanceof Task.Verify && present + 1 >= state.next()) {
+        if (read instanceof WatchTask.Verify && present + 1 >= state.next()) {
             seen.add(Seen.VERIFIED_LAG);
         }
-        if (read instanceof Task.Begin begin && !begin.withEntries()) {
+        if (read instanceof WatchTask.Begin begin && !begin.withEntries()) {
             due(position(present));
         }
         accept(state.read(new RangeRead(List.of(), position(present))));
     }
 
-    private void reported(Task.ReportGap gap) {
+    private void reported(WatchTask.ReportGap gap) {
         assertThat(loss).contains(gap.reason());
         assertThat(gap.from()).isEqualTo(dueRevision);
         seen.add(Seen.GAP);
@@ -256,7 +256,7 @@ final class ModelCluster {
         isCreated = true;
         sent = (int) from - 1;
         state = state.created(id, applied);
-        isCreated = state.task() instanceof Task.Receive;
+        isCreated = state.task() instanceof WatchTask.Receive;
         if (isCreated && from < compacted) {
             isCreated = false;
             loseHistory();

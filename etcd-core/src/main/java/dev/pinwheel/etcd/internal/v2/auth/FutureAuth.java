@@ -7,12 +7,12 @@ import dev.pinwheel.etcd.v2.auth.AsyncUsersApi;
 import java.util.concurrent.CompletableFuture;
 
 /** The asynchronous API for authentication. Thread-safe. */
-public final class AsyncAuth implements AsyncAuthApi {
+public final class FutureAuth implements AsyncAuthApi {
     private final Calls calls;
     private final AuthOperations operations;
 
     /** Runs the operations as these calls. */
-    public AsyncAuth(Calls calls, AuthOperations operations) {
+    public FutureAuth(Calls calls, AuthOperations operations) {
         this.calls = calls;
         this.operations = operations;
     }
@@ -34,11 +34,11 @@ public final class AsyncAuth implements AsyncAuthApi {
 
     @Override
     public AsyncUsersApi users() {
-        return new AsyncUsers(calls, operations.users());
+        return new FutureUsers(calls, operations.users());
     }
 
     @Override
     public AsyncRolesApi roles() {
-        return new AsyncRoles(calls, operations.roles());
+        return new FutureRoles(calls, operations.roles());
     }
 }

@@ -3,8 +3,8 @@ package dev.pinwheel.etcd.internal.v2.watch;
 import dev.pinwheel.etcd.CallCancelledException;
 import dev.pinwheel.etcd.Outcome;
 import dev.pinwheel.etcd.WatchPosition;
+import dev.pinwheel.etcd.internal.engine.ApiCall;
 import dev.pinwheel.etcd.internal.engine.Calls;
-import dev.pinwheel.etcd.internal.engine.Operation;
 import dev.pinwheel.etcd.internal.stream.EventSource;
 import dev.pinwheel.etcd.internal.stream.SerialExecutor;
 import dev.pinwheel.etcd.v2.keys.OnGap;
@@ -16,12 +16,12 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Runs one watch: does what its {@link WatchState} decides, and delivers its events. It has no thread of its own. It
+ * Runs one watch: does what its {@link PollingState} decides, and delivers its events. It has no thread of its own. It
  * asks for the next event only when its listener wants one, so a slow listener holds up only its own watch.
  *
  * <p>Handles everything that happens in one order. Thread-safe.
  */
-final class Watch implements EventSource {
+final class PollingWatch implements EventSource {
     private final OpenWatches watches;
     private final WatchedKey key;
     private final Optional<KnownNodes> known;
@@ -35,7 +35,7 @@ final class Watch implements EventSource {
 
     // Only tasks of the serial executor use the fields below.
     private final WatchExchange exchange;
-    private WatchState state;
+    private PollingState state;
     private int wanted;
     private boolean hasBegun;
 
@@ -44,10 +44,11 @@ final class Watch implements EventSource {
      *
      * @param calls make the read with which a watch begins that starts from now
      */
-    Watch(OpenWatches watches, WatchedKey key, WatchOptions options, Calls calls, Listener<WatchEvent> listener) {
+    PollingWatch(
+            OpenWatches watches, WatchedKey key, WatchOptions options, Calls calls, Listener<WatchEvent> listener) {
         this.watches = watches;
         this.key = key;
-        this.state = WatchState.of(key.scope(), options);
+        this.state = PollingState.of(key.scope(), options);
         this.exchange = new WatchExchange(watches, key, this::inOrder, this::advance);
         this.known = options.onGap() == OnGap.RESYNC_WITH_DIFFERENCES
                 ? Optional.of(new KnownNodes(state.scope()))
@@ -65,7 +66,7 @@ final class Watch implements EventSource {
     @Override
     public void start() {
         try {
-            Optional<Operation<ReadEnd.Found>> needed = neededRead();
+            Optional<ApiCall<ReadEnd.Found>> needed = neededRead();
             if (needed.isEmpty()) {
                 begin(Optional.empty());
                 return;
@@ -92,7 +93,7 @@ final class Watch implements EventSource {
     }
 
     /** The read that has to come first; empty if the user has said where to start. */
-    private Optional<Operation<ReadEnd.Found>> neededRead() {
+    private Optional<ApiCall<ReadEnd.Found>> neededRead() {
         return state.phase() instanceof Phase.Reading
                 ? Optional.of(key.firstRead(state.readsTree()))
                 : Optional.empty();
@@ -163,8 +164,8 @@ final class Watch implements EventSource {
     }
 
     /** Goes on after something has happened. */
-    private void advance(Function<WatchState, WatchStep> transition) {
-        WatchStep step = transition.apply(state);
+    private void advance(Function<PollingState, PollingStep> transition) {
+        PollingStep step = transition.apply(state);
         state = step.state();
         if (!(state.phase() instanceof Phase.Waiting)) {
             exchange.end();

@@ -1,8 +1,8 @@
 package dev.pinwheel.etcd.internal.v2.keys;
 
+import dev.pinwheel.etcd.internal.engine.ApiCall;
 import dev.pinwheel.etcd.internal.engine.CallSequence;
 import dev.pinwheel.etcd.internal.engine.Calls;
-import dev.pinwheel.etcd.internal.engine.Operation;
 import dev.pinwheel.etcd.internal.v2.watch.OpenWatches;
 import dev.pinwheel.etcd.v2.keys.AsyncKeysApi;
 import dev.pinwheel.etcd.v2.keys.CreateInOrderOptions;
@@ -18,13 +18,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Flow;
 
 /** The asynchronous API for keys. Thread-safe. */
-public final class AsyncKeys implements AsyncKeysApi {
+public final class FutureKeys implements AsyncKeysApi {
     private final Calls calls;
     private final KeysOperations operations;
     private final OpenWatches watches;
 
     /** Runs the operations as these calls. */
-    public AsyncKeys(Calls calls, KeysOperations operations, OpenWatches watches) {
+    public FutureKeys(Calls calls, KeysOperations operations, OpenWatches watches) {
         this.calls = calls;
         this.operations = operations;
         this.watches = watches;
@@ -58,7 +58,7 @@ public final class AsyncKeys implements AsyncKeysApi {
 
     private void removeTtl(CallSequence<KeysResponse> sequence, Calls together, String key, int attempt) {
         sequence.step(together.start(operations.get(key, GetOptions.quorum())), read -> {
-            Optional<Operation<KeysResponse>> removal = operations.removeTtl(key, read);
+            Optional<ApiCall<KeysResponse>> removal = operations.removeTtl(key, read);
             if (removal.isEmpty()) {
                 sequence.end(read);
             } else {
@@ -83,6 +83,6 @@ public final class AsyncKeys implements AsyncKeysApi {
 
     @Override
     public AsyncKeysApi namespace(String dir) {
-        return new AsyncKeys(calls, operations.below(dir), watches);
+        return new FutureKeys(calls, operations.below(dir), watches);
     }
 }

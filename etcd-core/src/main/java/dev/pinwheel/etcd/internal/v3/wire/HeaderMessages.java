@@ -4,8 +4,8 @@ import dev.pinwheel.etcd.v3.kv.Header;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the header that every response has. */
-final class Headers {
-    private Headers() {}
+final class HeaderMessages {
+    private HeaderMessages() {}
 
     static Header read(ProtoReader reader) throws MalformedMessageException {
         long clusterId = 0;

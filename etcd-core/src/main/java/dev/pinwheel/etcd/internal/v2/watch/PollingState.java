@@ -19,8 +19,8 @@ import java.util.Optional;
 /**
  * What a watch knows, and what it does next. The package description explains why no change is lost.
  *
- * <p>Pure and immutable. {@link Watch} does what the {@link #phase()} says, passes the result to {@code after}, and
- * goes on with the new state. It drops the results of exchanges that it has ended.
+ * <p>Pure and immutable. {@link PollingWatch} does what the {@link #phase()} says, passes the result to {@code after},
+ * and goes on with the new state. It drops the results of exchanges that it has ended.
  *
  * @param clusterId the cluster that the indexes belong to; empty until the first response
  * @param next the smallest index that the watch has not decided: {@code w} in the package description
@@ -28,7 +28,7 @@ import java.util.Optional;
  *     changed
  * @param failures the attempts that have failed in a row
  */
-record WatchState(
+record PollingState(
         Scope scope, OnGap onGap, String clusterId, long next, long searched, Phase phase, FailureCount failures) {
     /** How long a poll may be open after a failure: something may be ending connections that are silent for long. */
     private static final Duration AFTER_FAILURE = Duration.ofSeconds(10);
@@ -39,10 +39,10 @@ record WatchState(
     private static final long LARGEST_INDEX = 999_999_999_999_999_999L;
 
     /** A watch that has done nothing yet. */
-    static WatchState of(Scope scope, WatchOptions options) {
+    static PollingState of(Scope scope, WatchOptions options) {
         Phase first = options.start().isPresent() ? Opening.at(Target.SAME_ENDPOINT) : new Reading(Purpose.START);
         WatchPosition start = options.start().orElse(new WatchPosition(ApiVersion.V2, "", 0));
-        return new WatchState(
+        return new PollingState(
                 scope, options.onGap(), start.clusterId(), start.revision() + 1, 0, first, FailureCount.NONE);
     }
 
@@ -84,61 +84,61 @@ record WatchState(
     }
 
     /** The head of the poll's response has arrived. */
-    WatchStep after(PollHead head) {
+    PollingStep after(PollHead head) {
         Opening opening = (Opening) phase;
         if (!isIndex(head.index())) {
-            return WatchStep.to(failed(Opening.at(Target.ANOTHER_ENDPOINT)));
+            return PollingStep.to(failed(Opening.at(Target.ANOTHER_ENDPOINT)));
         }
         if (isForeign(head.clusterId())) {
-            return WatchStep.to(in(new Reading(Purpose.OTHER_CLUSTER)));
+            return PollingStep.to(in(new Reading(Purpose.OTHER_CLUSTER)));
         }
         if (head.index() < next - 1 && !opening.acceptsLowIndex()) {
-            return WatchStep.to(in(new Reading(Purpose.LOW_INDEX)));
+            return PollingStep.to(in(new Reading(Purpose.LOW_INDEX)));
         }
         String id = clusterId.isEmpty() ? head.clusterId() : clusterId;
-        return WatchStep.to(new WatchState(scope, onGap, id, next, searched, new Waiting(head), failures));
+        return PollingStep.to(new PollingState(scope, onGap, id, next, searched, new Waiting(head), failures));
     }
 
     /** The poll has ended. */
-    WatchStep after(PollEnd end) {
+    PollingStep after(PollEnd end) {
         if (end instanceof PollEnd.Event event) {
             return afterEvent(event, ((Waiting) phase).head());
         }
         if (end instanceof PollEnd.Empty empty) {
-            return WatchStep.to(afterEmptyResponse(empty.at()));
+            return PollingStep.to(afterEmptyResponse(empty.at()));
         }
         if (end instanceof PollEnd.TimeUp timeUp) {
-            return WatchStep.to(afterSilence(timeUp.at()));
+            return PollingStep.to(afterSilence(timeUp.at()));
         }
         if (end instanceof PollEnd.Interrupted interrupted) {
-            return WatchStep.to(interrupted(interrupted.at()));
+            return PollingStep.to(interrupted(interrupted.at()));
         }
-        return WatchStep.to(
+        return PollingStep.to(
                 end instanceof PollEnd.Invalid invalid
                         ? afterInvalid(invalid.response(), Opening.at(Target.ANOTHER_ENDPOINT))
                         : afterRefusal((PollEnd.Refused) end));
     }
 
     /** The quorum read has ended. */
-    WatchStep after(ReadEnd end) {
+    PollingStep after(ReadEnd end) {
         Reading reading = (Reading) phase;
         if (end instanceof ReadEnd.Found found && isIndex(found.index())) {
             return afterRead(found, reading.purpose());
         }
         if (end instanceof ReadEnd.Refused refused) {
-            return WatchStep.to(in(new Ended(new WatchEnd.Refused(refused.error(), refused.endpoint()))));
+            return PollingStep.to(in(new Ended(new WatchEnd.Refused(refused.error(), refused.endpoint()))));
         }
-        return WatchStep.to(
+        return PollingStep.to(
                 end instanceof ReadEnd.Invalid invalid ? afterInvalid(invalid.response(), reading) : failed(reading));
     }
 
-    private WatchStep afterEvent(PollEnd.Event event, PollHead head) {
+    private PollingStep afterEvent(PollEnd.Event event, PollHead head) {
         if (event.isDamaged()) {
-            return WatchStep.to(afterDamage());
+            return PollingStep.to(afterDamage());
         }
         long index = event.node().modifiedIndex();
         if (index < next || !isIndex(index)) {
-            return WatchStep.to(failed(Opening.at(Target.ANOTHER_ENDPOINT)));
+            return PollingStep.to(failed(Opening.at(Target.ANOTHER_ENDPOINT)));
         }
         // Nothing visible lies below this: the member has searched its history up to the head's index.
         long floor = index <= head.index() ? index : Math.max(next, head.index() + 1);
@@ -146,21 +146,21 @@ record WatchState(
             return delivered(event, head);
         }
         FailureCount now = floor > next ? FailureCount.NONE : failures.oneMore();
-        return WatchStep.to(decidedUpTo(floor - 1, Target.SAME_ENDPOINT, now));
+        return PollingStep.to(decidedUpTo(floor - 1, Target.SAME_ENDPOINT, now));
     }
 
-    private WatchStep delivered(PollEnd.Event event, PollHead head) {
-        WatchState then = decidedUpTo(event.node().modifiedIndex(), Target.SAME_ENDPOINT, FailureCount.NONE);
+    private PollingStep delivered(PollEnd.Event event, PollHead head) {
+        PollingState then = decidedUpTo(event.node().modifiedIndex(), Target.SAME_ENDPOINT, FailureCount.NONE);
         return scope.concerns(event.action(), event.node(), event.prevNode())
-                ? new WatchStep(
+                ? new PollingStep(
                         then,
                         Optional.of(new WatchEvent.Change(
                                 event.action(), event.node(), event.prevNode(), then.position(), head.endpoint())))
-                : WatchStep.to(then);
+                : PollingStep.to(then);
     }
 
     /** The member says that nothing has happened up to the head's index. */
-    private WatchState afterEmptyResponse(Duration at) {
+    private PollingState afterEmptyResponse(Duration at) {
         PollHead head = ((Waiting) phase).head();
         if (!head.isDirect()) {
             return interrupted(at);
@@ -176,7 +176,7 @@ record WatchState(
      * Nothing has arrived after the head. The event may be late, but not on two connections in a row: the watch goes on
      * after the changes that this silent poll and the last one have both covered.
      */
-    private WatchState afterSilence(Duration at) {
+    private PollingState afterSilence(Duration at) {
         PollHead head = ((Waiting) phase).head();
         if (!head.isDirect() || at.minus(head.at()).compareTo(ChangeRate.SHORTEST) < 0) {
             return interrupted(at);
@@ -185,17 +185,17 @@ record WatchState(
         long undecided = head.index() - next + 1;
         boolean mustMove = undecided < 0 || (undecided > 0 && head.isMultiplexed());
         Target target = mustMove ? Target.ANOTHER_ENDPOINT : Target.SAME_ENDPOINT;
-        return new WatchState(scope, onGap, clusterId, then, head.index(), Opening.at(target), FailureCount.NONE);
+        return new PollingState(scope, onGap, clusterId, then, head.index(), Opening.at(target), FailureCount.NONE);
     }
 
-    private WatchState interrupted(Duration at) {
+    private PollingState interrupted(Duration at) {
         boolean hasLasted = phase instanceof Waiting waiting
                 && at.minus(waiting.head().at()).compareTo(FailureCount.LASTING) >= 0;
         FailureCount now = (hasLasted ? FailureCount.NONE : failures).oneMore();
         return with(Opening.at(Target.ANOTHER_ENDPOINT), now);
     }
 
-    private WatchState afterRefusal(PollEnd.Refused refused) {
+    private PollingState afterRefusal(PollEnd.Refused refused) {
         if (isForeign(refused.clusterId())) {
             return in(new Reading(Purpose.OTHER_CLUSTER));
         }
@@ -207,9 +207,9 @@ record WatchState(
         };
     }
 
-    private WatchStep afterRead(ReadEnd.Found read, Purpose purpose) {
+    private PollingStep afterRead(ReadEnd.Found read, Purpose purpose) {
         if (purpose == Purpose.START) {
-            return WatchStep.to(startingAfter(read));
+            return PollingStep.to(startingAfter(read));
         }
         if (isForeign(read.clusterId())) {
             return gap(GapReason.OTHER_CLUSTER, read);
@@ -218,39 +218,39 @@ record WatchState(
             return gap(GapReason.WENT_BACK, read);
         }
         if (purpose == Purpose.LOW_INDEX) {
-            return WatchStep.to(in(new Opening(Target.ANOTHER_ENDPOINT, true)));
+            return PollingStep.to(in(new Opening(Target.ANOTHER_ENDPOINT, true)));
         }
         if (purpose == Purpose.OTHER_CLUSTER || read.index() < next) {
-            return WatchStep.to(failed(Opening.at(Target.ANOTHER_ENDPOINT)));
+            return PollingStep.to(failed(Opening.at(Target.ANOTHER_ENDPOINT)));
         }
         return read.node().filter(node -> Scope.isOlder(node, next)).isPresent()
-                ? WatchStep.to(startingAfter(read))
+                ? PollingStep.to(startingAfter(read))
                 : gap(GapReason.HISTORY_CLEARED, read);
     }
 
-    private WatchStep gap(GapReason reason, ReadEnd.Found read) {
-        WatchState then = startingAfter(read);
+    private PollingStep gap(GapReason reason, ReadEnd.Found read) {
+        PollingState then = startingAfter(read);
         return onGap == OnGap.FAIL
-                ? WatchStep.to(in(new Ended(new WatchEnd.Gap(next, reason, then.position()))))
-                : new WatchStep(
+                ? PollingStep.to(in(new Ended(new WatchEnd.Gap(next, reason, then.position()))))
+                : new PollingStep(
                         then,
                         Optional.of(new WatchEvent.Gap(
                                 next, reason, read.node(), Optional.empty(), then.position(), read.endpoint())));
     }
 
-    private WatchState startingAfter(ReadEnd.Found read) {
+    private PollingState startingAfter(ReadEnd.Found read) {
         String id = read.clusterId().isEmpty() ? clusterId : read.clusterId();
         Phase opening = Opening.at(Target.SAME_ENDPOINT);
-        return new WatchState(scope, onGap, id, read.index() + 1, 0, opening, FailureCount.NONE);
+        return new PollingState(scope, onGap, id, read.index() + 1, 0, opening, FailureCount.NONE);
     }
 
-    private WatchState afterInvalid(InvalidResponse response, Phase retry) {
+    private PollingState afterInvalid(InvalidResponse response, Phase retry) {
         FailureCount now = failures.oneMoreInvalid();
         return with(now.isHopeless() ? new Ended(new WatchEnd.Invalid(response)) : retry, now);
     }
 
     /** Another member may have an intact history. If several in a row have not, the changes count as forgotten. */
-    private WatchState afterDamage() {
+    private PollingState afterDamage() {
         FailureCount now = failures.oneMoreInvalid();
         return with(now.isHopeless() ? new Reading(Purpose.HISTORY_CLEARED) : Opening.at(Target.ANOTHER_ENDPOINT), now);
     }
@@ -259,19 +259,19 @@ record WatchState(
         return !id.isEmpty() && !clusterId.isEmpty() && !id.equals(clusterId);
     }
 
-    private WatchState decidedUpTo(long index, Target target, FailureCount now) {
-        return new WatchState(scope, onGap, clusterId, index + 1, 0, Opening.at(target), now);
+    private PollingState decidedUpTo(long index, Target target, FailureCount now) {
+        return new PollingState(scope, onGap, clusterId, index + 1, 0, Opening.at(target), now);
     }
 
-    private WatchState failed(Phase retry) {
+    private PollingState failed(Phase retry) {
         return with(retry, failures.oneMore());
     }
 
-    private WatchState in(Phase other) {
+    private PollingState in(Phase other) {
         return with(other, failures);
     }
 
-    private WatchState with(Phase other, FailureCount now) {
-        return new WatchState(scope, onGap, clusterId, next, searched, other, now);
+    private PollingState with(Phase other, FailureCount now) {
+        return new PollingState(scope, onGap, clusterId, next, searched, other, now);
     }
 }

@@ -38,12 +38,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-class WatchStateTest {
+class PollingStateTest {
     private static final Duration SOON = Duration.ofMillis(10);
 
     @Test // W2
     void watchFromNow_startsAtTheIndexOfAQuorumRead() {
-        WatchState now = Watches.begin("/foo", WatchOptions.none());
+        PollingState now = Watches.begin("/foo", WatchOptions.none());
 
         assertThat(now.phase()).isEqualTo(new Phase.Reading(Purpose.START));
         assertThat(now.readsTree()).isFalse();
@@ -52,7 +52,7 @@ class WatchStateTest {
 
     @Test // W2
     void watchFromNow_startsAtTheIndexOfA404() {
-        WatchStep pinned = Watches.begin("/foo", WatchOptions.none()).after(nothing(7));
+        PollingStep pinned = Watches.begin("/foo", WatchOptions.none()).after(nothing(7));
 
         assertAsksAgain(pinned, 8);
         assertThat(pinned.state().position()).isEqualTo(new WatchPosition(ApiVersion.V2, ID, 7));
@@ -61,7 +61,7 @@ class WatchStateTest {
     @ParameterizedTest
     @ValueSource(longs = {0, -1, Long.MAX_VALUE}) // W2
     void impossibleIndex_isIgnored(long index) {
-        WatchStep step = Watches.begin("/foo", WatchOptions.none()).after(nothing(index));
+        PollingStep step = Watches.begin("/foo", WatchOptions.none()).after(nothing(index));
 
         assertReads(step, Purpose.START);
         assertPolls(watch("/foo", 5).after(head(index)).state(), 6, Target.ANOTHER_ENDPOINT, 1);
@@ -69,7 +69,7 @@ class WatchStateTest {
 
     @Test // W2
     void watchAfterAnIndex_acceptsAnyCluster() {
-        WatchState after = Watches.begin("/foo", WatchOptions.after(5));
+        PollingState after = Watches.begin("/foo", WatchOptions.after(5));
 
         assertPolls(after, 6, Target.SAME_ENDPOINT, 0);
         assertThat(after.after(head(9, "abc")).state().position())
@@ -107,7 +107,7 @@ class WatchStateTest {
 
     @Test // W3
     void liveEvent_isLookedUpInTheHistory() {
-        WatchStep step = open(recursive("/d", 5), 9).after(set("/d/k", 12));
+        PollingStep step = open(recursive("/d", 5), 9).after(set("/d/k", 12));
 
         assertAsksAgain(step, 10);
         assertPolls(step.state(), 10, Target.SAME_ENDPOINT, 0);
@@ -162,7 +162,7 @@ class WatchStateTest {
 
     @Test // W3
     void liveEventOfASlowFollower_isLookedUpInTheHistory() {
-        WatchState slow =
+        PollingState slow =
                 watch("/foo", 8).after(head(5)).state().after(nothing(20)).state();
 
         assertAsksAgain(open(slow, 5).after(set("/foo", 12)), 9);
@@ -181,20 +181,20 @@ class WatchStateTest {
 
     @Test // W4
     void brokenConnection_provesNothing() {
-        WatchStep step = open(watch("/foo", 5), 9).after(new PollEnd.Interrupted(SOON));
+        PollingStep step = open(watch("/foo", 5), 9).after(new PollEnd.Interrupted(SOON));
 
         assertPolls(step.state(), 6, Target.ANOTHER_ENDPOINT, 1);
     }
 
     @Test // W4
     void onlyPollsThatFailAtOnce_causeBackOff() {
-        WatchState failing = watch("/foo", 5);
+        PollingState failing = watch("/foo", 5);
         for (int i = 1; i <= 4; i++) {
             failing = failing.after(new PollEnd.Interrupted(SOON)).state();
             assertThat(failing.failures().count()).isEqualTo(i);
         }
 
-        WatchState cutLater = open(failing, 9)
+        PollingState cutLater = open(failing, 9)
                 .after(new PollEnd.Interrupted(Duration.ofSeconds(30)))
                 .state();
 
@@ -203,9 +203,9 @@ class WatchStateTest {
 
     @Test // W4
     void suddenEmptyResponses_causeBackOff() {
-        WatchState first =
+        PollingState first =
                 open(watch("/foo", 5), 9).after(new PollEnd.Empty(SOON)).state();
-        WatchState second = open(first, 9).after(new PollEnd.Empty(SOON)).state();
+        PollingState second = open(first, 9).after(new PollEnd.Empty(SOON)).state();
 
         assertThat(second.failures().count()).isEqualTo(2);
         assertThat(open(second, 9).after(timeUp()).state().failures().count()).isZero();
@@ -213,8 +213,8 @@ class WatchStateTest {
 
     @Test // W4
     void liveEventsWithoutProgress_causeBackOff() {
-        WatchState woken = open(recursive("/d", 9), 9).after(set("/d/k", 12)).state();
-        WatchState again = open(woken, 9).after(set("/d/k", 12)).state();
+        PollingState woken = open(recursive("/d", 9), 9).after(set("/d/k", 12)).state();
+        PollingState again = open(woken, 9).after(set("/d/k", 12)).state();
 
         assertThat(woken.failures().count()).isEqualTo(1);
         assertThat(again.failures().count()).isEqualTo(2);
@@ -222,9 +222,9 @@ class WatchStateTest {
 
     @Test // W4
     void failedRead_isRepeatedWithBackOff() {
-        WatchState reading = watch("/foo", 5).after(refused(401, 2_000)).state();
+        PollingState reading = watch("/foo", 5).after(refused(401, 2_000)).state();
 
-        WatchState again = reading.after(new ReadEnd.Failed()).state();
+        PollingState again = reading.after(new ReadEnd.Failed()).state();
 
         assertThat(again.phase()).isEqualTo(new Phase.Reading(Purpose.HISTORY_CLEARED));
         assertThat(again.failures().count()).isEqualTo(1);
@@ -240,7 +240,7 @@ class WatchStateTest {
     void removedParentDirectory_isDeliveredUnchanged() {
         PollEnd.Event removal = change(Action.EXPIRE, dir("/d", 7), dir("/d", 3));
 
-        WatchStep step = open(watch("/d/k", 5), 9).after(removal);
+        PollingStep step = open(watch("/d/k", 5), 9).after(removal);
 
         assertThat(step.event())
                 .contains(new WatchEvent.Change(
@@ -270,7 +270,7 @@ class WatchStateTest {
 
     @Test // E3
     void threeInvalidResponses_endTheWatch() {
-        WatchState twice = watch("/foo", 5)
+        PollingState twice = watch("/foo", 5)
                 .after(new PollEnd.Invalid(invalidResponse()))
                 .state()
                 .after(new PollEnd.Invalid(invalidResponse()))
@@ -279,14 +279,14 @@ class WatchStateTest {
         assertPolls(twice, 6, Target.ANOTHER_ENDPOINT, 2);
         assertThat(twice.after(new PollEnd.Invalid(invalidResponse())).state().phase())
                 .isEqualTo(new Phase.Ended(new WatchEnd.Invalid(invalidResponse())));
-        WatchState recovered = open(twice, 9).after(timeUp()).state();
+        PollingState recovered = open(twice, 9).after(timeUp()).state();
         assertAsksAgain(recovered.after(new PollEnd.Invalid(invalidResponse())), 6);
     }
 
     @Test // E3
     void threeInvalidReads_endTheWatch() {
-        WatchState reading = Watches.begin("/foo", WatchOptions.none());
-        WatchState twice = reading.after(new ReadEnd.Invalid(invalidResponse()))
+        PollingState reading = Watches.begin("/foo", WatchOptions.none());
+        PollingState twice = reading.after(new ReadEnd.Invalid(invalidResponse()))
                 .state()
                 .after(new ReadEnd.Invalid(invalidResponse()))
                 .state();
@@ -299,8 +299,8 @@ class WatchStateTest {
 
     @Test // W11
     void position_advancesWithoutEvents() {
-        WatchState once = open(watch("/foo", 5), 900).after(timeUp()).state();
-        WatchState later = open(once, 950).after(timeUp()).state();
+        PollingState once = open(watch("/foo", 5), 900).after(timeUp()).state();
+        PollingState later = open(once, 950).after(timeUp()).state();
 
         assertThat(later.position()).hasToString("v2:c1@900");
         assertPolls(Watches.begin("/foo", WatchOptions.from(later.position())), 901, Target.SAME_ENDPOINT, 0);

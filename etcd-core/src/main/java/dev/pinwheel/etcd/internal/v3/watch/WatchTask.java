@@ -6,10 +6,10 @@ import dev.pinwheel.etcd.internal.v3.wire.WatchedChange;
 import java.util.Optional;
 
 /** What a watch has to do next. */
-sealed interface Task {
+sealed interface WatchTask {
 
     /** Read the range, or only the revision of the store. */
-    sealed interface Read extends Task {
+    sealed interface Read extends WatchTask {
         boolean withEntries();
     }
 
@@ -42,7 +42,7 @@ sealed interface Task {
      * @param toSkip how many changes of the first revision were delivered before, by another stream
      * @param held the last change of a fragment. The next one may have more of the same revision
      */
-    record Receive(boolean isVerified, int toSkip, Optional<WatchedChange> held) implements Task {
+    record Receive(boolean isVerified, int toSkip, Optional<WatchedChange> held) implements WatchTask {
         /** Nothing was received yet. */
         static final Receive FIRST = new Receive(false, 0, Optional.empty());
     }
@@ -52,5 +52,5 @@ sealed interface Task {
      *
      * @param position where another watch continues after the gap
      */
-    record ReportGap(long from, GapReason reason, WatchPosition position) implements Task {}
+    record ReportGap(long from, GapReason reason, WatchPosition position) implements WatchTask {}
 }

@@ -12,13 +12,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /** The v3 client with futures, or a view of it. Thread-safe. */
-final class AsyncV3Client implements AsyncEtcdClient {
+final class FutureV3Client implements AsyncEtcdClient {
     private final EtcdClient blocking;
     private final V3Parts parts;
     private final Calls calls;
     private final String namespace;
 
-    AsyncV3Client(EtcdClient blocking, V3Parts parts, Calls calls, String namespace) {
+    FutureV3Client(EtcdClient blocking, V3Parts parts, Calls calls, String namespace) {
         this.blocking = blocking;
         this.parts = parts;
         this.calls = calls;

@@ -1,15 +1,15 @@
 package dev.pinwheel.etcd.internal.v2.auth;
 
+import dev.pinwheel.etcd.internal.engine.ApiCall;
 import dev.pinwheel.etcd.internal.engine.CallSequence;
 import dev.pinwheel.etcd.internal.engine.Calls;
-import dev.pinwheel.etcd.internal.engine.Operation;
 import dev.pinwheel.etcd.v2.auth.AsyncUsersApi;
 import dev.pinwheel.etcd.v2.auth.User;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /** The asynchronous API for users. */
-record AsyncUsers(Calls calls, UsersOperations operations) implements AsyncUsersApi {
+record FutureUsers(Calls calls, UsersOperations operations) implements AsyncUsersApi {
 
     @Override
     public CompletableFuture<List<User>> list() {
@@ -23,7 +23,7 @@ record AsyncUsers(Calls calls, UsersOperations operations) implements AsyncUsers
 
     @Override
     public CompletableFuture<User> add(String name, String password, String... roles) {
-        Operation<User> add = operations.add(name, password, roles);
+        ApiCall<User> add = operations.add(name, password, roles);
         return roles.length > 0 ? calls.start(add) : inTurn(operations.requireMissing(name), add);
     }
 
@@ -44,11 +44,11 @@ record AsyncUsers(Calls calls, UsersOperations operations) implements AsyncUsers
 
     @Override
     public CompletableFuture<User> changePassword(String name, String password) {
-        Operation<User> change = operations.changePassword(name, password);
+        ApiCall<User> change = operations.changePassword(name, password);
         return inTurn(operations.requirePresent(name), change);
     }
 
-    private CompletableFuture<User> inTurn(Operation<Boolean> look, Operation<User> change) {
+    private CompletableFuture<User> inTurn(ApiCall<Boolean> look, ApiCall<User> change) {
         Calls together = calls.asOne();
         return CallSequence.of(sequence -> sequence.step(
                 together.start(look), asExpected -> sequence.step(together.start(change), sequence::end)));

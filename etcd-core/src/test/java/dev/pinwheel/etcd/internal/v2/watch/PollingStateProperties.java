@@ -29,7 +29,7 @@ import net.jqwik.api.Tuple;
 import net.jqwik.api.statistics.Statistics;
 
 /** Random histories, faults and members against a model of what etcd does, the log being the judge (W1). */
-class WatchStateProperties {
+class PollingStateProperties {
 
     /** A cluster, a watch, and what happens to them. */
     record Script(

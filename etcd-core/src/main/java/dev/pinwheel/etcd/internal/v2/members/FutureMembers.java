@@ -7,12 +7,12 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /** The asynchronous API for members. Thread-safe. */
-public final class AsyncMembers implements AsyncMembersApi {
+public final class FutureMembers implements AsyncMembersApi {
     private final Calls calls;
     private final MembersOperations operations;
 
     /** Runs the operations as these calls. */
-    public AsyncMembers(Calls calls, MembersOperations operations) {
+    public FutureMembers(Calls calls, MembersOperations operations) {
         this.calls = calls;
         this.operations = operations;
     }

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /** The asynchronous API for roles. */
-record AsyncRoles(Calls calls, RolesOperations operations) implements AsyncRolesApi {
+record FutureRoles(Calls calls, RolesOperations operations) implements AsyncRolesApi {
 
     @Override
     public CompletableFuture<List<Role>> list() {

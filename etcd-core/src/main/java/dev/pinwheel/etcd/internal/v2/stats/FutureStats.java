@@ -13,12 +13,12 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** The asynchronous API for statistics. Thread-safe. */
-public final class AsyncStats implements AsyncStatsApi {
+public final class FutureStats implements AsyncStatsApi {
     private final Calls calls;
     private final StatsOperations operations;
 
     /** Runs the operations as these calls. */
-    public AsyncStats(Calls calls, StatsOperations operations) {
+    public FutureStats(Calls calls, StatsOperations operations) {
         this.calls = calls;
         this.operations = operations;
     }
@@ -63,6 +63,6 @@ public final class AsyncStats implements AsyncStatsApi {
 
     @Override
     public AsyncStatsApi at(URI endpoint) {
-        return new AsyncStats(calls.at(Endpoints.parse(endpoint)), operations);
+        return new FutureStats(calls.at(Endpoints.parse(endpoint)), operations);
     }
 }

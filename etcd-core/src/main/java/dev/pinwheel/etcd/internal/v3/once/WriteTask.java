@@ -1,10 +1,10 @@
 package dev.pinwheel.etcd.internal.v3.once;
 
 /** What the client has to do next for a write. */
-sealed interface Task {
+sealed interface WriteTask {
 
     /** A request to send until it is answered. */
-    enum Request implements Task {
+    enum Request implements WriteTask {
         /** Makes a guard with a new name. */
         MAKE_GUARD,
         /** Sends the write, which also changes the guard. */
@@ -18,16 +18,16 @@ sealed interface Task {
     }
 
     /** The write was applied. */
-    record Applied(long revision, boolean isOtherwise) implements Task {}
+    record Applied(long revision, boolean isOtherwise) implements WriteTask {}
 
     /** The write was not applied, and never will be. */
-    record NotApplied(Cause cause) implements Task {}
+    record NotApplied(Cause cause) implements WriteTask {}
 
     /**
      * The client cannot find out whether the write was applied, because the cluster has compacted the history that
      * shows it. The write cannot be applied later.
      */
-    record Unknown() implements Task {}
+    record Unknown() implements WriteTask {}
 
     /** Why a write ends without being applied. */
     enum Cause {

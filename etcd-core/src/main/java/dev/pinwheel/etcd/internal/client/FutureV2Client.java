@@ -4,10 +4,10 @@ import dev.pinwheel.etcd.ClusterHealth;
 import dev.pinwheel.etcd.EndpointHealth;
 import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.v2.RawCalls;
-import dev.pinwheel.etcd.internal.v2.auth.AsyncAuth;
-import dev.pinwheel.etcd.internal.v2.keys.AsyncKeys;
-import dev.pinwheel.etcd.internal.v2.members.AsyncMembers;
-import dev.pinwheel.etcd.internal.v2.stats.AsyncStats;
+import dev.pinwheel.etcd.internal.v2.auth.FutureAuth;
+import dev.pinwheel.etcd.internal.v2.keys.FutureKeys;
+import dev.pinwheel.etcd.internal.v2.members.FutureMembers;
+import dev.pinwheel.etcd.internal.v2.stats.FutureStats;
 import dev.pinwheel.etcd.v2.AsyncEtcdV2Client;
 import dev.pinwheel.etcd.v2.RawRequest;
 import dev.pinwheel.etcd.v2.RawResponse;
@@ -22,38 +22,38 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /** The asynchronous client for the v2 API, or a view of it. Thread-safe. */
-final class AsyncV2Client implements AsyncEtcdV2Client {
+final class FutureV2Client implements AsyncEtcdV2Client {
     private final V2Parts parts;
     private final Calls calls;
 
-    AsyncV2Client(V2Parts parts, Calls calls) {
+    FutureV2Client(V2Parts parts, Calls calls) {
         this.parts = parts;
         this.calls = calls;
     }
 
     @Override
     public AsyncKeysApi keys() {
-        return new AsyncKeys(calls, parts.keys(), parts.watches());
+        return new FutureKeys(calls, parts.keys(), parts.watches());
     }
 
     @Override
     public AsyncKeysApi keysAt(String path) {
-        return new AsyncKeys(calls, parts.keys().at(path), parts.watches());
+        return new FutureKeys(calls, parts.keys().at(path), parts.watches());
     }
 
     @Override
     public AsyncMembersApi members() {
-        return new AsyncMembers(calls, parts.members());
+        return new FutureMembers(calls, parts.members());
     }
 
     @Override
     public AsyncAuthApi auth() {
-        return new AsyncAuth(calls, parts.auth());
+        return new FutureAuth(calls, parts.auth());
     }
 
     @Override
     public AsyncStatsApi stats() {
-        return new AsyncStats(calls, parts.stats());
+        return new FutureStats(calls, parts.stats());
     }
 
     @Override
@@ -84,6 +84,6 @@ final class AsyncV2Client implements AsyncEtcdV2Client {
 
     @Override
     public AsyncEtcdV2Client withDeadline(Duration deadline) {
-        return new AsyncV2Client(parts, SharedClient.within(parts.calls(), deadline));
+        return new FutureV2Client(parts, SharedClient.within(parts.calls(), deadline));
     }
 }
