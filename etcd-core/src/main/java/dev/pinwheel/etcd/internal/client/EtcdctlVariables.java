@@ -36,10 +36,10 @@ record EtcdctlVariables(Map<String, String> environment) {
      */
     void configure(ClientBuilder<?, ?> builder) {
         if (has(ENDPOINTS)) {
-            var unused = use(ENDPOINTS, () -> builder.endpoints(value(ENDPOINTS)));
+            use(ENDPOINTS, () -> builder.endpoints(value(ENDPOINTS)));
         }
         if (has(USER)) {
-            var unused = use(USER, () -> builder.credentials(credentials()));
+            use(USER, () -> builder.credentials(credentials()));
         }
         if (has(AUTHORITIES) || has(CERTIFICATE) || has(KEY)) {
             builder.tls(tls());

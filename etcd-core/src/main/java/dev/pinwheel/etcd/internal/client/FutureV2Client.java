@@ -68,18 +68,17 @@ final class FutureV2Client implements AsyncEtcdV2Client {
 
     @Override
     public CompletableFuture<List<URI>> sync() {
-        return calls.bounded("sync", parts.cluster().sync());
+        return calls.start(parts.cluster().sync());
     }
 
     @Override
     public CompletableFuture<ClusterHealth> health() {
-        return calls.withoutDeadline().bounded("health", parts.cluster().health(calls.newDeadline()));
+        return calls.start(parts.cluster().health());
     }
 
     @Override
     public CompletableFuture<EndpointHealth> health(URI endpoint) {
-        return calls.withoutDeadline()
-                .bounded("health of " + endpoint, parts.cluster().health(endpoint, calls.newDeadline()));
+        return calls.start(parts.cluster().health(endpoint));
     }
 
     @Override

@@ -2,6 +2,7 @@ package dev.pinwheel.etcd.internal.client;
 
 import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.v3.kv.FutureKv;
+import dev.pinwheel.etcd.internal.v3.kv.KvView;
 import dev.pinwheel.etcd.internal.v3.lease.FutureLeases;
 import dev.pinwheel.etcd.internal.v3.lock.FutureElections;
 import dev.pinwheel.etcd.internal.v3.lock.FutureLocks;
@@ -27,7 +28,7 @@ final class FutureV3Client implements AsyncEtcdClient {
 
     @Override
     public AsyncKv kv() {
-        return new FutureKv(calls, namespace, parts.kv());
+        return new FutureKv(calls, new KvView(parts.kv(), namespace));
     }
 
     @Override

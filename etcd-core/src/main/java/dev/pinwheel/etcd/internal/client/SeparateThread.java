@@ -1,5 +1,6 @@
 package dev.pinwheel.etcd.internal.client;
 
+import dev.pinwheel.etcd.internal.engine.Futures;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
@@ -19,7 +20,7 @@ final class SeparateThread {
                 },
                 "etcd-call");
         thread.setDaemon(true);
-        var unused = result.whenComplete((value, failure) -> {
+        Futures.whenDone(result, (value, failure) -> {
             if (result.isCancelled()) {
                 thread.interrupt();
             }

@@ -48,7 +48,7 @@ abstract class SharedClient implements ClusterClient {
 
     @Override
     public List<URI> sync() {
-        return calls.join("sync", cluster.sync());
+        return calls.await(cluster.sync());
     }
 
     @Override
@@ -58,12 +58,12 @@ abstract class SharedClient implements ClusterClient {
 
     @Override
     public ClusterHealth health() {
-        return calls.withoutDeadline().join("health", cluster.health(calls.newDeadline()));
+        return calls.await(cluster.health());
     }
 
     @Override
     public EndpointHealth health(URI endpoint) {
-        return calls.withoutDeadline().join("health of " + endpoint, cluster.health(endpoint, calls.newDeadline()));
+        return calls.await(cluster.health(endpoint));
     }
 
     @Override

@@ -12,14 +12,14 @@ import dev.pinwheel.etcd.SrvDiscovery;
 import dev.pinwheel.etcd.Tls;
 import dev.pinwheel.etcd.internal.cluster.ClusterSettings;
 import dev.pinwheel.etcd.internal.cluster.SrvLookup;
-import dev.pinwheel.etcd.internal.engine.CallLimit;
 import dev.pinwheel.etcd.internal.engine.CallbackThreads;
-import dev.pinwheel.etcd.internal.engine.Calls;
-import dev.pinwheel.etcd.internal.engine.Redirects;
+import dev.pinwheel.etcd.internal.engine.FirstResponse;
 import dev.pinwheel.etcd.internal.engine.Settings;
 import dev.pinwheel.etcd.internal.failover.EndpointRing;
 import dev.pinwheel.etcd.internal.failover.Endpoints;
 import dev.pinwheel.etcd.internal.failover.ProbeSettings;
+import dev.pinwheel.etcd.internal.failover.Rings;
+import dev.pinwheel.etcd.spi.Capability;
 import dev.pinwheel.etcd.spi.TlsConfig;
 import dev.pinwheel.etcd.spi.TransportConfig;
 import dev.pinwheel.etcd.spi.TransportFactory;
@@ -249,28 +249,36 @@ abstract class SharedClientBuilder<B extends ClientBuilder<B, C>, C extends Clus
     abstract B self();
 
     /** Returns the checked options, and the transport that they choose. */
-    ClientConfig config(Redirects.Permission redirects, UnaryOperator<TransportConfig.Builder> apiOptions) {
+    ClientConfig config(UnaryOperator<TransportConfig.Builder> apiOptions) {
         EndpointRing ring = endpoints.get();
         TransportFactory factory = transport.get();
-        Settings settings =
-                new Settings(responseTimeout, bodyLimit, redirects, Optional.ofNullable(credentials), isMonotonic);
+
         TransportConfig.Builder options = TransportConfig.builder()
-                .connectTimeout(settings.connectTimeout())
+                .connectTimeout(FirstResponse.connectTimeout(responseTimeout))
                 .threads(daemons("etcd-" + factory.name()));
         if (tls != null) {
             options.tls(tls);
         }
         transportOptions.accept(options);
-        return new ClientConfig(
-                ring,
-                factory,
-                apiOptions.apply(options).build(),
-                settings,
-                new CallLimit(maxConcurrentCalls),
-                new ClusterSettings(selection, memberEndpoints, ring.endpoints(), tls != null, isHttpAllowed, random),
+        TransportConfig ofTransport = apiOptions.apply(options).build();
+        Settings settings = new Settings(
+                responseTimeout,
+                bodyLimit,
+                maxConcurrentCalls,
+                Optional.ofNullable(credentials),
+                isMonotonic,
+                ofTransport.tls().map(TlsConfig::context),
+                factory.capabilities().contains(Capability.CALLER_RUNS),
                 probes,
-                listener,
-                new Calls.Callbacks(callbackExecutor.orElseGet(() -> new CallbackThreads(daemons("etcd-callback")))),
+                random,
+                callbackExecutor.orElseGet(() -> new CallbackThreads(daemons("etcd-callback"))),
+                listener);
+        return new ClientConfig(
+                new Rings(ring),
+                factory,
+                ofTransport,
+                settings,
+                new ClusterSettings(selection, memberEndpoints, ring.endpoints(), tls != null, isHttpAllowed, random),
                 daemons("etcd-timer"));
     }
 

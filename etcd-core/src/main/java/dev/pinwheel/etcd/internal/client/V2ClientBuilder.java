@@ -55,8 +55,8 @@ final class V2ClientBuilder extends SharedClientBuilder<EtcdV2Client.Builder, Et
 
     @Override
     public EtcdV2Client build() {
-        ClientConfig config = config(redirectPolicy::follow, UnaryOperator.identity());
-        V2Parts parts = new V2Parts(config, curl.apply(config.newTransport()), unconditionalSets);
+        ClientConfig config = config(UnaryOperator.identity());
+        V2Parts parts = V2Parts.create(config, curl.apply(config.newTransport()), redirectPolicy, unconditionalSets);
         return V2Client.owning(parts, deadline());
     }
 }

@@ -5,6 +5,7 @@ import dev.pinwheel.etcd.internal.v3.admin.BlockingAuth;
 import dev.pinwheel.etcd.internal.v3.admin.BlockingMaintenance;
 import dev.pinwheel.etcd.internal.v3.admin.BlockingMembers;
 import dev.pinwheel.etcd.internal.v3.kv.BlockingKv;
+import dev.pinwheel.etcd.internal.v3.kv.KvView;
 import dev.pinwheel.etcd.internal.v3.lease.BlockingLeases;
 import dev.pinwheel.etcd.internal.v3.lock.BlockingElections;
 import dev.pinwheel.etcd.internal.v3.lock.BlockingLocks;
@@ -42,7 +43,7 @@ final class V3Client extends SharedClient implements EtcdClient {
 
     @Override
     public Kv kv() {
-        return new BlockingKv(calls(), namespace, parts.kv());
+        return new BlockingKv(calls(), new KvView(parts.kv(), namespace));
     }
 
     @Override

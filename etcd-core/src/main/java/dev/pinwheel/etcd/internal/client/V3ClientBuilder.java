@@ -32,9 +32,9 @@ final class V3ClientBuilder extends SharedClientBuilder<EtcdClient.Builder, Etcd
 
     @Override
     public EtcdClient build() {
-        ClientConfig config = config((from, to, count) -> false, options -> options.http2(Http2.PRIOR_KNOWLEDGE));
+        ClientConfig config = config(options -> options.http2(Http2.PRIOR_KNOWLEDGE));
         TransportFactories.requireGrpc(config.factory());
-        V3Parts parts = new V3Parts(config, guards);
+        V3Parts parts = V3Parts.create(config, guards);
         return V3Client.owning(
                 parts, deadline().orElse(DEFAULT_DEADLINE), deadline().orElse(DEFAULT_FIRST_DEADLINE));
     }

@@ -1,31 +1,25 @@
 package dev.pinwheel.etcd.internal.cluster;
 
 import dev.pinwheel.etcd.AutoSync;
-import dev.pinwheel.etcd.internal.engine.ClientEvents;
+import dev.pinwheel.etcd.internal.engine.Engine;
+import dev.pinwheel.etcd.internal.engine.Futures;
 import dev.pinwheel.etcd.internal.engine.Timer;
 import java.time.Duration;
-import java.util.concurrent.CompletionException;
-import java.util.random.RandomGenerator;
 
 /** Syncs at intervals until it or the client is closed. A failure does not end it (C4). Thread-safe. */
 public final class AutoSyncLoop implements AutoSync {
     private static final double JITTER = 0.1;
 
     private final ClusterSync sync;
-    private final ClientEvents events;
-    private final Timer timer;
-    private final RandomGenerator random;
+    private final Engine engine;
     private final Duration interval;
 
     private volatile boolean closed;
     private volatile Timer.Task next = Timer.Task.NEVER;
 
-    private AutoSyncLoop(
-            ClusterSync sync, ClientEvents events, Timer timer, RandomGenerator random, Duration interval) {
+    private AutoSyncLoop(ClusterSync sync, Engine engine, Duration interval) {
         this.sync = sync;
-        this.events = events;
-        this.timer = timer;
-        this.random = random;
+        this.engine = engine;
         this.interval = interval;
     }
 
@@ -34,28 +28,24 @@ public final class AutoSyncLoop implements AutoSync {
      *
      * @throws IllegalArgumentException if the interval is not above zero
      */
-    static AutoSyncLoop start(
-            ClusterSync sync, ClientEvents events, Timer timer, RandomGenerator random, Duration interval) {
+    static AutoSyncLoop start(ClusterSync sync, Engine engine, Duration interval) {
         if (interval.isNegative() || interval.isZero()) {
             throw new IllegalArgumentException("interval is " + interval + "; give a time above zero, such as 1 min");
         }
-        AutoSyncLoop loop = new AutoSyncLoop(sync, events, timer, random, interval);
+        AutoSyncLoop loop = new AutoSyncLoop(sync, engine, interval);
         loop.round();
         return loop;
     }
 
     private void round() {
-        var unused = sync.run().whenComplete((endpoints, failure) -> {
+        Futures.whenDone(sync.run(), (endpoints, failure) -> {
             if (closed) {
                 return;
             }
             if (failure != null) {
-                Throwable cause = failure instanceof CompletionException && failure.getCause() != null
-                        ? failure.getCause()
-                        : failure;
-                events.syncFailed(cause instanceof RuntimeException told ? told : new IllegalStateException(cause));
+                engine.events().syncFailed(Futures.unchecked(failure));
             }
-            next = timer.after(jittered(), this::roundUnlessClosed);
+            next = engine.timer().after(jittered(), this::roundUnlessClosed);
             if (closed) {
                 next.cancel();
             }
@@ -73,7 +63,7 @@ public final class AutoSyncLoop implements AutoSync {
     }
 
     private Duration jittered() {
-        double factor = 1 + JITTER * (2 * random.nextDouble() - 1);
+        double factor = 1 + JITTER * (2 * engine.settings().random().nextDouble() - 1);
         return Duration.ofNanos((long) (Timer.nanos(interval) * factor));
     }
 

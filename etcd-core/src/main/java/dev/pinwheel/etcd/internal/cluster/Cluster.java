@@ -4,54 +4,44 @@ import dev.pinwheel.etcd.AutoSync;
 import dev.pinwheel.etcd.ClusterHealth;
 import dev.pinwheel.etcd.EndpointHealth;
 import dev.pinwheel.etcd.MemberAddress;
+import dev.pinwheel.etcd.Outcome;
+import dev.pinwheel.etcd.internal.engine.BackgroundWork;
 import dev.pinwheel.etcd.internal.engine.Calls;
-import dev.pinwheel.etcd.internal.engine.ClientEvents;
-import dev.pinwheel.etcd.internal.engine.Deadline;
-import dev.pinwheel.etcd.internal.engine.Dispatcher;
-import dev.pinwheel.etcd.internal.engine.Probes;
-import dev.pinwheel.etcd.internal.engine.Protocol;
+import dev.pinwheel.etcd.internal.engine.Engine;
+import dev.pinwheel.etcd.internal.engine.Steps;
 import dev.pinwheel.etcd.internal.failover.EndpointRing;
 import dev.pinwheel.etcd.internal.failover.Endpoints;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 
 /** The endpoints of a client, their syncs with the cluster, and their health. Thread-safe. */
 public final class Cluster {
-    private final Dispatcher dispatcher;
+    private final Engine engine;
     private final ClusterSync sync;
     private final HealthCheck health;
     private final ClusterSettings settings;
-    private final ClientEvents events;
 
-    /** Uses the same parts as the calls of the client. */
-    public Cluster(
-            Dispatcher dispatcher,
-            Calls calls,
-            Protocol protocol,
-            Probes probes,
-            ClusterSettings settings,
-            ClientEvents events) {
-        this.dispatcher = dispatcher;
-        this.sync = new ClusterSync(calls, protocol, probes, dispatcher.rings(), settings, events);
-        this.health = new HealthCheck(calls, protocol, probes);
+    /** Uses the same engine as the calls of the client. */
+    public Cluster(Engine engine, ClusterSettings settings) {
+        Calls calls = new Calls(engine).onEngine();
+        this.engine = engine;
+        this.sync = new ClusterSync(calls, settings);
+        this.health = new HealthCheck(calls, engine.protocol(), engine.probes());
         this.settings = settings;
-        this.events = events;
     }
 
     /** The endpoints in the order in which calls try them. */
     public List<URI> endpoints() {
-        return dispatcher.rings().current().fromPin();
+        return engine.rings().current().fromPin();
     }
 
     /** Replaces the endpoints; see {@code EtcdV2Client}. */
     public void setEndpoints(List<String> endpoints) {
-        dispatcher.requireOpen();
+        engine.requireOpen();
         EndpointRing next = EndpointRing.shuffled(Endpoints.parse(endpoints, settings.usesTls()), settings.random());
-        if (dispatcher.rings().replace(next)) {
-            events.endpointsChanged(endpoints());
+        if (engine.rings().replace(next)) {
+            engine.events().endpointsChanged(endpoints());
         }
     }
 
@@ -61,29 +51,30 @@ public final class Cluster {
     }
 
     /** Syncs once. */
-    public CompletableFuture<List<URI>> sync() {
-        return sync.run();
+    public Steps<List<URI>> sync() {
+        return BackgroundWork.bounded("sync", sync::run);
     }
 
     /** Syncs until closed. */
     public AutoSync autoSync(Duration interval) {
-        return AutoSyncLoop.start(sync, events, dispatcher.timer(), settings.random(), interval);
+        return AutoSyncLoop.start(sync, engine, interval);
     }
 
     /** Checks the health of every endpoint, all at the same time. Ends before the deadline passes. */
-    public CompletableFuture<ClusterHealth> health(Optional<Deadline> deadline) {
-        dispatcher.requireOpen();
-        List<CompletableFuture<EndpointHealth>> asked = endpoints().stream()
-                .map(endpoint -> health.check(endpoint, deadline))
-                .toList();
-        return CompletableFuture.allOf(asked.toArray(CompletableFuture<?>[]::new))
-                .thenApply(all -> new ClusterHealth(
-                        asked.stream().map(CompletableFuture::join).toList()));
+    public Steps<ClusterHealth> health() {
+        return health("health", endpoints()).map(ClusterHealth::new);
     }
 
     /** Checks the health of one endpoint. Ends before the deadline passes. */
-    public CompletableFuture<EndpointHealth> health(URI endpoint, Optional<Deadline> deadline) {
-        dispatcher.requireOpen();
-        return health.check(Endpoints.parse(endpoint), deadline);
+    public Steps<EndpointHealth> health(URI endpoint) {
+        return health("health of " + endpoint, List.of(Endpoints.parse(endpoint)))
+                .map(all -> all.get(0));
+    }
+
+    private Steps<List<EndpointHealth>> health(String what, List<URI> endpoints) {
+        engine.requireOpen();
+        return options -> BackgroundWork.of(
+                        what, () -> health.check(endpoints, options.deadline()), Outcome.NOT_APPLIED)
+                .start(options);
     }
 }

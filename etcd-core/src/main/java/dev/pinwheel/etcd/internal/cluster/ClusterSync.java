@@ -6,11 +6,12 @@ import dev.pinwheel.etcd.InvalidResponseException;
 import dev.pinwheel.etcd.MemberAddress;
 import dev.pinwheel.etcd.NoLeaderException;
 import dev.pinwheel.etcd.Outcome;
-import dev.pinwheel.etcd.internal.engine.CallSequence;
 import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.engine.ClientEvents;
+import dev.pinwheel.etcd.internal.engine.Futures;
 import dev.pinwheel.etcd.internal.engine.Probes;
 import dev.pinwheel.etcd.internal.engine.Protocol;
+import dev.pinwheel.etcd.internal.engine.Steps;
 import dev.pinwheel.etcd.internal.failover.EndpointRing;
 import dev.pinwheel.etcd.internal.failover.Probe;
 import dev.pinwheel.etcd.internal.failover.Rings;
@@ -23,7 +24,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -37,14 +37,13 @@ public final class ClusterSync {
     private final ClientEvents events;
     private final AtomicReference<@Nullable CompletableFuture<List<URI>>> running = new AtomicReference<>();
 
-    ClusterSync(
-            Calls calls, Protocol protocol, Probes probes, Rings rings, ClusterSettings settings, ClientEvents events) {
+    ClusterSync(Calls calls, ClusterSettings settings) {
         this.calls = calls;
-        this.protocol = protocol;
-        this.probes = probes;
-        this.rings = rings;
+        this.protocol = calls.engine().protocol();
+        this.probes = calls.engine().probes();
+        this.rings = calls.engine().rings();
         this.settings = settings;
-        this.events = events;
+        this.events = calls.engine().events();
     }
 
     /**
@@ -53,59 +52,45 @@ public final class ClusterSync {
      * @return the endpoints afterwards; completing it by hand, or cancelling it, does not end the sync
      */
     public CompletableFuture<List<URI>> run() {
+        calls.engine().requireOpen();
         CompletableFuture<List<URI>> mine = new CompletableFuture<>();
         CompletableFuture<List<URI>> first = running.compareAndExchange(null, mine);
         if (first != null) {
             return first.copy();
         }
-        try {
-            var unused = CallSequence.<List<URI>>of(this::listMembers).whenComplete((endpoints, failure) -> {
-                running.set(null);
-                if (failure == null) {
-                    mine.complete(endpoints);
-                } else {
-                    mine.completeExceptionally(failure);
-                }
-            });
-        } catch (RuntimeException closed) {
+        Futures.whenDone(calls.startInBackground(protocol.members().then(this::use)), (endpoints, failure) -> {
             running.set(null);
-            mine.completeExceptionally(closed);
-            throw closed;
-        }
+            Futures.complete(mine, endpoints, failure);
+        });
         return mine.copy();
     }
 
-    private void listMembers(CallSequence<List<URI>> sequence) {
-        sequence.step(calls.start(protocol.members()), list -> {
-            SyncPlan plan = plan(list);
-            plan.skipped().forEach(skip -> events.memberSkipped(skip.member(), skip.reason()));
-            if (plan.endpoints().isEmpty()) {
-                throw useless("members without one usable URL" + lines(plan.skipped()));
-            }
-            if (rings.current().hasEndpointsOf(new EndpointRing(plan.endpoints(), 0, Set.of()))) {
-                findLeader(
-                        sequence,
-                        list,
-                        leader -> leader.flatMap(rings::pin)
-                                .ifPresent(change -> change.recovered()
-                                        .forEach(one -> events.recovered(
-                                                one,
-                                                protocol.leaderId().request().toString()))));
-            } else {
-                probe(sequence, list, plan);
-            }
-        });
+    private Steps<List<URI>> use(List<MemberAddress> members) {
+        SyncPlan plan = plan(members);
+        plan.skipped().forEach(skip -> events.memberSkipped(skip.member(), skip.reason()));
+        if (plan.endpoints().isEmpty()) {
+            throw useless("members without one usable URL" + lines(plan.skipped()));
+        }
+        boolean areKnown = rings.current().hasEndpointsOf(new EndpointRing(plan.endpoints(), 0, Set.of()));
+        return areKnown ? findLeader(members).map(this::pin) : probe(members, plan);
+    }
+
+    private List<URI> pin(Optional<URI> leader) {
+        String call = protocol.leaderId().request().toString();
+        leader.flatMap(rings::pin).ifPresent(change -> change.recovered().forEach(one -> events.recovered(one, call)));
+        return rings.current().fromPin();
     }
 
     /** Probes new endpoints before the client uses them. Those that do not respond become suspect (C5). */
-    private void probe(CallSequence<List<URI>> sequence, List<MemberAddress> members, SyncPlan plan) {
+    private Steps<List<URI>> probe(List<MemberAddress> members, SyncPlan plan) {
         long askedAt = System.nanoTime();
-        sequence.step(probes.responding(plan.endpoints()), reached -> {
+        Steps<Set<URI>> responding = options -> probes.responding(plan.endpoints());
+        return responding.then(reached -> {
             if (reached.isEmpty()) {
                 throw useless("members of which none answers at the URLs that it advertises, " + plan.endpoints()
                         + "; map them in the builder with memberEndpoints(…)");
             }
-            findLeader(sequence, members, leader -> {
+            return findLeader(members).map(leader -> {
                 Set<URI> silent = new HashSet<>(plan.endpoints());
                 silent.removeAll(reached);
                 EndpointRing found = EndpointRing.shuffled(plan.endpoints(), settings.random())
@@ -118,24 +103,18 @@ public final class ClusterSync {
                     String call = protocol.probe(Probe.LIVENESS).toString();
                     silent.forEach(endpoint -> events.suspected(endpoint, call, waited, "did not answer " + call));
                 }
+                return rings.current().fromPin();
             });
         });
     }
 
-    private void findLeader(
-            CallSequence<List<URI>> sequence, List<MemberAddress> members, Consumer<Optional<URI>> then) {
+    private Steps<Optional<URI>> findLeader(List<MemberAddress> members) {
         if (settings.selection() == EndpointSelection.RANDOM) {
-            then.accept(Optional.empty());
-            sequence.end(rings.current().fromPin());
-            return;
+            return Steps.done(Optional.empty());
         }
-        sequence.step(
-                calls.start(protocol.leaderId()),
-                leaderId -> {
-                    then.accept(Optional.of(endpointOf(leaderId, members)));
-                    sequence.end(rings.current().fromPin());
-                },
-                failure -> Optional.of(isWithoutLeader(failure) ? noLeader(failure) : failure));
+        return protocol.leaderId().then(id -> Steps.done(Optional.of(endpointOf(id, members))), failure -> {
+            throw isWithoutLeader(failure) ? noLeader(failure) : failure;
+        });
     }
 
     private URI endpointOf(String leaderId, List<MemberAddress> members) {

@@ -20,8 +20,16 @@ import java.util.concurrent.CompletableFuture;
  */
 record HealthCheck(Calls calls, Protocol protocol, Probes probes) {
 
+    /** Checks endpoints at the same time. */
+    CompletableFuture<List<EndpointHealth>> check(List<URI> endpoints, Optional<Deadline> deadline) {
+        List<CompletableFuture<EndpointHealth>> asked =
+                endpoints.stream().map(endpoint -> check(endpoint, deadline)).toList();
+        return CompletableFuture.allOf(asked.toArray(CompletableFuture<?>[]::new))
+                .thenApply(all -> asked.stream().map(CompletableFuture::join).toList());
+    }
+
     /** Checks an endpoint. If it does not respond, that is the result, shortly before the deadline passes. */
-    CompletableFuture<EndpointHealth> check(URI endpoint, Optional<Deadline> deadline) {
+    private CompletableFuture<EndpointHealth> check(URI endpoint, Optional<Deadline> deadline) {
         Optional<Deadline> until = deadline.map(Deadline::withReserve);
         return probes.health(endpoint, until)
                 .thenCompose(health -> health.isHealthy()

@@ -1,12 +1,50 @@
 package dev.pinwheel.etcd.internal.engine;
 
+import java.net.URI;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
-/** One call of an API as a value. */
-public record ApiCall<T>(Request request, ResponseReader<T> reader) {
+/** One call of an API as a value: what to send, and how to read the response. */
+public record ApiCall<T>(Request request, ResponseReader<T> reader) implements Steps<T> {
 
-    /** Returns the same call with a converted result. */
+    @Override
     public <R> ApiCall<R> map(Function<T, R> conversion) {
         return new ApiCall<>(request, (sent, response) -> conversion.apply(reader.read(sent, response)));
+    }
+
+    @Override
+    public CompletableFuture<T> start(CallOptions options) {
+        options.engine().requireOpen();
+        if (options.isInterrupted()) {
+            return CompletableFuture.failedFuture(CallExceptions.interruptedBefore(request));
+        }
+        for (URI endpoint : options.rings().current().all()) {
+            options.engine().protocol().requireReadable(endpoint, request);
+        }
+        Call call = new Call(options, request);
+        CallFuture<T> future = new CallFuture<>(() -> call.cancel("its future was cancelled"));
+        options.onInterrupt(() -> call.cancel(Caller.INTERRUPTED));
+        call.start(result -> options.callbacks().execute(() -> complete(future, result, options)));
+        return future;
+    }
+
+    private void complete(CompletableFuture<T> future, CallResult result, CallOptions options) {
+        if (!(result instanceof Response response)) {
+            future.completeExceptionally(
+                    options.isInterrupted()
+                            ? CallExceptions.interrupted(request, result)
+                            : CallExceptions.of(request, result));
+            return;
+        }
+        try {
+            future.complete(reader.read(request, response));
+        } catch (UnreadableResponseException unreadable) {
+            options.rings().moveOnFrom(response.endpoint()); // Later calls start at another endpoint (F8).
+            Futures.onSuccess(
+                    Diagnosis.of(response, unreadable, options),
+                    invalid -> options.callbacks().execute(() -> complete(future, invalid, options)));
+        } catch (RuntimeException | Error refused) {
+            future.completeExceptionally(refused);
+        }
     }
 }

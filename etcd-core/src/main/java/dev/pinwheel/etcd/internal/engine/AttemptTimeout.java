@@ -3,21 +3,22 @@ package dev.pinwheel.etcd.internal.engine;
 import dev.pinwheel.etcd.internal.engine.Attempt.Abort;
 import java.net.URI;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
  * Ends an attempt that waits too long for its response, and tells the endpoint monitor about the wait. Thread-safe.
  *
- * <p>One limit covers all redirects of the attempt.
+ * <p>One limit covers all exchanges of the attempt.
  */
 final class AttemptTimeout {
     private static final Duration LONGEST_HAND_OVER = Duration.ofSeconds(10);
 
-    private final AttemptContext context;
+    private final CallOptions options;
+    private final FirstResponse first;
     private final URI endpoint;
     private final Duration usual;
     private final Duration share;
-    private final Duration longestPause;
     private final Consumer<Abort> abort;
     private final long startedAt = System.nanoTime();
 
@@ -29,28 +30,27 @@ final class AttemptTimeout {
     private volatile Timer.Task check = Timer.Task.NEVER;
     private volatile EndpointMonitor.Use waiting = EndpointMonitor.Use.ENDED;
 
-    /**
-     * A timeout that begins now.
-     *
-     * @param share the part of the call's deadline that the attempt may use; zero for no such limit
-     * @param longestPause of the body; zero for no limit
-     */
-    AttemptTimeout(AttemptContext context, URI endpoint, Duration share, Duration longestPause, Consumer<Abort> abort) {
-        this.context = context;
+    /** A timeout that begins now. It leaves their part of the deadline to the alternatives, the other endpoints. */
+    AttemptTimeout(CallOptions options, URI endpoint, int alternatives, Consumer<Abort> abort) {
+        Optional<Deadline> deadline = options.deadline();
+        this.options = options;
+        this.first = options.engine().shared().first();
         this.endpoint = endpoint;
-        this.usual = context.settings().responseTimeout();
-        this.share = share;
-        this.longestPause = longestPause;
+        this.usual = options.responseTimeout();
+        this.share = alternatives > 0 && deadline.isPresent() ? deadline.get().share(alternatives + 1) : Duration.ZERO;
         this.abort = abort;
     }
 
+    /** Begins to wait for the head of a response. */
     void start() {
+        hasHead = false;
+        check.cancel();
         Duration probeAfter =
-                context.monitor().map(EndpointMonitor::livenessProbeAfter).orElse(Duration.ZERO);
+                options.monitor().map(EndpointMonitor::livenessProbeAfter).orElse(Duration.ZERO);
         if (isLimited()) {
-            Duration first = untilNextCheck(allowed());
-            boolean isProbedFirst = !probeAfter.isZero() && probeAfter.compareTo(first) < 0;
-            checkAfter(isProbedFirst ? probeAfter : first);
+            Duration next = untilNextCheck(left());
+            boolean isProbedFirst = !probeAfter.isZero() && probeAfter.compareTo(next) < 0;
+            checkAfter(isProbedFirst ? probeAfter : next);
         } else if (!probeAfter.isZero()) {
             checkAfter(probeAfter);
         }
@@ -64,10 +64,10 @@ final class AttemptTimeout {
         }
     }
 
-    /** The head of a response has arrived, perhaps that of a redirect. */
-    void headArrived(boolean isRedirect) {
+    /** The head of a response has arrived. From now on, only the pauses of its body are limited. */
+    void headArrived() {
         progressed();
-        hasHead = !isRedirect;
+        hasHead = true;
         waiting.end();
     }
 
@@ -94,7 +94,7 @@ final class AttemptTimeout {
 
     /** Returns how long the attempt may wait for the head of its response, once the transport has the request. */
     Duration allowed() {
-        return context.first().allowed(usual, share, startedAt);
+        return first.allowed(usual, share, startedAt);
     }
 
     private Duration left() {
@@ -108,15 +108,18 @@ final class AttemptTimeout {
 
     /** Returns when to look again: {@link #allowed} becomes shorter when the first response arrives. */
     private Duration untilNextCheck(Duration left) {
-        boolean isFinal = usual.isZero() || context.first().isReceived() || left.compareTo(usual) < 0;
+        boolean isFinal = usual.isZero() || first.isReceived() || left.compareTo(usual) < 0;
         return isFinal ? left : usual;
     }
 
     private void check() {
+        if (isStopped) {
+            return;
+        }
         if (!hasHead) {
             checkHead();
-        } else if (!longestPause.isZero()) {
-            long left = Timer.nanos(longestPause) - (System.nanoTime() - progressedAt);
+        } else if (!usual.isZero()) {
+            long left = Timer.nanos(usual) - (System.nanoTime() - progressedAt);
             if (left <= 0) {
                 abort.accept(Abort.BODY_STALLED);
             } else {
@@ -132,7 +135,7 @@ final class AttemptTimeout {
             return;
         }
         waiting.end();
-        context.monitor()
+        options.monitor()
                 .ifPresent(monitor -> waiting = monitor.callWaits(endpoint, () -> abort.accept(Abort.SUSPECT)));
         if (hasHead || isStopped) {
             waiting.end();
@@ -143,7 +146,7 @@ final class AttemptTimeout {
     }
 
     private void checkAfter(Duration delay) {
-        check = context.timer().after(delay, this::check);
+        check = options.engine().timer().after(delay, this::check);
         if (isStopped) {
             check.cancel();
         }

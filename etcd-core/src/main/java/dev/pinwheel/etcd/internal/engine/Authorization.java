@@ -2,26 +2,18 @@ package dev.pinwheel.etcd.internal.engine;
 
 import dev.pinwheel.etcd.Credentials;
 import dev.pinwheel.etcd.EtcdException;
-import dev.pinwheel.etcd.internal.failover.Rings;
-import dev.pinwheel.etcd.spi.Headers;
-import dev.pinwheel.etcd.spi.support.HttpUris;
-import java.net.URI;
 import java.time.Duration;
-import java.util.Collection;
-import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The value of the Authorization header, and the rule which servers may receive it (F10). When a server refuses a
- * token, one login replaces it for all calls (K4). {@link #toString} shows no secret (E9). Thread-safe.
+ * The value of the Authorization header. When a server refuses a token, one login replaces it for all calls (K4).
+ * {@link #toString} shows no secret (E9). Thread-safe.
  */
 final class Authorization {
-    private static final String HEADER = "Authorization";
+
     private static final Duration LOGIN_TIMEOUT = Duration.ofSeconds(10);
 
     /** No credentials. */
@@ -53,29 +45,27 @@ final class Authorization {
     }
 
     /**
-     * Replaces a refused token, unless that has happened already.
-     *
-     * @param then gets the reason if there is no new token
+     * Replaces a refused token, unless that has happened already. The result is the reason if there is no new token.
      */
-    void renew(String refused, AttemptContext context, Rings rings, Consumer<Optional<CallResult>> then) {
+    CompletableFuture<Optional<CallResult>> renew(String refused, CallOptions options) {
         if (!value.equals(refused)) {
-            then.accept(Optional.empty());
-            return;
+            return CompletableFuture.completedFuture(Optional.empty());
         }
         CompletableFuture<Optional<CallResult>> mine = new CompletableFuture<>();
         CompletableFuture<Optional<CallResult>> first = running.compareAndExchange(null, mine);
         if (first != null) {
-            var unused = first.thenAccept(then);
-            return;
+            return first;
         }
-        var unused = mine.thenAccept(then);
         ApiCall<String> operation = login.orElseThrow();
-        Call.start(context.forOneEndpoint(), rings, operation.request(), Optional.of(Deadline.in(LOGIN_TIMEOUT)))
-                .whenEnded(result -> {
-                    Optional<CallResult> failure = loggedIn(operation, result);
-                    running.set(null);
-                    mine.complete(failure);
-                });
+        CallOptions forAll = options.to(CallOptions.Purpose.LOGIN, options.rings())
+                .until(Optional.of(Deadline.in(LOGIN_TIMEOUT)))
+                .on(Runnable::run, Optional.empty()); // Other callers wait for it, too.
+        new Call(forAll, operation.request()).start(result -> {
+            Optional<CallResult> failure = loggedIn(operation, result);
+            running.set(null);
+            mine.complete(failure);
+        });
+        return mine;
     }
 
     private Optional<CallResult> loggedIn(ApiCall<String> operation, CallResult result) {
@@ -90,32 +80,6 @@ final class Authorization {
         } catch (EtcdException refused) {
             return Optional.of(new RefusedLogin(operation, response));
         }
-    }
-
-    /**
-     * Removes the Authorization header, unless the target of a redirect has the same origin as one of the endpoints.
-     */
-    static Headers onlyTo(Collection<URI> endpoints, URI to, Headers headers) {
-        if (headers.first(HEADER).isEmpty() || endpoints.stream().anyMatch(endpoint -> isOneOrigin(endpoint, to))) {
-            return headers;
-        }
-        List<Headers.Field> rest = headers.fields().stream()
-                .filter(field -> !field.name().equalsIgnoreCase(HEADER))
-                .toList();
-        return new Headers(rest);
-    }
-
-    private static boolean isOneOrigin(URI one, URI other) {
-        return one.getScheme().equalsIgnoreCase(other.getScheme())
-                && HttpUris.host(one).equalsIgnoreCase(HttpUris.host(other))
-                && port(one) == port(other);
-    }
-
-    private static int port(URI uri) {
-        if (HttpUris.port(uri) >= 0) {
-            return HttpUris.port(uri);
-        }
-        return uri.getScheme().toLowerCase(Locale.ROOT).equals("https") ? 443 : 80;
     }
 
     @Override

@@ -12,7 +12,7 @@ import dev.pinwheel.etcd.spi.TransportException.Kind;
 import java.util.List;
 
 /** Makes the exceptions for calls without a valid response (E1 to E3, E5). */
-final class CallExceptions {
+public final class CallExceptions {
     private CallExceptions() {}
 
     static EtcdException of(Request request, CallResult result) {
@@ -36,7 +36,7 @@ final class CallExceptions {
         throw new IllegalStateException("the refusal of " + request + " is none");
     }
 
-    static InvalidResponseException invalid(Request request, InvalidResponse invalid) {
+    public static InvalidResponseException invalid(Request request, InvalidResponse invalid) {
         Outcome outcome = invalid.wasRefused() || !request.kind().isWrite() ? Outcome.NOT_APPLIED : Outcome.UNKNOWN;
         return new InvalidResponseException(
                 invalid.endpoint() + " answered " + request + " with " + invalid.fault() + invalid.quote(),
@@ -46,7 +46,11 @@ final class CallExceptions {
                 invalid.cause());
     }
 
-    static CallCancelledException interruptedBefore(Request request) {
+    public static IllegalStateException clientClosed() {
+        return new IllegalStateException("the client is closed; build a new one, or close it later");
+    }
+
+    public static CallCancelledException interruptedBefore(Object request) {
         return new CallCancelledException(
                 request + " was not sent, because its thread is interrupted", Outcome.NOT_APPLIED);
     }
@@ -60,8 +64,8 @@ final class CallExceptions {
             return unanswered(request, failure.interrupted());
         }
         EtcdException invalid = of(request, result);
-        CallCancelledException cancelled =
-                new CallCancelledException(request + " " + Call.INTERRUPTED, invalid.outcome());
+        CallCancelledException cancelled = new CallCancelledException(
+                request + " was cancelled, because " + Caller.INTERRUPTED, invalid.outcome());
         cancelled.addSuppressed(invalid);
         return cancelled;
     }

@@ -17,6 +17,6 @@ public record CallFailure(FailoverCall call, Reason reason, String ending, boole
     CallFailure interrupted() {
         return reason == Reason.CANCELLED
                 ? this
-                : new CallFailure(call, Reason.CANCELLED, Call.INTERRUPTED, wasWaiting);
+                : new CallFailure(call, Reason.CANCELLED, "was cancelled, because " + Caller.INTERRUPTED, wasWaiting);
     }
 }

@@ -149,7 +149,7 @@ public final class CallbackThreads implements Executor, AutoCloseable {
                         wakeNext();
                     }
                     CallbackThreads.this.run(task);
-                    var unused = Thread.interrupted(); // Concerns only the callback that has left it behind.
+                    Thread.interrupted(); // Concerns only the callback that has left it behind.
                 }
             } while (isWokenAgain());
         }

@@ -17,23 +17,22 @@ final class Diagnosis {
 
     /** Describes the response, after further questions to its server if it looks as if it lacked the API. */
     static CompletableFuture<InvalidResponse> of(
-            Response response,
-            UnreadableResponseException unreadable,
-            Protocol protocol,
-            Probes probes,
-            Optional<Deadline> until) {
+            Response response, UnreadableResponseException unreadable, CallOptions options) {
+        Protocol protocol = options.engine().protocol();
         List<Request> questions = protocol.questionsAbout(response);
         if (questions.isEmpty()) {
             String hint = OtherServers.hint(response.endpoint(), response.headers(), response.bodyStart());
             return CompletableFuture.completedFuture(
                     InvalidResponse.of(response, unreadable.fault() + hint, unreadable.getCause()));
         }
-        Optional<Deadline> deadline = until.or(() -> Optional.of(Deadline.in(TIMEOUT)));
+        Optional<Deadline> deadline = options.deadline().or(() -> Optional.of(Deadline.in(TIMEOUT)));
         List<CompletableFuture<String>> answers = new ArrayList<>();
         for (Request question : questions) {
             CompletableFuture<String> answer = new CompletableFuture<>();
             answers.add(answer);
-            probes.ask(response.endpoint(), question, deadline, result -> answer.complete(text(result)));
+            options.engine()
+                    .probes()
+                    .ask(response.endpoint(), question, deadline, result -> answer.complete(text(result)));
         }
         return CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new))
                 .thenApply(all -> InvalidResponse.refusal(

@@ -2,13 +2,10 @@ package dev.pinwheel.etcd.internal.engine;
 
 import dev.pinwheel.etcd.internal.failover.CallKind;
 import dev.pinwheel.etcd.internal.failover.EndpointRing;
-import dev.pinwheel.etcd.internal.failover.ProbeSettings;
-import dev.pinwheel.etcd.internal.failover.Rings;
 import java.net.URI;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.random.RandomGenerator;
 
 /**
  * Finds endpoints that have stopped or are cut off from the cluster, while calls wait for them, streams are open there,
@@ -16,11 +13,8 @@ import java.util.random.RandomGenerator;
  *
  * <p>An idle client sends no probes, and neither does one with a single endpoint.
  */
-public final class EndpointMonitor {
-    private final Duration livenessProbeAfter;
-    private final boolean isOff;
-    private final Rings rings;
-    private final MonitoredEndpoint.Context context;
+final class EndpointMonitor {
+    private final Engine engine;
     private final Map<URI, MonitoredEndpoint> monitored = new ConcurrentHashMap<>();
 
     /** The use of an endpoint by one call or stream. */
@@ -34,24 +28,13 @@ public final class EndpointMonitor {
     }
 
     /** Creates a monitor that has not sent any probe. */
-    public EndpointMonitor(
-            ProbeSettings settings,
-            Probes probes,
-            Protocol protocol,
-            Timer timer,
-            Rings rings,
-            ClientEvents events,
-            RandomGenerator random) {
-        this.livenessProbeAfter = settings.livenessAfter();
-        this.isOff = settings.isOff();
-        this.rings = rings;
-        this.context = new MonitoredEndpoint.Context(
-                settings, probes, protocol, timer, rings, events, random, this::probeSuspects);
+    EndpointMonitor(Engine engine) {
+        this.engine = engine;
     }
 
     /** Returns how long a call waits for a response before it calls {@link #callWaits}; zero for never. */
     Duration livenessProbeAfter() {
-        return livenessProbeAfter;
+        return engine.settings().probes().livenessAfter();
     }
 
     /**
@@ -92,7 +75,7 @@ public final class EndpointMonitor {
     void answered(URI endpoint, CallKind kind) {
         if (kind == CallKind.LOCAL_READ) {
             answeredPlainRead(endpoint);
-        } else if (!rings.current().suspects().isEmpty() && !isPointless()) {
+        } else if (!engine.rings().current().suspects().isEmpty() && !isPointless()) {
             probeSuspects();
         }
     }
@@ -108,15 +91,15 @@ public final class EndpointMonitor {
     }
 
     private boolean isPointless() {
-        return isOff || rings.current().endpointCount() == 1;
+        return engine.settings().probes().isOff() || engine.rings().current().endpointCount() == 1;
     }
 
     private MonitoredEndpoint monitored(URI endpoint) {
-        return monitored.computeIfAbsent(endpoint, one -> new MonitoredEndpoint(one, context));
+        return monitored.computeIfAbsent(endpoint, one -> new MonitoredEndpoint(one, engine, this::probeSuspects));
     }
 
     private void probeSuspects() {
-        EndpointRing ring = rings.current();
+        EndpointRing ring = engine.rings().current();
         ring.suspects().forEach(this::monitored);
         monitored.forEach((endpoint, known) -> {
             known.followRing();

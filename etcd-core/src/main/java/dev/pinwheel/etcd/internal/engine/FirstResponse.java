@@ -70,7 +70,7 @@ public final class FirstResponse {
     }
 
     /** Returns how long the transport may take to connect: never less than an attempt may wait. */
-    static Duration connectTimeout(Duration usual) {
+    public static Duration connectTimeout(Duration usual) {
         return usual.isZero() || usual.compareTo(LEAST) > 0 ? usual : LEAST;
     }
 }

@@ -2,7 +2,7 @@ package dev.pinwheel.etcd.internal.engine;
 
 import static java.util.Objects.requireNonNull;
 
-import java.util.Optional;
+import dev.pinwheel.etcd.EndpointFailure;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
@@ -43,16 +43,18 @@ final class HighestRevision {
         }
     }
 
-    /** Records the index of a response. Describes the lag if an earlier response had a higher index. */
-    Optional<String> lagOf(Response answer) {
+    /** Records the index of a response. A read fails if an earlier response had a higher index. */
+    AttemptResult check(Request request, Response answer) {
         long index = protocol.revision(answer);
         if (index <= 0) {
-            return Optional.empty(); // etcd sends 0 when it refuses a request before it has asked its store.
+            return answer; // etcd sends 0 when it refuses a request before it has asked its store.
         }
         String cluster = protocol.clusterId(answer);
         Seen now = requireNonNull(seen.updateAndGet(before -> before.with(cluster, index)));
-        return index >= now.highest()
-                ? Optional.empty()
-                : Optional.of("lags behind: it is at index " + index + ", and the client has seen " + now.highest());
+        if (index >= now.highest() || request.kind().isWrite()) {
+            return answer;
+        }
+        String lag = "lags behind: it is at index " + index + ", and the client has seen " + now.highest();
+        return new FailedAttempt(new EndpointFailure.Lagging(answer.endpoint(), lag), false);
     }
 }

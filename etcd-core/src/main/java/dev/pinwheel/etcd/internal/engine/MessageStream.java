@@ -1,49 +1,43 @@
 package dev.pinwheel.etcd.internal.engine;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.pinwheel.etcd.EndpointFailure;
 import dev.pinwheel.etcd.internal.failover.EndpointRing;
 import dev.pinwheel.etcd.internal.failover.FailoverCall;
 import dev.pinwheel.etcd.internal.failover.RingChange;
-import dev.pinwheel.etcd.internal.failover.Rings;
 import dev.pinwheel.etcd.spi.ResponseHead;
 import dev.pinwheel.etcd.spi.TransportException.Kind;
 import java.net.URI;
 import java.nio.ByteBuffer;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A long-lived exchange with one endpoint, such as a long poll. Its response is delivered as it arrives. Thread-safe.
  *
  * <p>The endpoint monitor probes the endpoint meanwhile, and ends the stream if the endpoint becomes suspect. The
  * listener decides whether to open another one.
- *
- * <p>If the request has no body, {@link #send} sends it part by part.
  */
 public final class MessageStream {
 
     /** Gets the response, one call at a time. Must not block (TC1). */
     public interface Listener {
 
-        /** Returns how many parts of the body to fetch at first. {@link MessageStream#fetch} fetches more. */
-        default long firstParts() {
-            return Long.MAX_VALUE;
-        }
-
         /**
          * The server has accepted the request: the head of a response with status 200 has arrived.
          *
-         * @param isRedirected whether the response came by a redirect, and so perhaps from another server
+         * @param isFollowUp whether it answers a follow-up request, and so perhaps comes from another server
          */
-        default void opened(MessageStream stream, ResponseHead head, boolean isRedirected) {}
+        default void opened(MessageStream stream, ResponseHead head, boolean isFollowUp) {}
 
         /**
-         * A part of the body has arrived. Returns whether the listener takes it. The parts that it does not take are
-         * the body of the response in {@link #ended}.
+         * A part of the body has arrived that was fetched. Returns whether the listener takes it. The parts that it
+         * does not take are the body of the response in {@link #ended}.
          */
         default boolean received(ByteBuffer part) {
             return false;
@@ -53,8 +47,7 @@ public final class MessageStream {
         void ended(MessageStream stream, AttemptResult result);
     }
 
-    private final AttemptContext context;
-    private final Rings rings;
+    private final CallOptions options;
     private final URI endpoint;
     private final Request request;
     private final Listener listener;
@@ -62,28 +55,20 @@ public final class MessageStream {
     private final AtomicInteger parts = new AtomicInteger();
     private volatile boolean isClosed;
 
-    private MessageStream(AttemptContext context, Rings rings, URI endpoint, Request request, Listener listener) {
-        this.context = context;
-        this.rings = rings;
+    /** A stream that is not open yet. If the request has no body, {@link #send} sends it part by part. */
+    public MessageStream(Engine engine, URI endpoint, Request request, Listener listener) {
+        engine.requireOpen();
+        engine.protocol().requireReadable(endpoint, request);
+        this.options = CallOptions.of(engine);
         this.endpoint = endpoint;
         this.request = request;
         this.listener = listener;
-        this.attempt = new Attempt(
-                context,
-                Optional.empty(),
-                endpoint,
-                request,
-                Optional.empty(),
-                Duration.ZERO,
-                true,
-                Optional.of(this),
-                this::ended);
+        this.attempt = new StreamAttempt();
     }
 
-    static MessageStream open(AttemptContext context, Rings rings, URI endpoint, Request request, Listener listener) {
-        MessageStream stream = new MessageStream(context, rings, endpoint, request, listener);
-        stream.attempt.start();
-        return stream;
+    /** Sends the request. */
+    public void open() {
+        attempt.start();
     }
 
     /** Returns the configured endpoint that was asked. */
@@ -109,23 +94,23 @@ public final class MessageStream {
 
     /** Sends a part of the request. Does nothing after the end. */
     public void send(byte[] part) {
-        attempt.send(part, false);
+        attempt.exchange().send(part, false);
     }
 
     /** Ends the request, because the listener has all that it needs. How the response ends does not matter then. */
     public void finish() {
         isClosed = true;
-        attempt.send(new byte[0], true);
+        attempt.exchange().send(new byte[0], true);
     }
 
-    /** Fetches more parts of the response. */
-    public void fetch(long parts) {
-        attempt.fetch(parts);
+    /** Fetches more parts of the response, of up to 64 KiB each. {@link Long#MAX_VALUE} means all. */
+    public void fetch(long count) {
+        attempt.exchange().request(count);
     }
 
     /** Returns whether {@link #renewToken} can get another token. */
     public boolean hasRenewableToken() {
-        return context.authorization().isRenewable();
+        return options.authorization().isRenewable();
     }
 
     /**
@@ -134,13 +119,10 @@ public final class MessageStream {
      * @param then gets the exception if the login was refused, too. Otherwise another stream may work: it is empty
      */
     public void renewToken(Consumer<Optional<Supplier<RuntimeException>>> then) {
-        context.authorization()
-                .renew(
-                        attempt.token(),
-                        context,
-                        rings,
-                        failure -> then.accept(failure.filter(result -> !(result instanceof CallFailure))
-                                .map(refused -> () -> CallExceptions.of(request, refused))));
+        Futures.onSuccess(
+                options.authorization().renew(attempt.token(), options),
+                failure -> then.accept(failure.filter(result -> !(result instanceof CallFailure))
+                        .map(refused -> () -> CallExceptions.of(request, refused))));
     }
 
     /** Returns the exception for a stream that has ended without a valid response. */
@@ -153,41 +135,90 @@ public final class MessageStream {
         return CallExceptions.of(request, (CallResult) end);
     }
 
-    long firstParts() {
-        return listener.firstParts();
-    }
+    /** Passes the body of an accepted request to the listener. Any other is short, and collected as that of a call. */
+    private final class StreamAttempt extends Attempt {
 
-    /** If all endpoints are suspect, calls start at this one, too, which has just proved that it works. */
-    void opened(ResponseHead head, boolean isRedirected) {
-        EndpointRing ring = rings.current();
-        if (ring.suspects().containsAll(ring.endpoints())) {
-            rings.pin(endpoint).ifPresent(change -> reportChange(change, List.of()));
+        /** 1 until the end, plus 1 while the listener has a part: the timer can end an aborted attempt at any time. */
+        private final AtomicInteger uses = new AtomicInteger(1);
+
+        private volatile EndpointMonitor.Use monitored = EndpointMonitor.Use.ENDED;
+        private volatile @Nullable AttemptResult end;
+        private boolean isAccepted;
+
+        StreamAttempt() {
+            super(options, endpoint, request, 1);
         }
-        listener.opened(this, head, isRedirected);
-    }
 
-    boolean received(ByteBuffer part) {
-        parts.incrementAndGet();
-        return listener.received(part);
-    }
-
-    private void ended(AttemptResult result) {
-        if (result instanceof FailedAttempt failed && !isClosed && !failed.isOf(Kind.CLOSED)) {
-            report(failed);
+        @Override
+        void fetchFirst() {
+            // The listener fetches what it has room for.
         }
-        listener.ended(this, result);
-    }
 
-    /** A silent endpoint becomes suspect. Otherwise the ring stays: watches and calls may use different endpoints. */
-    private void report(FailedAttempt failed) {
-        EndpointFailure failure = failed.failure();
-        context.events().attemptFailed(request, endpoint, attempt.elapsed(), failure.description());
-        if (failed.isSilent()) {
-            rings.suspect(endpoint).ifPresent(change -> reportChange(change, List.of(failure)));
+        @Override
+        public void onHeaders(ResponseHead head) {
+            super.onHeaders(head);
+            isAccepted = head.status() == 200;
+            if (!isAccepted) {
+                fetch(Long.MAX_VALUE);
+                return;
+            }
+            timeout().stop(); // The body may pause for hours.
+            monitored = options.engine().monitor().streamOpened(endpoint, () -> abort(Abort.SUSPECT));
+            if (hasEnded()) {
+                monitored.end();
+            }
+            EndpointRing ring = options.rings().current();
+            if (ring.suspects().containsAll(ring.endpoints())) { // This one has just proved that it works.
+                options.rings().pin(endpoint).ifPresent(change -> reportChange(change, List.of()));
+            }
+            listener.opened(MessageStream.this, head, isFollowUp());
         }
-    }
 
-    private void reportChange(RingChange change, List<EndpointFailure> failures) {
-        context.events().ringChanged(change, request, attempt.elapsed(), failures);
+        @Override
+        public void onData(ByteBuffer part) {
+            if (isAccepted && isTaken(part)) {
+                progressed();
+            } else {
+                super.onData(part);
+            }
+        }
+
+        private boolean isTaken(ByteBuffer part) {
+            if (!uses.compareAndSet(1, 2)) {
+                return true; // The stream has ended.
+            }
+            try {
+                parts.incrementAndGet();
+                return listener.received(part);
+            } finally {
+                release();
+            }
+        }
+
+        /** A silent endpoint becomes suspect. Otherwise the ring stays: watches and calls may use different ones. */
+        @Override
+        void ended(AttemptResult result) {
+            monitored.end();
+            if (result instanceof FailedAttempt failed && !isClosed && !failed.isOf(Kind.CLOSED)) {
+                report(failed.failure().description());
+                if (failed.isSilent()) {
+                    options.rings()
+                            .suspect(endpoint)
+                            .ifPresent(change -> reportChange(change, List.of(failed.failure())));
+                }
+            }
+            end = result;
+            release();
+        }
+
+        private void release() {
+            if (uses.decrementAndGet() == 0) {
+                listener.ended(MessageStream.this, requireNonNull(end));
+            }
+        }
+
+        private void reportChange(RingChange change, List<EndpointFailure> failures) {
+            options.engine().events().ringChanged(change, request, timeout().elapsed(), failures);
+        }
     }
 }

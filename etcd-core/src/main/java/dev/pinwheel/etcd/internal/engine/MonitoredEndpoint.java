@@ -7,8 +7,6 @@ import dev.pinwheel.etcd.internal.failover.EndpointState.Action;
 import dev.pinwheel.etcd.internal.failover.EndpointState.Step;
 import dev.pinwheel.etcd.internal.failover.EndpointState.Use;
 import dev.pinwheel.etcd.internal.failover.Probe;
-import dev.pinwheel.etcd.internal.failover.ProbeSettings;
-import dev.pinwheel.etcd.internal.failover.Rings;
 import java.net.URI;
 import java.time.Duration;
 import java.util.Comparator;
@@ -21,7 +19,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
-import java.util.random.RandomGenerator;
 
 /**
  * Carries out what the {@link EndpointState} of one endpoint decides: sends its probes, one at a time, and moves calls
@@ -29,24 +26,9 @@ import java.util.random.RandomGenerator;
  */
 final class MonitoredEndpoint {
 
-    /**
-     * What the monitored endpoints of a client share.
-     *
-     * @param rings holds the endpoints, with the suspects
-     * @param probeSuspects probes all suspects that are due
-     */
-    record Context(
-            ProbeSettings settings,
-            Probes probes,
-            Protocol protocol,
-            Timer timer,
-            Rings rings,
-            ClientEvents events,
-            RandomGenerator random,
-            Runnable probeSuspects) {}
-
     private final URI endpoint;
-    private final Context context;
+    private final Engine engine;
+    private final Runnable probeSuspects; // All that are due.
     private final AtomicReference<EndpointState> state;
     private final Set<Registration> waitingCalls = ConcurrentHashMap.newKeySet();
     private final Set<Registration> openStreams = ConcurrentHashMap.newKeySet();
@@ -60,11 +42,12 @@ final class MonitoredEndpoint {
     /** The other endpoint that was first to respond while this one did not. */
     private volatile CompletableFuture<Optional<URI>> responding = CompletableFuture.completedFuture(Optional.empty());
 
-    MonitoredEndpoint(URI endpoint, Context context) {
+    MonitoredEndpoint(URI endpoint, Engine engine, Runnable probeSuspects) {
         this.endpoint = endpoint;
-        this.context = context;
-        this.state =
-                new AtomicReference<>(EndpointState.first(context.settings(), context.random(), System.nanoTime()));
+        this.engine = engine;
+        this.probeSuspects = probeSuspects;
+        this.state = new AtomicReference<>(EndpointState.first(
+                engine.settings().probes(), engine.settings().random(), System.nanoTime()));
     }
 
     /** A call or stream that uses the endpoint. Not a record, because two of them are never equal. */
@@ -133,14 +116,14 @@ final class MonitoredEndpoint {
 
     private void adoptRing() {
         if (isSuspectInRing()) {
-            var unused = update(now -> now.suspected(Probe.LIVENESS));
+            update(now -> now.suspected(Probe.LIVENESS));
         } else {
             trusted(Probe.LIVENESS);
         }
     }
 
     private boolean isSuspectInRing() {
-        return context.rings().current().suspects().contains(endpoint);
+        return engine.rings().current().suspects().contains(endpoint);
     }
 
     private EndpointState state() {
@@ -149,7 +132,7 @@ final class MonitoredEndpoint {
 
     private Set<Use> uses(Use... passing) {
         Set<Use> uses = EnumSet.noneOf(Use.class);
-        if (context.rings().current().endpointCount() == 1) {
+        if (engine.rings().current().endpointCount() == 1) {
             return uses; // Without another endpoint, a probe is of no use.
         }
         uses.addAll(Set.of(passing));
@@ -157,8 +140,8 @@ final class MonitoredEndpoint {
             uses.add(Use.WAITING_CALLS);
         }
         if (!openStreams.isEmpty()) {
-            boolean needsOneProbe = context.protocol().livenessNeedsQuorum()
-                    && !context.settings().livenessAfter().isZero();
+            boolean needsOneProbe = engine.protocol().livenessNeedsQuorum()
+                    && !engine.settings().probes().livenessAfter().isZero();
             uses.add(needsOneProbe ? Use.WAITING_CALLS : Use.OPEN_STREAMS); // Calls that wait need no other probe.
         }
         return uses;
@@ -182,7 +165,7 @@ final class MonitoredEndpoint {
         if (action instanceof Action.Send send) {
             send(send.probe());
         } else if (action instanceof Action.Wait wait) {
-            var unused = context.timer().after(wait.time(), () -> woken(wait.probes()));
+            engine.timer().after(wait.time(), () -> woken(wait.probes()));
         } else if (action instanceof Action.Trust trust) {
             trust(trust.answered());
             settle();
@@ -200,7 +183,7 @@ final class MonitoredEndpoint {
     private void woken(long probesBefore) {
         step(now -> now.woken(probesBefore, uses(), System.nanoTime()));
         if (isInUse()) {
-            context.probeSuspects().run();
+            probeSuspects.run();
         }
     }
 
@@ -209,10 +192,10 @@ final class MonitoredEndpoint {
         if (state().unanswered() == 0) {
             unansweredSince = System.nanoTime();
         } else {
-            responding = context.probes()
-                    .findResponding(others(context.rings().current().all()));
+            responding = engine.probes()
+                    .findResponding(others(engine.rings().current().all()));
         }
-        context.probes().send(endpoint, probe, result -> {
+        engine.probes().send(endpoint, probe, result -> {
             adoptRing(); // A suspect may have answered a call since it was probed; then one failed probe is not enough.
             Probe.Result inContext = result == Probe.Result.SILENT && hasResponded ? Probe.Result.LATE : result;
             step(now -> now.probed(probe, inContext, System.nanoTime()));
@@ -220,7 +203,7 @@ final class MonitoredEndpoint {
     }
 
     private void leaveIfOthersRespond() {
-        var unused = responding.thenAccept(other -> {
+        Futures.onSuccess(responding, other -> {
             if (other.isPresent() && !hasResponded) {
                 Comparator<URI> firstToRespond = Comparator.comparing(one -> !one.equals(other.get()));
                 leaveStopped(others().stream().sorted(firstToRespond).toList());
@@ -232,7 +215,7 @@ final class MonitoredEndpoint {
 
     /** Returns the other endpoints, in the order in which calls try them. */
     private List<URI> others() {
-        return others(context.rings().current().fromPin());
+        return others(engine.rings().current().fromPin());
     }
 
     private List<URI> others(List<URI> endpoints) {
@@ -254,17 +237,17 @@ final class MonitoredEndpoint {
      * endpoint seemed to have stopped but has responded in the meantime.
      */
     private void leaveForHealthy(List<URI> others, Probe failed) {
-        context.probes().findHealthy(others, found -> {
+        engine.probes().findHealthy(others, found -> {
             if (failed == Probe.LIVENESS && hasResponded) {
                 trust(failed);
-                var unused = update(now -> now.responded(System.nanoTime()));
+                update(now -> now.responded(System.nanoTime()));
             } else if (found.isPresent()) {
                 suspect(failed);
-                String call = context.protocol().probe(Probe.QUORUM).toString();
-                context.rings()
+                String call = engine.protocol().probe(Probe.QUORUM).toString();
+                engine.rings()
                         .pin(found.get())
                         .ifPresent(change -> change.recovered()
-                                .forEach(one -> context.events().recovered(one, call)));
+                                .forEach(one -> engine.events().recovered(one, call)));
                 waitingCalls.forEach(use -> use.whenSuspect.run());
                 openStreams.forEach(use -> use.whenSuspect.run());
             }
@@ -277,13 +260,13 @@ final class MonitoredEndpoint {
     }
 
     private void suspect(Probe failed) {
-        if (context.rings().suspect(endpoint).isPresent()) {
-            String call = context.protocol().probe(failed).toString();
+        if (engine.rings().suspect(endpoint).isPresent()) {
+            String call = engine.protocol().probe(failed).toString();
             Duration waited = Duration.ofNanos(System.nanoTime() - unansweredSince);
-            context.events().suspected(endpoint, call, waited, describe(failed, call));
+            engine.events().suspected(endpoint, call, waited, describe(failed, call));
         }
         if (isSuspectInRing()) {
-            var unused = update(now -> now.suspected(failed));
+            update(now -> now.suspected(failed));
         }
     }
 
@@ -297,15 +280,15 @@ final class MonitoredEndpoint {
     }
 
     private void trust(Probe answered) {
-        var unused = context.rings().trust(endpoint);
+        engine.rings().trust(endpoint);
         trusted(answered);
     }
 
     private void trusted(Probe answered) {
         EndpointState before = update(EndpointState::trusted);
         if (before.suspectedBy().isPresent()) {
-            context.events()
-                    .recovered(endpoint, context.protocol().probe(answered).toString());
+            engine.events()
+                    .recovered(endpoint, engine.protocol().probe(answered).toString());
         }
     }
 }

@@ -1,6 +1,5 @@
 package dev.pinwheel.etcd.internal.engine;
 
-import dev.pinwheel.etcd.ClientListener;
 import dev.pinwheel.etcd.EndpointFailure;
 import dev.pinwheel.etcd.EndpointHealth;
 import dev.pinwheel.etcd.EndpointHealth.Status;
@@ -8,7 +7,6 @@ import dev.pinwheel.etcd.internal.failover.EndpointRing;
 import dev.pinwheel.etcd.internal.failover.FailoverCall.Reason;
 import dev.pinwheel.etcd.internal.failover.Probe;
 import dev.pinwheel.etcd.internal.failover.Rings;
-import dev.pinwheel.etcd.spi.Transport;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
@@ -23,28 +21,9 @@ import java.util.function.Consumer;
  * Asks given endpoints whether they work, without credentials. What they answer never changes the ring, and the
  * endpoint monitor ignores these requests. Thread-safe.
  */
-public final class Probes {
+public record Probes(Engine engine) {
     /** How long a sync waits for new endpoints to respond. */
     private static final Duration SYNC_TIMEOUT = Duration.ofSeconds(5);
-
-    private final AttemptContext context;
-    private final AttemptContext untimed;
-
-    /** Uses a transport and a timer that the client closes. */
-    public Probes(Transport transport, Timer timer, Protocol protocol, Settings settings, FirstResponse first) {
-        this.context = new AttemptContext(
-                transport,
-                timer,
-                protocol,
-                settings,
-                Authorization.NONE,
-                Optional.empty(),
-                List::of,
-                Optional.empty(),
-                first,
-                new ClientEvents(new ClientListener() {}, Runnable::run));
-        this.untimed = context.with(settings.withoutResponseTimeout());
-    }
 
     /** Returns the timeout of a probe. */
     static Duration timeout(Probe probe) {
@@ -58,16 +37,21 @@ public final class Probes {
 
     /** Sends a request with the client's response timeout. */
     public void ask(URI endpoint, Request request, Optional<Deadline> deadline, Consumer<CallResult> then) {
-        Call.start(context, new Rings(EndpointRing.of(endpoint)), request, deadline)
-                .whenEnded(then);
+        new Call(options(endpoint, deadline), request).start(then);
+    }
+
+    private CallOptions options(URI endpoint, Optional<Deadline> deadline) {
+        return CallOptions.of(engine)
+                .to(CallOptions.Purpose.PROBE, new Rings(EndpointRing.of(endpoint)))
+                .until(deadline);
     }
 
     /** Sends one probe. */
     void send(URI endpoint, Probe probe, Consumer<Probe.Result> then) {
         Optional<Deadline> deadline = Optional.of(Deadline.in(timeout(probe)));
-        Request request = context.protocol().probe(probe);
-        Call.start(untimed, new Rings(EndpointRing.of(endpoint)), request, deadline)
-                .whenEnded(result -> then.accept(read(probe, result)));
+        Request request = engine.protocol().probe(probe);
+        new Call(options(endpoint, deadline).withoutResponseTimeout(), request)
+                .start(result -> then.accept(read(probe, result)));
     }
 
     private Probe.Result read(Probe probe, CallResult result) {
@@ -78,12 +62,12 @@ public final class Probes {
             if (!hasResponded(failure.call().lastFailure())) {
                 return Probe.Result.SILENT;
             }
-            boolean isWell = probe == Probe.LIVENESS && !context.protocol().livenessNeedsQuorum();
+            boolean isWell = probe == Probe.LIVENESS && !engine.protocol().livenessNeedsQuorum();
             return isWell ? Probe.Result.HEALTHY : Probe.Result.UNHEALTHY;
         }
         boolean isHealthy = probe == Probe.LIVENESS
                 || (result instanceof Response response
-                        && context.protocol().health(response).isHealthy());
+                        && engine.protocol().health(response).isHealthy());
         return isHealthy ? Probe.Result.HEALTHY : Probe.Result.INCONCLUSIVE; // Such as a proxy's 404.
     }
 
@@ -132,7 +116,7 @@ public final class Probes {
         Set<URI> responding = ConcurrentHashMap.newKeySet();
         AtomicInteger left = new AtomicInteger(endpoints.size());
         for (URI endpoint : endpoints) {
-            ask(endpoint, context.protocol().probe(Probe.LIVENESS), Optional.of(Deadline.in(SYNC_TIMEOUT)), result -> {
+            ask(endpoint, engine.protocol().probe(Probe.LIVENESS), Optional.of(Deadline.in(SYNC_TIMEOUT)), result -> {
                 if (result instanceof Response) {
                     responding.add(endpoint);
                 }
@@ -147,17 +131,13 @@ public final class Probes {
     /** Asks an endpoint for its health, with the client's response timeout. */
     public CompletableFuture<EndpointHealth> health(URI endpoint, Optional<Deadline> deadline) {
         CompletableFuture<EndpointHealth> health = new CompletableFuture<>();
-        ask(
-                endpoint,
-                context.protocol().healthCheck(),
-                deadline,
-                result -> health.complete(healthOf(endpoint, result)));
+        ask(endpoint, engine.protocol().healthCheck(), deadline, result -> health.complete(healthOf(endpoint, result)));
         return health;
     }
 
     private EndpointHealth healthOf(URI endpoint, CallResult result) {
         if (result instanceof Response response) {
-            return context.protocol().health(response);
+            return engine.protocol().health(response);
         }
         if (result instanceof InvalidResponse invalid) {
             return new EndpointHealth(endpoint, Status.UNREACHABLE, "answered with " + invalid.fault());

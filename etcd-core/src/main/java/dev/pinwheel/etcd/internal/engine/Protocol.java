@@ -38,10 +38,11 @@ public interface Protocol {
     /**
      * Judges a response.
      *
+     * @param followUps how many the attempt has sent so far
      * @return the response itself, if it ends the call: with a success, or with a refusal that other endpoints would
      *     repeat
      */
-    AttemptResult judge(Response response);
+    Verdict judge(HttpRequest sent, int followUps, Response response);
 
     /** Returns how far the member's store had come when it responded, or 0 if the response does not say. */
     long revision(Response response);

@@ -6,7 +6,7 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 
 /**
- * A complete response, after all redirects.
+ * A complete response.
  *
  * @param endpoint the configured endpoint that was asked
  * @param body the whole body, which can be empty; must not be changed

@@ -75,7 +75,7 @@ public final class Timer implements AutoCloseable {
             }
             long left = wakesAt - System.nanoTime();
             if (left > 0) {
-                var unused = Thread.interrupted(); // If a task has left the flag set, the thread would not sleep.
+                Thread.interrupted(); // If a task has left the flag set, the thread would not sleep.
                 LockSupport.parkNanos(this, left);
             } else if (first != null && tasks.remove(first.getKey(), first.getValue())) {
                 run(first.getValue());

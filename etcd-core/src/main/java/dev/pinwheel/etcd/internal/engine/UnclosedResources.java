@@ -6,6 +6,7 @@ import java.lang.ref.ReferenceQueue;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 
@@ -25,13 +26,13 @@ public final class UnclosedResources {
     private static final Duration INTERVAL = Duration.ofSeconds(2);
 
     private final Timer timer;
-    private final Calls.Callbacks callbacks;
+    private final Executor callbacks;
     private final ClientEvents events;
     private final ReferenceQueue<Object> unreachable = new ReferenceQueue<>();
     private final Set<Tracked> tracked = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean isChecking = new AtomicBoolean();
 
-    public UnclosedResources(Timer timer, Calls.Callbacks callbacks, ClientEvents events) {
+    public UnclosedResources(Timer timer, Executor callbacks, ClientEvents events) {
         this.timer = timer;
         this.callbacks = callbacks;
         this.events = events;
@@ -90,14 +91,14 @@ public final class UnclosedResources {
 
     private void close(Tracked forgotten) {
         try {
-            callbacks.executor().execute(forgotten.close);
+            callbacks.execute(forgotten.close);
         } catch (RejectedExecutionException shutDown) {
             // The application ends, and closing the client closes everything.
         }
     }
 
     private void checkLater() {
-        var unused = timer.after(INTERVAL, this::check);
+        timer.after(INTERVAL, this::check);
     }
 
     private void check() {

@@ -31,7 +31,7 @@ public final class Rings {
      */
     public Rings newFollower() {
         Rings follower = new Rings(current());
-        var unused = followers.updateAndGet(
+        followers.updateAndGet(
                 all -> Stream.concat(all.stream(), Stream.of(follower)).toList());
         return follower;
     }

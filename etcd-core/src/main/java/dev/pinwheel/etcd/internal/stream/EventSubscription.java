@@ -2,7 +2,6 @@ package dev.pinwheel.etcd.internal.stream;
 
 import java.util.concurrent.Executor;
 import java.util.concurrent.Flow;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -19,13 +18,7 @@ final class EventSubscription<E> implements Flow.Subscription, Source.Listener<E
     EventSubscription(
             Executor callbacks, Function<Source.Listener<E>, Source> opening, Flow.Subscriber<? super E> subscriber) {
         this.source = opening.apply(this);
-        this.signals = SerialExecutor.sharing(task -> {
-            try {
-                callbacks.execute(task);
-            } catch (RejectedExecutionException closed) {
-                task.run(); // Better on this thread than never.
-            }
-        });
+        this.signals = SerialExecutor.sharing(callbacks);
         this.subscriber = new AtomicReference<>(subscriber);
     }
 

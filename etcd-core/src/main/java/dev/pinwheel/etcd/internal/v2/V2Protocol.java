@@ -6,13 +6,13 @@ import dev.pinwheel.etcd.EndpointHealth;
 import dev.pinwheel.etcd.EndpointHealth.Status;
 import dev.pinwheel.etcd.MemberAddress;
 import dev.pinwheel.etcd.internal.engine.ApiCall;
-import dev.pinwheel.etcd.internal.engine.AttemptResult;
 import dev.pinwheel.etcd.internal.engine.Deadline;
 import dev.pinwheel.etcd.internal.engine.FailedAttempt;
 import dev.pinwheel.etcd.internal.engine.Protocol;
 import dev.pinwheel.etcd.internal.engine.Request;
 import dev.pinwheel.etcd.internal.engine.RequestBody;
 import dev.pinwheel.etcd.internal.engine.Response;
+import dev.pinwheel.etcd.internal.engine.Verdict;
 import dev.pinwheel.etcd.internal.failover.Probe;
 import dev.pinwheel.etcd.internal.v2.json.ErrorBody;
 import dev.pinwheel.etcd.internal.v2.members.MembersOperations;
@@ -30,7 +30,7 @@ import java.util.regex.Pattern;
 import tools.jackson.core.json.JsonFactory;
 
 /** The HTTP and JSON of the v2 API, as far as the engine needs to know it. */
-public final class V2Protocol implements Protocol {
+public record V2Protocol(JsonFactory json, MembersOperations ofMembers, Redirects redirects) implements Protocol {
     /** Over http, etcd resets a new connection without a response if its first line is longer. */
     private static final int LONGEST_LINE = 4094;
 
@@ -40,15 +40,6 @@ public final class V2Protocol implements Protocol {
     private static final Headers PLAIN = Headers.of("Accept-Encoding", "identity", "User-Agent", "pinwheel-etcd");
 
     private static final Pattern HEALTHY = Pattern.compile("\"health\"\\s*:\\s*\"?true\\b");
-
-    private final JsonFactory json;
-    private final MembersOperations members;
-
-    /** Creates the protocol. */
-    public V2Protocol(JsonFactory json, MembersOperations members) {
-        this.json = json;
-        this.members = members;
-    }
 
     @Override
     public HttpRequest httpRequest(URI endpoint, Request request, String authorization, Optional<Deadline> deadline) {
@@ -90,7 +81,10 @@ public final class V2Protocol implements Protocol {
     }
 
     @Override
-    public AttemptResult judge(Response response) {
+    public Verdict judge(HttpRequest sent, int followUps, Response response) {
+        if (Redirects.isRedirect(response.status())) {
+            return redirects.follow(sent, followUps, response);
+        }
         if (response.status() < 500) {
             return response;
         }
@@ -149,12 +143,12 @@ public final class V2Protocol implements Protocol {
 
     @Override
     public ApiCall<List<MemberAddress>> members() {
-        return members.list().map(all -> all.stream().map(V2Protocol::address).toList());
+        return ofMembers.list().map(all -> all.stream().map(V2Protocol::address).toList());
     }
 
     @Override
     public ApiCall<String> leaderId() {
-        return members.leader().map(Member::id);
+        return ofMembers.leader().map(Member::id);
     }
 
     @Override

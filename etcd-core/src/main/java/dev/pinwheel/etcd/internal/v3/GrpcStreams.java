@@ -1,19 +1,21 @@
 package dev.pinwheel.etcd.internal.v3;
 
 import dev.pinwheel.etcd.EndpointHealth;
-import dev.pinwheel.etcd.internal.engine.Dispatcher;
+import dev.pinwheel.etcd.internal.engine.Engine;
+import dev.pinwheel.etcd.internal.engine.Futures;
 import dev.pinwheel.etcd.internal.engine.Request;
 import dev.pinwheel.etcd.internal.engine.Timer;
 import dev.pinwheel.etcd.internal.v3.wire.GrpcMessageReader;
 import java.net.URI;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Opens the long-lived streams of a client, over connections that calls do not use. Thread-safe.
  *
  * <pre>{@code
  * GrpcStream renewals = streams.open(GrpcCalls.stream("Lease/LeaseKeepAlive", "the lease renewals"), listener);
- * renewals.request(Long.MAX_VALUE);       // or as many messages as fit
+ * renewals.fetch(Long.MAX_VALUE);         // or as many parts as fit
  * renewals.send(message);                 // soon: a member responds only to a message, and the response timeout runs
  * }</pre>
  *
@@ -21,20 +23,10 @@ import java.util.List;
  * owner opens another one, after a pause if several have failed in a row (see
  * {@link dev.pinwheel.etcd.internal.failover.BackOff}). It begins at the next endpoint, with a new token if the old one
  * was refused.
+ *
+ * @param messageLimit the largest message to accept, in bytes
  */
-public final class GrpcStreams {
-    private final Dispatcher dispatcher;
-    private final int messageLimit;
-
-    /**
-     * Opens streams through a dispatcher.
-     *
-     * @param messageLimit the largest message to accept, in bytes
-     */
-    public GrpcStreams(Dispatcher dispatcher, int messageLimit) {
-        this.dispatcher = dispatcher;
-        this.messageLimit = messageLimit;
-    }
+public record GrpcStreams(Engine engine, int messageLimit) {
 
     /** Opens a stream at the best endpoint. */
     public GrpcStream open(Request request, GrpcStream.Listener listener) {
@@ -43,23 +35,18 @@ public final class GrpcStreams {
 
     /** Opens a stream at an endpoint. */
     public GrpcStream open(URI endpoint, Request request, GrpcStream.Listener listener) {
-        return open(endpoint, request, new GrpcMessageReader(messageLimit), listener);
+        return new GrpcStream(engine, endpoint, request, new GrpcMessageReader(messageLimit), listener);
     }
 
     /** Opens a stream of watches at the best endpoint. Long responses arrive in parts. */
     public GrpcStream openWatches(GrpcStream.Listener listener) {
         Request request = GrpcCalls.stream("Watch/Watch", "the watches");
-        return open(endpoints().get(0), request, GrpcMessageReader.ofWatches(messageLimit), listener);
-    }
-
-    private GrpcStream open(URI endpoint, Request request, GrpcMessageReader reader, GrpcStream.Listener listener) {
-        dispatcher.requireOpen();
-        return GrpcStream.open(dispatcher, endpoint, request, reader, listener);
+        return new GrpcStream(engine, endpoints().get(0), request, GrpcMessageReader.ofWatches(messageLimit), listener);
     }
 
     /** Returns the endpoints, the best one first. Those that do not respond are the last. */
     public List<URI> endpoints() {
-        return dispatcher.rings().current().fromPin();
+        return engine.rings().current().fromPin();
     }
 
     /**
@@ -68,7 +55,7 @@ public final class GrpcStreams {
      * client.
      */
     public void ifUnreachable(URI endpoint, Runnable action) {
-        var unused = dispatcher.health(endpoint).thenAccept(health -> {
+        Futures.onSuccess(engine.probes().health(endpoint, Optional.empty()), health -> {
             if (health.status() == EndpointHealth.Status.UNREACHABLE) {
                 action.run();
             }
@@ -77,6 +64,6 @@ public final class GrpcStreams {
 
     /** Returns the client's timer. */
     public Timer timer() {
-        return dispatcher.timer();
+        return engine.timer();
     }
 }

@@ -8,9 +8,10 @@ import dev.pinwheel.etcd.internal.engine.Response;
 import dev.pinwheel.etcd.internal.failover.CallKind;
 import java.net.URI;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** Makes the exceptions for refused requests. */
-final class Refusals {
+public final class Refusals {
     private static final Map<String, Reason> BY_TEXT = Map.of(
             "authentication failed, invalid user ID or password", Reason.WRONG_PASSWORD,
             "permission denied", Reason.PERMISSION_DENIED,
@@ -48,6 +49,11 @@ final class Refusals {
             Map.entry("bad leader transferee", "give the id of a member that has a vote: see members().list()"));
 
     private Refusals() {}
+
+    /** Whether a failure is a refusal for this reason. */
+    public static boolean is(@Nullable Throwable failure, Reason reason) {
+        return failure instanceof RefusedException refused && refused.reason() == reason;
+    }
 
     /** Explains why a call was refused, and whether etcd may have applied the write all the same. */
     static RefusedException of(Request request, Response response, GrpcStatus status) {

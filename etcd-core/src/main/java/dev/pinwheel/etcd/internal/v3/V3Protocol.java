@@ -126,7 +126,7 @@ public final class V3Protocol implements Protocol {
     }
 
     @Override
-    public AttemptResult judge(Response response) {
+    public AttemptResult judge(HttpRequest sent, int followUps, Response response) {
         Optional<GrpcStatus> status = GrpcStatus.of(response);
         if (status.isEmpty()) {
             return withoutStatus(response);

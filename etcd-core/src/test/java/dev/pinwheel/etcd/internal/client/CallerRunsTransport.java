@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import dev.pinwheel.etcd.spi.Capability;
 import dev.pinwheel.etcd.spi.Exchange;
+import dev.pinwheel.etcd.spi.Headers;
 import dev.pinwheel.etcd.spi.HttpRequest;
 import dev.pinwheel.etcd.spi.ResponseHead;
 import dev.pinwheel.etcd.spi.ResponseListener;
@@ -62,6 +63,11 @@ final class CallerRunsTransport implements TransportFactory, Transport {
             }
 
             @Override
+            public void onTrailers(Headers trailers) {
+                signals.add(() -> listener.onTrailers(trailers));
+            }
+
+            @Override
             public void onComplete() {
                 signals.add(() -> {
                     ended[0] = true;
@@ -98,7 +104,7 @@ final class CallerRunsTransport implements TransportFactory, Transport {
 
     @Override
     public Set<Capability> capabilities() {
-        return Set.of(Capability.CALLER_RUNS);
+        return Set.of(Capability.CALLER_RUNS, Capability.GRPC);
     }
 
     @Override

@@ -51,7 +51,7 @@ class GrpcStreamTest {
     }
 
     @Test
-    void messages_areDeliveredOnlyAsRequested() throws InterruptedException {
+    void messages_areDeliveredOnlyAsPartsAreFetched() throws InterruptedException {
         GrpcStream stream = open(streams(any -> any));
         ScriptedStream server = etcd.transport().stream();
         assertThat(server.request().uri()).hasToString("http://a:1/etcdserverpb.Watch/Watch");
@@ -60,12 +60,12 @@ class GrpcStreamTest {
 
         server.send(new byte[] {1}, new byte[] {2}).send(new byte[] {3});
         assertThat(received.messages.poll(100, TimeUnit.MILLISECONDS)).isNull();
-        stream.request(2);
+        stream.fetch(1);
         assertThat(received.message()).containsExactly(1);
         assertThat(received.message()).containsExactly(2);
         assertThat(received.messages.poll(100, TimeUnit.MILLISECONDS)).isNull();
         server.end(0, "");
-        stream.request(1);
+        stream.fetch(1);
         assertThat(received.message()).containsExactly(3);
         assertThat(received.end().kind()).isEqualTo(End.Kind.COMPLETED);
     }
@@ -73,7 +73,7 @@ class GrpcStreamTest {
     @Test // F14
     void lostStream_isFollowedByOneAtTheNextEndpoint() throws InterruptedException {
         GrpcStreams streams = streams(any -> any);
-        open(streams).request(1);
+        open(streams).fetch(1);
         etcd.transport().stream().send(new byte[] {1}).lose();
         assertThat(received.end().kind()).isEqualTo(End.Kind.LOST);
         assertThat(open(streams).endpoint()).hasToString("http://b:1");
@@ -86,7 +86,7 @@ class GrpcStreamTest {
     void finishedStream_doesNotMoveTheNextOnes() throws InterruptedException {
         GrpcStreams streams = streams(any -> any);
         GrpcStream stream = open(streams);
-        stream.request(1);
+        stream.fetch(1);
         stream.finish();
         etcd.transport().stream().end(1, "context canceled");
         assertThat(received.end().kind()).isEqualTo(End.Kind.LOST);
@@ -97,7 +97,7 @@ class GrpcStreamTest {
     void refusedToken_isReplacedForTheNextStream() throws InterruptedException {
         etcd.then(login -> new Reaction.Grpc(TOKEN, Headers.of("grpc-status", "0")));
         GrpcStreams streams = streams(builder -> (V3ClientBuilder) builder.credentials("ann:1", "secret"));
-        open(streams).request(1);
+        open(streams).fetch(1);
         etcd.transport().stream().end(16, "etcdserver: invalid auth token");
         assertThat(received.end().kind()).isEqualTo(End.Kind.LOST);
         open(streams);
@@ -115,7 +115,7 @@ class GrpcStreamTest {
         "12, unknown service etcdserverpb.Watch, LOST",
     })
     void end_saysWhetherAnotherStreamMayWork(int code, String text, End.Kind kind) throws InterruptedException {
-        open(streams(any -> any)).request(1);
+        open(streams(any -> any)).fetch(1);
         etcd.transport().stream().end(code, text);
         End end = received.end();
         assertThat(end.kind()).isEqualTo(kind);
@@ -134,7 +134,7 @@ class GrpcStreamTest {
 
     @Test // TC5
     void messageAboveTheLimit_endsTheStream() throws InterruptedException {
-        open(streams(builder -> (V3ClientBuilder) builder.bodyLimit(10))).request(1);
+        open(streams(builder -> (V3ClientBuilder) builder.bodyLimit(10))).fetch(1);
         ScriptedStream server = etcd.transport().stream().send(new byte[11]);
         assertThat(received.end().exception().get())
                 .isInstanceOf(InvalidResponseException.class)

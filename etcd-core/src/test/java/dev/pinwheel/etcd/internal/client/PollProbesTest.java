@@ -9,14 +9,9 @@ import static org.awaitility.Awaitility.await;
 import dev.pinwheel.etcd.ClientListener;
 import dev.pinwheel.etcd.internal.client.ScriptedTransport.Reaction;
 import dev.pinwheel.etcd.internal.engine.AttemptResult;
-import dev.pinwheel.etcd.internal.engine.CallLimit;
-import dev.pinwheel.etcd.internal.engine.ClientEvents;
-import dev.pinwheel.etcd.internal.engine.Dispatcher;
-import dev.pinwheel.etcd.internal.engine.EndpointMonitor;
+import dev.pinwheel.etcd.internal.engine.Engine;
 import dev.pinwheel.etcd.internal.engine.FailedAttempt;
-import dev.pinwheel.etcd.internal.engine.FirstResponse;
 import dev.pinwheel.etcd.internal.engine.MessageStream;
-import dev.pinwheel.etcd.internal.engine.Probes;
 import dev.pinwheel.etcd.internal.engine.Protocol;
 import dev.pinwheel.etcd.internal.engine.Request;
 import dev.pinwheel.etcd.internal.engine.Settings;
@@ -24,9 +19,11 @@ import dev.pinwheel.etcd.internal.engine.Timer;
 import dev.pinwheel.etcd.internal.failover.EndpointRing;
 import dev.pinwheel.etcd.internal.failover.ProbeSettings;
 import dev.pinwheel.etcd.internal.failover.Rings;
+import dev.pinwheel.etcd.internal.v2.Redirects;
 import dev.pinwheel.etcd.internal.v2.V2Protocol;
 import dev.pinwheel.etcd.internal.v2.members.MembersOperations;
 import dev.pinwheel.etcd.spi.Headers;
+import dev.pinwheel.etcd.v2.RedirectPolicy;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
@@ -58,8 +55,8 @@ class PollProbesTest {
     @Test // F13
     void isolatedEndpoint_pollEnds_whenAnotherIsHealthy() {
         transport.onPath("a", "/health", UNHEALTHY).onPath("b", "/health", UNHEALTHY, UNHEALTHY, HEALTHY);
-        try (Dispatcher dispatcher = dispatcher(Duration.ZERO, SOON)) {
-            poll(dispatcher).awaitSuspect();
+        try (Engine engine = engine(Duration.ZERO, SOON)) {
+            poll(engine).awaitSuspect();
 
             assertThat(transport.count("b", "/health")).isEqualTo(3);
             assertThat(rings.current().fromPin()).containsExactly(uri("b"), uri("a"));
@@ -69,9 +66,9 @@ class PollProbesTest {
     @Test // F13
     void stoppedEndpoint_allPollsEnd_afterOneProbe() {
         transport.onPath("a", "/version", silence()).onPath("b", "/health", HEALTHY);
-        try (Dispatcher dispatcher = dispatcher(LONG, Duration.ZERO)) {
+        try (Engine engine = engine(LONG, Duration.ZERO)) {
             List<Poll> polls =
-                    Stream.generate(() -> poll(dispatcher)).limit(100).toList(); // All open before the first probe.
+                    Stream.generate(() -> poll(engine)).limit(100).toList(); // All open before the first probe.
             polls.forEach(poll -> poll.awaitSuspect());
 
             assertThat(transport.count("a", "/version")).isEqualTo(2);
@@ -83,8 +80,8 @@ class PollProbesTest {
     @Test // F13
     void stoppedEndpoint_callsLeaveIt_beforePollsDo() {
         transport.onPath("a", "/version", silence()).onPath("b", "/health", UNHEALTHY, HEALTHY);
-        try (Dispatcher dispatcher = dispatcher(SOON, SOON)) {
-            Poll poll = poll(dispatcher);
+        try (Engine engine = engine(SOON, SOON)) {
+            Poll poll = poll(engine);
             await().until(() -> rings.current().first().equals(uri("b")));
 
             poll.awaitSuspect();
@@ -105,8 +102,8 @@ class PollProbesTest {
                         "b",
                         "/health",
                         new Reaction.Held(Headers.none(), "{\"health\":\"true\"}", otherResponds, true));
-        try (Dispatcher dispatcher = dispatcher(SOON, Duration.ZERO)) {
-            Poll poll = poll(dispatcher);
+        try (Engine engine = engine(SOON, Duration.ZERO)) {
+            Poll poll = poll(engine);
             await().until(() -> transport.count("b", "/health") == 1);
 
             pollContinues.complete(null);
@@ -125,9 +122,9 @@ class PollProbesTest {
                 .onPath("a", "/version", silence(), silence(), silence(), VERSION)
                 .onPath("a", "/health", HEALTHY);
         transport.on("b", VERSION).onPath("b", "/health", HEALTHY).onPath("b", "/v2/keys/foo", OPEN);
-        try (Dispatcher dispatcher = dispatcher(SOON, SOON)) {
-            poll(dispatcher).awaitSuspect();
-            Poll elsewhere = poll(dispatcher);
+        try (Engine engine = engine(SOON, SOON)) {
+            poll(engine).awaitSuspect();
+            Poll elsewhere = poll(engine);
 
             await().until(() -> rings.current().suspects().isEmpty());
             assertThat(rings.current().first()).as("the pin stays").isEqualTo(uri("b"));
@@ -138,8 +135,8 @@ class PollProbesTest {
     @Test // F13
     void endedPoll_endsTheProbes() {
         transport.onPath("a", "/version", VERSION).onPath("a", "/health", HEALTHY);
-        try (Dispatcher dispatcher = dispatcher(SOON, SOON)) {
-            Poll poll = poll(dispatcher);
+        try (Engine engine = engine(SOON, SOON)) {
+            Poll poll = poll(engine);
             await().until(() -> transport.count("a", "/health") >= 2 && transport.count("a", "/version") >= 1);
 
             poll.close();
@@ -151,10 +148,12 @@ class PollProbesTest {
         }
     }
 
-    private Poll poll(Dispatcher dispatcher) {
+    private Poll poll(Engine engine) {
         Poll poll = new Poll();
-        poll.stream =
-                dispatcher.open(Request.read("/v2/keys/foo"), rings.current().first(), poll);
+        MessageStream stream = new MessageStream(engine, rings.current().first(), Request.read("/v2/keys/foo"), poll);
+        poll.stream = stream;
+        stream.open();
+        stream.fetch(Long.MAX_VALUE);
         return poll;
     }
 
@@ -182,29 +181,23 @@ class PollProbesTest {
         }
     }
 
-    private Dispatcher dispatcher(Duration livenessAfter, Duration quorumInterval) {
-        Timer timer = new Timer(Thread::new);
-        Settings settings =
-                new Settings(Duration.ofSeconds(30), 1 << 20, (from, to, count) -> true, Optional.empty(), false);
+    private Engine engine(Duration livenessAfter, Duration quorumInterval) {
+        Settings settings = new Settings(
+                Duration.ofSeconds(30),
+                1 << 20,
+                8,
+                Optional.empty(),
+                false,
+                Optional.empty(),
+                false,
+                new ProbeSettings(livenessAfter, quorumInterval),
+                new Random(),
+                Runnable::run,
+                new ClientListener() {});
         JsonFactory json = new JsonFactory();
-        Protocol protocol = new V2Protocol(json, new MembersOperations(json));
-        FirstResponse first = new FirstResponse();
-        ClientEvents events = new ClientEvents(new ClientListener() {}, Runnable::run);
-        Probes probes = new Probes(transport, timer, protocol, settings, first);
-        EndpointMonitor monitor = new EndpointMonitor(
-                new ProbeSettings(livenessAfter, quorumInterval), probes, protocol, timer, rings, events, new Random());
-        return new Dispatcher(
-                transport,
-                Set.of(),
-                timer,
-                protocol,
-                settings,
-                rings,
-                probes,
-                monitor,
-                new CallLimit(8),
-                first,
-                events);
+        Protocol protocol =
+                new V2Protocol(json, new MembersOperations(json), new Redirects(RedirectPolicy.always(), rings));
+        return new Engine(transport, protocol, settings, rings, new Timer(Thread::new));
     }
 
     private static URI uri(String host) {

@@ -6,15 +6,7 @@ import dev.pinwheel.etcd.v2.auth.RolesApi;
 import dev.pinwheel.etcd.v2.auth.UsersApi;
 
 /** The blocking API for authentication. Thread-safe. */
-public final class BlockingAuth implements AuthApi {
-    private final Calls calls;
-    private final AuthOperations operations;
-
-    /** Runs the operations as these calls. */
-    public BlockingAuth(Calls calls, AuthOperations operations) {
-        this.calls = calls;
-        this.operations = operations;
-    }
+public record BlockingAuth(Calls calls, AuthOperations operations) implements AuthApi {
 
     @Override
     public boolean isEnabled() {

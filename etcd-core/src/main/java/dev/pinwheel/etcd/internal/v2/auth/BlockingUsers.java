@@ -1,6 +1,5 @@
 package dev.pinwheel.etcd.internal.v2.auth;
 
-import dev.pinwheel.etcd.internal.engine.ApiCall;
 import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.v2.auth.User;
 import dev.pinwheel.etcd.v2.auth.UsersApi;
@@ -21,13 +20,7 @@ record BlockingUsers(Calls calls, UsersOperations operations) implements UsersAp
 
     @Override
     public User add(String name, String password, String... roles) {
-        ApiCall<User> add = operations.add(name, password, roles);
-        if (roles.length > 0) {
-            return calls.await(add);
-        }
-        Calls together = calls.asOne();
-        together.await(operations.requireMissing(name));
-        return together.await(add);
+        return calls.await(operations.add(name, password, roles));
     }
 
     @Override
@@ -47,9 +40,6 @@ record BlockingUsers(Calls calls, UsersOperations operations) implements UsersAp
 
     @Override
     public User changePassword(String name, String password) {
-        ApiCall<User> change = operations.changePassword(name, password);
-        Calls together = calls.asOne();
-        together.await(operations.requirePresent(name));
-        return together.await(change);
+        return calls.await(operations.changePassword(name, password));
     }
 }

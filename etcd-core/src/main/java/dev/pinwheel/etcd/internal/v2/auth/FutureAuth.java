@@ -7,15 +7,7 @@ import dev.pinwheel.etcd.v2.auth.AsyncUsersApi;
 import java.util.concurrent.CompletableFuture;
 
 /** The asynchronous API for authentication. Thread-safe. */
-public final class FutureAuth implements AsyncAuthApi {
-    private final Calls calls;
-    private final AuthOperations operations;
-
-    /** Runs the operations as these calls. */
-    public FutureAuth(Calls calls, AuthOperations operations) {
-        this.calls = calls;
-        this.operations = operations;
-    }
+public record FutureAuth(Calls calls, AuthOperations operations) implements AsyncAuthApi {
 
     @Override
     public CompletableFuture<Boolean> isEnabled() {

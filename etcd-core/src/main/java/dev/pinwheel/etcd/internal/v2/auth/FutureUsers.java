@@ -1,7 +1,5 @@
 package dev.pinwheel.etcd.internal.v2.auth;
 
-import dev.pinwheel.etcd.internal.engine.ApiCall;
-import dev.pinwheel.etcd.internal.engine.CallSequence;
 import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.v2.auth.AsyncUsersApi;
 import dev.pinwheel.etcd.v2.auth.User;
@@ -23,8 +21,7 @@ record FutureUsers(Calls calls, UsersOperations operations) implements AsyncUser
 
     @Override
     public CompletableFuture<User> add(String name, String password, String... roles) {
-        ApiCall<User> add = operations.add(name, password, roles);
-        return roles.length > 0 ? calls.start(add) : inTurn(operations.requireMissing(name), add);
+        return calls.start(operations.add(name, password, roles));
     }
 
     @Override
@@ -44,13 +41,6 @@ record FutureUsers(Calls calls, UsersOperations operations) implements AsyncUser
 
     @Override
     public CompletableFuture<User> changePassword(String name, String password) {
-        ApiCall<User> change = operations.changePassword(name, password);
-        return inTurn(operations.requirePresent(name), change);
-    }
-
-    private CompletableFuture<User> inTurn(ApiCall<Boolean> look, ApiCall<User> change) {
-        Calls together = calls.asOne();
-        return CallSequence.of(sequence -> sequence.step(
-                together.start(look), asExpected -> sequence.step(together.start(change), sequence::end)));
+        return calls.start(operations.changePassword(name, password));
     }
 }

@@ -3,6 +3,7 @@ package dev.pinwheel.etcd.internal.v2.auth;
 import dev.pinwheel.etcd.internal.engine.ApiCall;
 import dev.pinwheel.etcd.internal.engine.Request;
 import dev.pinwheel.etcd.internal.engine.Response;
+import dev.pinwheel.etcd.internal.engine.Steps;
 import dev.pinwheel.etcd.internal.engine.UnreadableResponseException;
 import dev.pinwheel.etcd.internal.v2.json.JsonApi;
 import dev.pinwheel.etcd.internal.v2.json.JsonObject;
@@ -27,15 +28,16 @@ record UsersOperations(JsonApi api) {
         return api.operation(Request.read(pathOf(name)), UsersOperations::user);
     }
 
-    ApiCall<User> add(String name, String password, String... roles) {
+    Steps<User> add(String name, String password, String... roles) {
         Names.requirePassword(password);
         List<String> granted = checked(roles);
-        return put(name, json -> {
+        ApiCall<User> add = put(name, json -> {
             json.writeStringProperty("password", password);
             if (!granted.isEmpty()) {
                 JsonApi.writeTexts(json, "roles", granted);
             }
         });
+        return granted.isEmpty() ? requireMissing(name).then(missing -> add) : add;
     }
 
     ApiCall<Void> remove(String name) {
@@ -52,13 +54,14 @@ record UsersOperations(JsonApi api) {
         return put(name, json -> JsonApi.writeTexts(json, "revoke", revoked));
     }
 
-    ApiCall<User> changePassword(String name, String password) {
+    Steps<User> changePassword(String name, String password) {
         Names.requirePassword(password);
-        return put(name, json -> json.writeStringProperty("password", password));
+        ApiCall<User> change = put(name, json -> json.writeStringProperty("password", password));
+        return requirePresent(name).then(present -> change);
     }
 
     /** Fails like a refusal by etcd if the user exists, because adding the user again would change the password. */
-    ApiCall<Boolean> requireMissing(String name) {
+    private ApiCall<Boolean> requireMissing(String name) {
         return new ApiCall<>(Request.read(pathOf(name)), (request, answer) -> {
             if (!exists(request, answer)) {
                 return true;
@@ -69,7 +72,7 @@ record UsersOperations(JsonApi api) {
     }
 
     /** Fails with etcd's refusal if the user does not exist, because changing the password would add the user. */
-    ApiCall<Boolean> requirePresent(String name) {
+    private ApiCall<Boolean> requirePresent(String name) {
         return new ApiCall<>(Request.read(pathOf(name)), (request, answer) -> {
             if (exists(request, answer)) {
                 return true;

@@ -1,34 +1,20 @@
 package dev.pinwheel.etcd.internal.v2.keys;
 
-import dev.pinwheel.etcd.internal.engine.ApiCall;
-import dev.pinwheel.etcd.internal.engine.CallSequence;
 import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.v2.watch.OpenWatches;
 import dev.pinwheel.etcd.v2.keys.AsyncKeysApi;
 import dev.pinwheel.etcd.v2.keys.CreateInOrderOptions;
 import dev.pinwheel.etcd.v2.keys.DeleteOptions;
 import dev.pinwheel.etcd.v2.keys.GetOptions;
-import dev.pinwheel.etcd.v2.keys.KeysException;
 import dev.pinwheel.etcd.v2.keys.KeysResponse;
 import dev.pinwheel.etcd.v2.keys.SetOptions;
 import dev.pinwheel.etcd.v2.keys.WatchEvent;
 import dev.pinwheel.etcd.v2.keys.WatchOptions;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Flow;
 
 /** The asynchronous API for keys. Thread-safe. */
-public final class FutureKeys implements AsyncKeysApi {
-    private final Calls calls;
-    private final KeysOperations operations;
-    private final OpenWatches watches;
-
-    /** Runs the operations as these calls. */
-    public FutureKeys(Calls calls, KeysOperations operations, OpenWatches watches) {
-        this.calls = calls;
-        this.operations = operations;
-        this.watches = watches;
-    }
+public record FutureKeys(Calls calls, KeysOperations operations, OpenWatches watches) implements AsyncKeysApi {
 
     @Override
     public CompletableFuture<KeysResponse> get(String key, GetOptions options) {
@@ -52,28 +38,7 @@ public final class FutureKeys implements AsyncKeysApi {
 
     @Override
     public CompletableFuture<KeysResponse> removeTtl(String key) {
-        Calls together = calls.asOne();
-        return CallSequence.of(sequence -> removeTtl(sequence, together, key, 1));
-    }
-
-    private void removeTtl(CallSequence<KeysResponse> sequence, Calls together, String key, int attempt) {
-        sequence.step(together.start(operations.get(key, GetOptions.quorum())), read -> {
-            Optional<ApiCall<KeysResponse>> removal = operations.removeTtl(key, read);
-            if (removal.isEmpty()) {
-                sequence.end(read);
-            } else {
-                sequence.step(together.start(removal.get()), sequence::end, failure -> {
-                    boolean again = failure instanceof KeysException changed
-                            && changed.isCompareFailed()
-                            && attempt < KeysOperations.TTL_REMOVALS;
-                    if (!again) {
-                        return Optional.of(failure);
-                    }
-                    removeTtl(sequence, together, key, attempt + 1);
-                    return Optional.empty();
-                });
-            }
-        });
+        return calls.start(operations.removeTtl(key));
     }
 
     @Override

@@ -2,6 +2,7 @@ package dev.pinwheel.etcd.internal.v2.keys;
 
 import dev.pinwheel.etcd.internal.engine.ApiCall;
 import dev.pinwheel.etcd.internal.engine.Request;
+import dev.pinwheel.etcd.internal.engine.Steps;
 import dev.pinwheel.etcd.internal.failover.CallKind;
 import dev.pinwheel.etcd.internal.v2.nodes.KeySpace;
 import dev.pinwheel.etcd.internal.v2.nodes.KeysDecoder;
@@ -12,11 +13,12 @@ import dev.pinwheel.etcd.internal.v2.watch.WatchedKey;
 import dev.pinwheel.etcd.v2.keys.CreateInOrderOptions;
 import dev.pinwheel.etcd.v2.keys.DeleteOptions;
 import dev.pinwheel.etcd.v2.keys.GetOptions;
+import dev.pinwheel.etcd.v2.keys.KeysException;
 import dev.pinwheel.etcd.v2.keys.KeysResponse;
+import dev.pinwheel.etcd.v2.keys.Node;
 import dev.pinwheel.etcd.v2.keys.PrevExist;
 import dev.pinwheel.etcd.v2.keys.SetOptions;
 import dev.pinwheel.etcd.v2.keys.WatchOptions;
-import java.util.Optional;
 import tools.jackson.core.json.JsonFactory;
 
 /**
@@ -25,7 +27,7 @@ import tools.jackson.core.json.JsonFactory;
  */
 public final class KeysOperations {
     /** How often to remove a time to live from a node that others keep changing. */
-    static final int TTL_REMOVALS = 10;
+    private static final int TTL_REMOVALS = 10;
 
     private final JsonFactory json;
     private final KeySpace space;
@@ -112,19 +114,30 @@ public final class KeysOperations {
         return operation(request, space.asked(dir, Match.BELOW), unless(options.isNoValueOnSuccess()));
     }
 
-    /** Returns the call that removes the time to live of a node; empty if the node has none. */
-    Optional<ApiCall<KeysResponse>> removeTtl(String key, KeysResponse read) {
-        if (read.node().expiration().isEmpty()) {
-            return Optional.empty();
-        }
-        // etcd would also take the value away, so it is sent again, on the condition that it is still the same.
-        return Optional.of(
-                read.node().dir()
-                        ? set(key, "", SetOptions.dir().withPrevExist(PrevExist.YES))
-                        : set(
-                                key,
-                                read.node().value(),
-                                SetOptions.prevIndex(read.node().modifiedIndex())));
+    /** Reads a node, and removes its time to live if it has one. */
+    Steps<KeysResponse> removeTtl(String key) {
+        return removeTtl(key, 1);
+    }
+
+    private Steps<KeysResponse> removeTtl(String key, int attempt) {
+        return get(key, GetOptions.quorum()).then(read -> {
+            if (read.node().expiration().isEmpty()) {
+                return Steps.done(read);
+            }
+            return setWithoutTtl(key, read.node()).then(Steps::done, failure -> {
+                if (failure instanceof KeysException changed && changed.isCompareFailed() && attempt < TTL_REMOVALS) {
+                    return removeTtl(key, attempt + 1);
+                }
+                throw failure;
+            });
+        });
+    }
+
+    /** etcd would also take the value away, so it is sent again, on the condition that it is still the same. */
+    private ApiCall<KeysResponse> setWithoutTtl(String key, Node node) {
+        return node.dir()
+                ? set(key, "", SetOptions.dir().withPrevExist(PrevExist.YES))
+                : set(key, node.value(), SetOptions.prevIndex(node.modifiedIndex()));
     }
 
     /**

@@ -6,15 +6,7 @@ import dev.pinwheel.etcd.v2.members.MembersApi;
 import java.util.List;
 
 /** The blocking API for members. Thread-safe. */
-public final class BlockingMembers implements MembersApi {
-    private final Calls calls;
-    private final MembersOperations operations;
-
-    /** Runs the operations as these calls. */
-    public BlockingMembers(Calls calls, MembersOperations operations) {
-        this.calls = calls;
-        this.operations = operations;
-    }
+public record BlockingMembers(Calls calls, MembersOperations operations) implements MembersApi {
 
     @Override
     public List<Member> list() {

@@ -7,15 +7,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /** The asynchronous API for members. Thread-safe. */
-public final class FutureMembers implements AsyncMembersApi {
-    private final Calls calls;
-    private final MembersOperations operations;
-
-    /** Runs the operations as these calls. */
-    public FutureMembers(Calls calls, MembersOperations operations) {
-        this.calls = calls;
-        this.operations = operations;
-    }
+public record FutureMembers(Calls calls, MembersOperations operations) implements AsyncMembersApi {
 
     @Override
     public CompletableFuture<List<Member>> list() {

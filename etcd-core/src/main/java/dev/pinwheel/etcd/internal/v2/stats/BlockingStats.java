@@ -1,6 +1,5 @@
 package dev.pinwheel.etcd.internal.v2.stats;
 
-import dev.pinwheel.etcd.ClusterException;
 import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.failover.Endpoints;
 import dev.pinwheel.etcd.v2.stats.LeaderStats;
@@ -8,18 +7,9 @@ import dev.pinwheel.etcd.v2.stats.SelfStats;
 import dev.pinwheel.etcd.v2.stats.StatsApi;
 import dev.pinwheel.etcd.v2.stats.StoreStats;
 import java.net.URI;
-import java.util.Optional;
 
 /** The blocking API for statistics. Thread-safe. */
-public final class BlockingStats implements StatsApi {
-    private final Calls calls;
-    private final StatsOperations operations;
-
-    /** Runs the operations as these calls. */
-    public BlockingStats(Calls calls, StatsOperations operations) {
-        this.calls = calls;
-        this.operations = operations;
-    }
+public record BlockingStats(Calls calls, StatsOperations operations) implements StatsApi {
 
     @Override
     public SelfStats self() {
@@ -28,19 +18,7 @@ public final class BlockingStats implements StatsApi {
 
     @Override
     public LeaderStats leader() {
-        LeaderSearch search = new LeaderSearch(calls);
-        for (var place = search.next(); place.isPresent(); place = search.next()) {
-            try {
-                Optional<LeaderStats> found = place.get().calls().await(operations.leader());
-                if (found.isPresent()) {
-                    return found.get();
-                }
-                search.isNotLeader(place.get().endpoint());
-            } catch (ClusterException noAnswer) {
-                search.failed(noAnswer);
-            }
-        }
-        throw search.notFound();
+        return calls.await(LeaderSearch.of(operations.leader()));
     }
 
     @Override

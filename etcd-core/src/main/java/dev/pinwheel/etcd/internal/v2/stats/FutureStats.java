@@ -1,7 +1,5 @@
 package dev.pinwheel.etcd.internal.v2.stats;
 
-import dev.pinwheel.etcd.ClusterException;
-import dev.pinwheel.etcd.internal.engine.CallSequence;
 import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.failover.Endpoints;
 import dev.pinwheel.etcd.v2.stats.AsyncStatsApi;
@@ -9,19 +7,10 @@ import dev.pinwheel.etcd.v2.stats.LeaderStats;
 import dev.pinwheel.etcd.v2.stats.SelfStats;
 import dev.pinwheel.etcd.v2.stats.StoreStats;
 import java.net.URI;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** The asynchronous API for statistics. Thread-safe. */
-public final class FutureStats implements AsyncStatsApi {
-    private final Calls calls;
-    private final StatsOperations operations;
-
-    /** Runs the operations as these calls. */
-    public FutureStats(Calls calls, StatsOperations operations) {
-        this.calls = calls;
-        this.operations = operations;
-    }
+public record FutureStats(Calls calls, StatsOperations operations) implements AsyncStatsApi {
 
     @Override
     public CompletableFuture<SelfStats> self() {
@@ -30,30 +19,7 @@ public final class FutureStats implements AsyncStatsApi {
 
     @Override
     public CompletableFuture<LeaderStats> leader() {
-        LeaderSearch search = new LeaderSearch(calls);
-        return CallSequence.of(sequence -> askNext(sequence, search));
-    }
-
-    private void askNext(CallSequence<LeaderStats> sequence, LeaderSearch search) {
-        LeaderSearch.Place place = search.next().orElseThrow(search::notFound);
-        sequence.step(
-                place.calls().start(operations.leader()),
-                found -> {
-                    if (found.isPresent()) {
-                        sequence.end(found.get());
-                    } else {
-                        search.isNotLeader(place.endpoint());
-                        askNext(sequence, search);
-                    }
-                },
-                failure -> {
-                    if (!(failure instanceof ClusterException noAnswer)) {
-                        return Optional.of(failure);
-                    }
-                    search.failed(noAnswer);
-                    askNext(sequence, search);
-                    return Optional.empty();
-                });
+        return calls.start(LeaderSearch.of(operations.leader()));
     }
 
     @Override

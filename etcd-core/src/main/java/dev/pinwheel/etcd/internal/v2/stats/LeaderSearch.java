@@ -3,46 +3,47 @@ package dev.pinwheel.etcd.internal.v2.stats;
 import dev.pinwheel.etcd.ClusterException;
 import dev.pinwheel.etcd.EndpointFailure;
 import dev.pinwheel.etcd.Outcome;
-import dev.pinwheel.etcd.internal.engine.Calls;
+import dev.pinwheel.etcd.internal.engine.ApiCall;
+import dev.pinwheel.etcd.internal.engine.Steps;
+import dev.pinwheel.etcd.v2.stats.LeaderStats;
 import java.net.URI;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
-import java.util.Queue;
 
-/** The endpoints that may still be the leader, and why the others are not. Not safe for use by many threads at once. */
-final class LeaderSearch {
-    private final Calls calls;
-    private final Queue<URI> untried;
-    private final List<EndpointFailure> failures = new ArrayList<>();
+/**
+ * Asks one endpoint after the other for the statistics that only the leader has.
+ *
+ * @param failures why the endpoints that were asked are not the leader
+ */
+record LeaderSearch(ApiCall<Optional<LeaderStats>> call, Iterator<URI> untried, List<EndpointFailure> failures) {
 
-    /** Begins with all endpoints; one deadline is for all of them. */
-    LeaderSearch(Calls calls) {
-        this.calls = calls.asOne();
-        this.untried = new ArrayDeque<>(calls.endpoints());
+    static Steps<LeaderStats> of(ApiCall<Optional<LeaderStats>> call) {
+        return options -> {
+            Iterator<URI> all = options.rings().current().fromPin().iterator();
+            return new LeaderSearch(call, all, new ArrayList<>())
+                    .askNext(List.of())
+                    .start(options);
+        };
     }
 
-    /** The next endpoint to ask; empty if none is left. */
-    Optional<Place> next() {
-        return Optional.ofNullable(untried.poll()).map(endpoint -> new Place(endpoint, calls.at(endpoint)));
-    }
-
-    /** One endpoint, and calls on it. */
-    record Place(URI endpoint, Calls calls) {}
-
-    void isNotLeader(URI endpoint) {
-        failures.add(new EndpointFailure.ServerFailure(endpoint, "403: not current leader", 403));
-    }
-
-    void failed(ClusterException noAnswer) {
-        failures.addAll(noAnswer.failures());
-    }
-
-    ClusterException notFound() {
-        return new ClusterException(
-                "no endpoint is the leader, asked by GET /v2/stats/leader (" + failures.size() + " tried)",
-                failures,
-                Outcome.NOT_APPLIED);
+    private Steps<LeaderStats> askNext(List<EndpointFailure> ofLast) {
+        failures.addAll(ofLast);
+        if (!untried.hasNext()) {
+            throw new ClusterException(
+                    "no endpoint is the leader, asked by GET /v2/stats/leader (" + failures.size() + " tried)",
+                    failures,
+                    Outcome.NOT_APPLIED);
+        }
+        URI endpoint = untried.next();
+        EndpointFailure follower = new EndpointFailure.ServerFailure(endpoint, "403: not current leader", 403);
+        Steps<Optional<LeaderStats>> ask = options -> call.start(options.at(endpoint));
+        return ask.then(found -> found.isPresent() ? Steps.done(found.get()) : askNext(List.of(follower)), failure -> {
+            if (failure instanceof ClusterException unanswered) {
+                return askNext(unanswered.failures());
+            }
+            throw failure;
+        });
     }
 }

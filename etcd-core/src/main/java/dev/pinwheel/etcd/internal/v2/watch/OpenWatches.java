@@ -1,7 +1,7 @@
 package dev.pinwheel.etcd.internal.v2.watch;
 
 import dev.pinwheel.etcd.internal.engine.Calls;
-import dev.pinwheel.etcd.internal.engine.Dispatcher;
+import dev.pinwheel.etcd.internal.engine.Engine;
 import dev.pinwheel.etcd.internal.engine.Timer;
 import dev.pinwheel.etcd.internal.failover.EndpointRing;
 import dev.pinwheel.etcd.internal.stream.BlockingWatcher;
@@ -18,40 +18,36 @@ import java.util.random.RandomGenerator;
 
 /** Opens the watches of a client, and ends them when the client is closed. Thread-safe. */
 public final class OpenWatches implements AutoCloseable {
-    private final Dispatcher dispatcher;
-    private final Calls.Callbacks callbacks;
-    private final RandomGenerator random;
+    private final Engine engine;
+
     private final Set<PollingWatch> open = ConcurrentHashMap.newKeySet();
     private final StoreProgress progress;
     private final long began = System.nanoTime();
 
     private volatile boolean isClosed;
 
-    /** Polls through a dispatcher. */
-    public OpenWatches(Dispatcher dispatcher, Calls.Callbacks callbacks, RandomGenerator random) {
-        this.dispatcher = dispatcher;
-        this.callbacks = callbacks;
-        this.random = random;
-        this.progress =
-                new StoreProgress(dispatcher.timer(), index -> open.forEach(watch -> watch.storeChanged(index)));
+    /** Polls through an engine. */
+    public OpenWatches(Engine engine) {
+        this.engine = engine;
+
+        this.progress = new StoreProgress(engine.timer(), index -> open.forEach(watch -> watch.storeChanged(index)));
     }
 
     /**
      * Opens a watch whose events a thread waits for. A watch from now on begins with a read, which is one of the calls.
      */
     public Watcher watcher(WatchedKey key, WatchOptions options, Calls calls) {
-        dispatcher.requireOpen();
-        return new KeysWatcher(new BlockingWatcher<>("a change of " + key, WatchEvent::position, listener -> {
-            PollingWatch watch = new PollingWatch(this, key, options, calls.onEngine(), listener);
-            watch.startOnCaller();
-            return watch;
-        }));
+        engine.requireOpen();
+        return new KeysWatcher(new BlockingWatcher<>(
+                "a change of " + key,
+                WatchEvent::position,
+                listener -> calls.await(new PollingWatch(this, key, options, calls, listener).opening())));
     }
 
     /** A publisher that opens a watch for each subscriber. */
     public Flow.Publisher<WatchEvent> publisher(WatchedKey key, WatchOptions options, Calls calls) {
         return new EventPublisher<>(
-                callbacks.executor(), listener -> new PollingWatch(this, key, options, calls.onEngine(), listener));
+                calls.callbacks(), listener -> new PollingWatch(this, key, options, calls.onEngine(), listener));
     }
 
     /** Adds a watch that begins. Ends it at once if the client is closed. */
@@ -76,16 +72,16 @@ public final class OpenWatches implements AutoCloseable {
         return isClosed;
     }
 
-    Dispatcher dispatcher() {
-        return dispatcher;
+    Engine engine() {
+        return engine;
     }
 
     Timer timer() {
-        return dispatcher.timer();
+        return engine.timer();
     }
 
     RandomGenerator random() {
-        return random;
+        return engine.settings().random();
     }
 
     StoreProgress progress() {
@@ -93,7 +89,7 @@ public final class OpenWatches implements AutoCloseable {
     }
 
     EndpointRing ring() {
-        return dispatcher.rings().current();
+        return engine.rings().current();
     }
 
     boolean isSuspect(URI endpoint) {

@@ -3,8 +3,9 @@ package dev.pinwheel.etcd.internal.v2.watch;
 import dev.pinwheel.etcd.CallCancelledException;
 import dev.pinwheel.etcd.Outcome;
 import dev.pinwheel.etcd.WatchPosition;
-import dev.pinwheel.etcd.internal.engine.ApiCall;
 import dev.pinwheel.etcd.internal.engine.Calls;
+import dev.pinwheel.etcd.internal.engine.Futures;
+import dev.pinwheel.etcd.internal.engine.Steps;
 import dev.pinwheel.etcd.internal.stream.EventSource;
 import dev.pinwheel.etcd.internal.stream.SerialExecutor;
 import dev.pinwheel.etcd.v2.keys.OnGap;
@@ -58,45 +59,32 @@ final class PollingWatch implements EventSource {
         this.position = state.position();
     }
 
-    /** Starts; if the watch begins with a read, waits for its result on this thread. */
-    void startOnCaller() {
-        begin(neededRead().map(calls::await));
+    /** Returns the steps that start the watch: a read comes first, unless the user has said where to start. */
+    Steps<EventSource> opening() {
+        Steps<Optional<ReadEnd.Found>> read = state.phase() instanceof Phase.Reading
+                ? key.firstRead(state.readsTree()).map(Optional::of)
+                : Steps.done(Optional.empty());
+        return read.then(first -> {
+            begin(first);
+            return Steps.done(this);
+        });
     }
 
     @Override
     public void start() {
         try {
-            Optional<ApiCall<ReadEnd.Found>> needed = neededRead();
-            if (needed.isEmpty()) {
-                begin(Optional.empty());
-                return;
-            }
-            CompletableFuture<ReadEnd.Found> read = calls.start(needed.get());
-            firstRead = read;
-            if (hasEnded) {
-                read.cancel(true);
-            }
-            var unused = read.whenComplete((found, failure) -> {
-                if (failure == null) {
-                    begin(Optional.of(found));
-                } else {
-                    inOrder(() -> end(() -> asRuntimeException(failure)));
-                }
-            });
+            firstRead = calls.start(opening());
         } catch (RuntimeException refused) {
-            inOrder(() -> end(() -> refused)); // For example, because the client is closed.
+            firstRead = CompletableFuture.failedFuture(refused); // For example, because the client is closed.
         }
-    }
-
-    private static RuntimeException asRuntimeException(Throwable failure) {
-        return failure instanceof RuntimeException known ? known : new IllegalStateException(failure);
-    }
-
-    /** The read that has to come first; empty if the user has said where to start. */
-    private Optional<ApiCall<ReadEnd.Found>> neededRead() {
-        return state.phase() instanceof Phase.Reading
-                ? Optional.of(key.firstRead(state.readsTree()))
-                : Optional.empty();
+        if (hasEnded) {
+            firstRead.cancel(true);
+        }
+        Futures.whenDone(firstRead, (begun, failure) -> {
+            if (failure != null) {
+                inOrder(() -> end(() -> Futures.unchecked(failure)));
+            }
+        });
     }
 
     private void begin(Optional<ReadEnd.Found> first) {
@@ -159,7 +147,7 @@ final class PollingWatch implements EventSource {
         } else if (phase instanceof Phase.Reading) {
             exchange.read(state.readsTree(), state.failures().count());
         } else if (phase instanceof Phase.Ended ended) {
-            end(() -> key.exception(ended.end(), watches.dispatcher()));
+            end(() -> key.exception(ended.end()));
         }
     }
 

@@ -36,7 +36,7 @@ final class StoreProgress {
         rate.updateAndGet(known -> known.after(index, now));
         long before = highest.getAndAccumulate(index, Math::max);
         if (index > before && !isNotifying.getAndSet(true)) {
-            var unused = timer.after(DELAY, () -> {
+            timer.after(DELAY, () -> {
                 isNotifying.set(false);
                 changed.accept(highest.get());
             });

@@ -2,6 +2,7 @@ package dev.pinwheel.etcd.internal.v2.watch;
 
 import dev.pinwheel.etcd.internal.engine.AttemptResult;
 import dev.pinwheel.etcd.internal.engine.Call;
+import dev.pinwheel.etcd.internal.engine.CallOptions;
 import dev.pinwheel.etcd.internal.engine.MessageStream;
 import dev.pinwheel.etcd.internal.engine.Request;
 import dev.pinwheel.etcd.internal.engine.Timer;
@@ -72,7 +73,9 @@ final class WatchExchange implements MessageStream.Listener {
     }
 
     private MessageStream open(Request request) {
-        return watches.dispatcher().open(request, endpoint.uri(), this);
+        MessageStream poll = new MessageStream(watches.engine(), endpoint.uri(), request, this);
+        poll.open();
+        return poll;
     }
 
     /** Tries all endpoints without a pause, and only then begins to wait between attempts. */
@@ -84,11 +87,11 @@ final class WatchExchange implements MessageStream.Listener {
     /** Reads the key with a quorum, after a pause if others have failed. */
     void read(boolean withTree, int failures) {
         pause(failures, () -> {
-            Object read = new Object();
-            current = read;
-            Call call = watches.dispatcher().start(key.read(withTree), Optional.empty());
+            watches.engine().requireOpen();
+            Call call = new Call(CallOptions.of(watches.engine()), key.read(withTree));
+            current = call;
             cancel = () -> call.cancel("its watch goes on without it");
-            call.whenEnded(result -> ifCurrent(read, () -> advance.accept(state -> state.after(key.ofRead(result)))));
+            call.start(result -> ifCurrent(call, () -> advance.accept(state -> state.after(key.ofRead(result)))));
         });
     }
 
@@ -194,6 +197,7 @@ final class WatchExchange implements MessageStream.Listener {
 
     @Override
     public void opened(MessageStream poll, ResponseHead head, boolean isRedirected) {
+        poll.fetch(Long.MAX_VALUE);
         Optional<PollHead> valid = WatchedKey.head(poll.endpoint(), head, isRedirected, now());
         valid.ifPresent(one -> watches.progress().seen(one.index(), one.at()));
         ifCurrent(poll, () -> {

@@ -3,8 +3,8 @@ package dev.pinwheel.etcd.internal.v2.watch;
 import dev.pinwheel.etcd.WatchGapException;
 import dev.pinwheel.etcd.internal.engine.ApiCall;
 import dev.pinwheel.etcd.internal.engine.AttemptResult;
+import dev.pinwheel.etcd.internal.engine.CallExceptions;
 import dev.pinwheel.etcd.internal.engine.CallResult;
-import dev.pinwheel.etcd.internal.engine.Dispatcher;
 import dev.pinwheel.etcd.internal.engine.InvalidResponse;
 import dev.pinwheel.etcd.internal.engine.Request;
 import dev.pinwheel.etcd.internal.engine.Response;
@@ -175,13 +175,13 @@ public final class WatchedKey {
     }
 
     /** The exception for the end of the watch, with the stack trace of the caller. */
-    RuntimeException exception(WatchEnd end, Dispatcher dispatcher) {
+    RuntimeException exception(WatchEnd end) {
         if (end instanceof WatchEnd.Gap gap) {
             return new WatchGapException(describe(gap), gap.from(), gap.reason(), gap.position());
         }
         return end instanceof WatchEnd.Refused refused
                 ? KeysDecoder.exception(poll(1), refused.error(), refused.endpoint())
-                : dispatcher.exception(poll(1), ((WatchEnd.Invalid) end).response());
+                : CallExceptions.invalid(poll(1), ((WatchEnd.Invalid) end).response());
     }
 
     private Optional<ReadEnd.Found> found(Response response) throws UnreadableResponseException {

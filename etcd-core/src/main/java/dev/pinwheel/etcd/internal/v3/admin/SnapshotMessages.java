@@ -14,8 +14,8 @@ import java.util.concurrent.TimeUnit;
  * messages are in memory, whatever the size of the snapshot.
  */
 final class SnapshotMessages implements GrpcStream.Listener, AutoCloseable {
-    /** Enough to keep both sides busy. A message of etcd has 32 KiB. */
-    private static final int IN_MEMORY = 32;
+    /** How many parts of the response to fetch ahead: enough to keep both sides busy. */
+    private static final int IN_MEMORY = 64;
 
     /** What happened next. */
     sealed interface Event {
@@ -26,6 +26,9 @@ final class SnapshotMessages implements GrpcStream.Listener, AutoCloseable {
         /** The stream has ended. */
         record Ended(GrpcStream.End how) implements Event {}
 
+        /** The messages of a part were taken, so there is room for another. Never returned. */
+        record Room() implements Event {}
+
         /** The time was up. */
         record Silence() implements Event {}
     }
@@ -35,7 +38,7 @@ final class SnapshotMessages implements GrpcStream.Listener, AutoCloseable {
 
     SnapshotMessages(GrpcStreams streams, URI endpoint, Request request) {
         stream = streams.open(endpoint, request, this);
-        stream.request(IN_MEMORY);
+        stream.fetch(IN_MEMORY);
     }
 
     @Override
@@ -44,14 +47,21 @@ final class SnapshotMessages implements GrpcStream.Listener, AutoCloseable {
     }
 
     @Override
+    public void partRead() {
+        events.add(new Event.Room());
+    }
+
+    @Override
     public void ended(GrpcStream.End how) {
         events.add(new Event.Ended(how));
     }
 
     Event next(Duration atMost) throws InterruptedException {
+        long end = System.nanoTime() + atMost.toNanos();
         Event next = events.poll(atMost.toNanos(), TimeUnit.NANOSECONDS);
-        if (next instanceof Event.Message) {
-            stream.request(1);
+        while (next instanceof Event.Room) {
+            stream.fetch(1);
+            next = events.poll(end - System.nanoTime(), TimeUnit.NANOSECONDS);
         }
         return next == null ? new Event.Silence() : next;
     }

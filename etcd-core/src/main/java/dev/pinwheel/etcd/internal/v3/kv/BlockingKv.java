@@ -4,7 +4,6 @@ import dev.pinwheel.etcd.Bytes;
 import dev.pinwheel.etcd.RefusedException;
 import dev.pinwheel.etcd.RefusedException.Reason;
 import dev.pinwheel.etcd.internal.engine.Calls;
-import dev.pinwheel.etcd.internal.v3.Plan;
 import dev.pinwheel.etcd.v3.kv.Delete;
 import dev.pinwheel.etcd.v3.kv.Get;
 import dev.pinwheel.etcd.v3.kv.KeyRange;
@@ -24,23 +23,7 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /** The blocking API for keys and values. Thread-safe. */
-public final class BlockingKv implements Kv {
-    private final Calls calls;
-    private final KvServices services;
-    private final KvOperations operations;
-    private final KvWrites writes;
-
-    /** Runs the operations as these calls. */
-    public BlockingKv(Calls calls, String namespace, KvServices services) {
-        this(calls, services, new KvWrites(KvOperations.of(namespace)));
-    }
-
-    private BlockingKv(Calls calls, KvServices services, KvWrites writes) {
-        this.calls = calls;
-        this.services = services;
-        this.operations = writes.operations();
-        this.writes = writes;
-    }
+public record BlockingKv(Calls calls, KvView view) implements Kv {
 
     @Override
     public Optional<KeyValue> get(String key) {
@@ -49,15 +32,12 @@ public final class BlockingKv implements Kv {
 
     @Override
     public Get.Result get(Get get) {
-        return calls.await(operations.get(get));
+        return calls.await(view.operations().get(get));
     }
 
     @Override
     public Scan scan(Get get) {
-        return PagedScan.start(
-                calls,
-                operations,
-                Page.Request.first(get, services.guards().within(get.range(), operations.namespace())));
+        return new PagedScan(calls, view.operations(), view.firstPage(get));
     }
 
     @Override
@@ -72,12 +52,7 @@ public final class BlockingKv implements Kv {
 
     @Override
     public Put.Result put(Put put) {
-        services.requireLease(put);
-        if (put.ttl().isEmpty()) {
-            return writes.put(put).await(calls);
-        }
-        TimedKeys timed = new TimedKeys(services.leases());
-        return timed.await(calls, writes.put(timed.lease(put)), written -> true);
+        return calls.await(view.put(put));
     }
 
     @Override
@@ -106,9 +81,7 @@ public final class BlockingKv implements Kv {
 
     @Override
     public boolean putIfAbsent(Put put) {
-        TimedKeys timed = new TimedKeys(services.leases());
-        Plan<Boolean> write = writes.commit(ConditionalWrite.putIfAbsent(timed.lease(put)));
-        return timed.await(calls, write, wrote -> wrote);
+        return calls.await(view.putIfAbsent(put));
     }
 
     @Override
@@ -128,7 +101,7 @@ public final class BlockingKv implements Kv {
 
     @Override
     public Delete.Result delete(Delete delete) {
-        return writes.delete(delete).await(calls);
+        return calls.await(view.delete(delete));
     }
 
     @Override
@@ -143,24 +116,22 @@ public final class BlockingKv implements Kv {
 
     @Override
     public <T> Transacted<T> transactWithPosition(Function<Transaction, T> work) {
-        return new Transactions(calls.asOne(), writes, services.leases(), services.turns()).run(work);
+        return new Transactions(calls.asOne(), view).run(work);
     }
 
     @Override
     public Txn.Result commit(Txn txn) {
-        TimedKeys timed = new TimedKeys(services.leases());
-        Txn leased = timed.lease(txn);
-        return timed.awaitCommit(calls, leased, writes.commit(leased));
+        return calls.await(view.commit(txn));
     }
 
     @Override
     public Kv guardedBy(Lock lock) {
-        return new BlockingKv(calls, services, writes.guardedBy(Guard.of(lock)));
+        return new BlockingKv(calls, view.guardedBy(lock));
     }
 
     @Override
     public Kv exactlyOnce(OnceOption... options) {
-        return new BlockingKv(calls, services, writes.exactlyOnce(services.once(), options));
+        return new BlockingKv(calls, view.exactlyOnce(options));
     }
 
     @Override
@@ -170,15 +141,15 @@ public final class BlockingKv implements Kv {
 
     @Override
     public Watcher watch(KeyRange range, WatchOptions options) {
-        return services.watches().watcher(RangeReads.of(range, calls, operations, services.guards()), options);
+        return view.services().watches().watcher(view.watched(range, calls), options, calls);
     }
 
     @Override
     public Mirror mirror(KeyRange range) {
-        return services.watches().mirror(RangeReads.of(range, calls, operations, services.guards()), calls);
+        return view.services().watches().mirror(view.watched(range, calls), calls);
     }
 
     private boolean write(ConditionalWrite write) {
-        return writes.commit(write).await(calls);
+        return calls.await(view.tryWrite(write));
     }
 }

@@ -6,7 +6,7 @@ import dev.pinwheel.etcd.EtcdException;
 import dev.pinwheel.etcd.Outcome;
 import dev.pinwheel.etcd.RefusedException;
 import dev.pinwheel.etcd.internal.engine.ApiCall;
-import dev.pinwheel.etcd.internal.v3.Plan;
+import dev.pinwheel.etcd.internal.engine.Steps;
 import dev.pinwheel.etcd.v3.kv.Condition;
 import dev.pinwheel.etcd.v3.kv.Delete;
 import dev.pinwheel.etcd.v3.kv.Get;
@@ -51,7 +51,7 @@ record ConditionalWrite(Txn txn, Bytes key, Optional<KeyValue> before, Optional<
     }
 
     /** Returns how to apply the transaction. The result says whether it wrote. */
-    Plan<Txn.Result> plan(KvOperations operations) {
+    Steps<Txn.Result> steps(KvOperations operations) {
         ApiCall<Txn.Result> commit = operations.commitRepeatably(txn);
         ApiCall<Answer> answered = new ApiCall<>(commit.request(), (request, response) -> {
             try {
@@ -60,8 +60,8 @@ record ConditionalWrite(Txn txn, Bytes key, Optional<KeyValue> before, Optional<
                 throw response.isRepeated() ? inDoubt("the next one was refused", refused) : refused;
             }
         });
-        return Plan.call(answered, answer -> {
-            Plan<Txn.Result> result = new Plan.Result<>(answer.result());
+        return answered.then(answer -> {
+            Steps<Txn.Result> result = Steps.done(answer.result());
             return answer.result().succeeded() || !answer.isRepeated()
                     ? result
                     : firstChange(operations, answer.result().header().revision())
@@ -74,7 +74,7 @@ record ConditionalWrite(Txn txn, Bytes key, Optional<KeyValue> before, Optional<
      *
      * @param changed a revision at which it had changed
      */
-    private Plan<Boolean> firstChange(KvOperations operations, long changed) {
+    private Steps<Boolean> firstChange(KvOperations operations, long changed) {
         return stateAt(operations, changed, state -> {
             if (before.isPresent()) {
                 return search(operations, before.get(), before.get().modRevision(), changed, state);
@@ -92,7 +92,7 @@ record ConditionalWrite(Txn txn, Bytes key, Optional<KeyValue> before, Optional<
      * @param changed a later one at which it had changed
      * @param state the entry at that later revision
      */
-    private Plan<Boolean> search(
+    private Steps<Boolean> search(
             KvOperations operations, KeyValue read, long same, long changed, Optional<KeyValue> state) {
         if (state.isPresent() && state.get().createRevision() > read.createRevision()) {
             return search(operations, read, same, state.get().createRevision() - 1, Optional.empty());
@@ -110,23 +110,23 @@ record ConditionalWrite(Txn txn, Bytes key, Optional<KeyValue> before, Optional<
         });
     }
 
-    private Plan<Boolean> stateAt(
-            KvOperations operations, long revision, Function<Optional<KeyValue>, Plan<Boolean>> then) {
+    private Steps<Boolean> stateAt(
+            KvOperations operations, long revision, Function<Optional<KeyValue>, Steps<Boolean>> then) {
         Get get = Get.range(KeyRange.key(key)).atRevision(revision);
-        return new Plan.Step<>(operations.get(get), result -> then.apply(result.first()), failure -> {
+        return operations.get(get).then(result -> then.apply(result.first()), failure -> {
             throw inDoubt("the history of " + key + " cannot be read", failure);
         });
     }
 
     /** Decides by the first change. Only a change that this transaction cannot have made proves anything. */
-    private Plan<Boolean> judge(Optional<KeyValue> change) {
+    private Steps<Boolean> judge(Optional<KeyValue> change) {
         boolean isOurs = put.isPresent()
                 ? change.filter(entry -> isWrittenBy(put.get(), entry)).isPresent()
                 : change.isEmpty();
         if (isOurs) {
             throw inDoubt(key + " has changed as this call changes it, which another client may have done");
         }
-        return new Plan.Result<>(false);
+        return Steps.done(false);
     }
 
     private static boolean isWrittenBy(Put put, KeyValue entry) {

@@ -1,6 +1,6 @@
 package dev.pinwheel.etcd.internal.v3.kv;
 
-import dev.pinwheel.etcd.internal.v3.Plan;
+import dev.pinwheel.etcd.internal.engine.Steps;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -14,7 +14,7 @@ public interface KeyLeases {
     Optional<String> loss(long id);
 
     /** Returns how to grant a lease that is not kept alive. */
-    Plan<Duration> grant(long id, Duration ttl);
+    Steps<Duration> grant(long id, Duration ttl);
 
     /**
      * Revokes a lease in the background.

@@ -55,7 +55,7 @@ public final class KvOperations {
 
     /** Returns what a watch of the range needs. */
     public WatchedRange watched(KeyRange range, Calls calls) {
-        return RangeReads.of(range, calls, this);
+        return RangeReads.of(range, calls, this, Optional.empty());
     }
 
     /** Reads a key or a range. */

@@ -14,11 +14,6 @@ import dev.pinwheel.etcd.v3.kv.Put;
  */
 public record KvServices(KeyLeases leases, Watches watches, OnceWrites once, GuardKeys guards, Turns turns) {
 
-    /** Services with turns of their own. */
-    public KvServices(KeyLeases leases, Watches watches, OnceWrites once, GuardKeys guards) {
-        this(leases, watches, once, guards, new Turns());
-    }
-
     /**
      * Checks that a put does not use a lease that the client has lost.
      *

@@ -1,6 +1,6 @@
 package dev.pinwheel.etcd.internal.v3.kv;
 
-import dev.pinwheel.etcd.internal.v3.Plan;
+import dev.pinwheel.etcd.internal.engine.Steps;
 import dev.pinwheel.etcd.v3.kv.Put;
 import dev.pinwheel.etcd.v3.kv.Txn;
 
@@ -14,12 +14,12 @@ public interface OnceWrites {
      * @param subject what messages call the transaction, by its {@code toString}
      * @throws IllegalArgumentException if the transaction has too many operations
      */
-    Plan.Work<Txn.Result> commit(KvOperations view, Txn txn, Object subject);
+    Steps<Txn.Result> commit(KvOperations view, Txn txn, Object subject);
 
     /**
      * Returns how to write a key, together with others if several puts wait.
      *
      * @param put must not return the previous entry
      */
-    Plan.Work<Txn.Result> join(KvOperations view, Put put);
+    Steps<Txn.Result> join(KvOperations view, Put put);
 }

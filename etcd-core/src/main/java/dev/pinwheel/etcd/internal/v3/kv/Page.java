@@ -3,7 +3,7 @@ package dev.pinwheel.etcd.internal.v3.kv;
 import dev.pinwheel.etcd.ClusterException;
 import dev.pinwheel.etcd.EndpointFailure;
 import dev.pinwheel.etcd.WatchPosition;
-import dev.pinwheel.etcd.internal.v3.Plan;
+import dev.pinwheel.etcd.internal.engine.Steps;
 import dev.pinwheel.etcd.spi.TransportException.Kind;
 import dev.pinwheel.etcd.v3.kv.Get;
 import dev.pinwheel.etcd.v3.kv.KeyRange;
@@ -41,15 +41,14 @@ record Page(List<KeyValue> entries, WatchPosition position, Optional<Request> ne
         }
 
         /** Returns how to read the page. If the response is too large, it asks for fewer entries. */
-        Plan<Page> plan(KvOperations operations) {
+        Steps<Page> steps(KvOperations operations) {
             long asked = rest.limit() == 0 ? size : Math.min(size, rest.limit());
-            return new Plan.Step<>(
-                    operations.get(rest.limit(asked)), result -> new Plan.Result<>(page(result)), failure -> {
-                        if (asked == 1 || !isTooLarge(failure)) {
-                            throw failure;
-                        }
-                        return new Request(rest, Math.max(1, asked / 8), hidden).plan(operations);
-                    });
+            return operations.get(rest.limit(asked)).then(result -> Steps.done(page(result)), failure -> {
+                if (asked == 1 || !isTooLarge(failure)) {
+                    throw failure;
+                }
+                return new Request(rest, Math.max(1, asked / 8), hidden).steps(operations);
+            });
         }
 
         /** Says whether the client stopped reading, because the response was above the body limit or took too long. */

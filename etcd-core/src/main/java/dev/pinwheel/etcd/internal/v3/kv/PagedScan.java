@@ -14,20 +14,16 @@ import java.util.stream.StreamSupport;
 
 /** A scan whose first page has been read. Each page has a deadline of its own. Thread-safe. */
 final class PagedScan implements Scan {
+
     private final Calls calls;
     private final KvOperations operations;
     private final Page first;
 
-    private PagedScan(Calls calls, KvOperations operations, Page first) {
+    /** Reads the first page, which decides the revision. */
+    PagedScan(Calls calls, KvOperations operations, Page.Request request) {
         this.calls = calls;
         this.operations = operations;
-        this.first = first;
-    }
-
-    /** Reads the first page, which decides the revision. */
-    static Scan start(Calls calls, KvOperations operations, Page.Request request) {
-        Page first = request.plan(operations).await(calls);
-        return new PagedScan(calls, operations, first);
+        this.first = calls.await(request.steps(operations));
     }
 
     @Override
@@ -53,7 +49,7 @@ final class PagedScan implements Scan {
         @Override
         public boolean hasNext() {
             while (!page.hasNext() && next.isPresent()) {
-                Page read = next.get().plan(operations).await(calls);
+                Page read = calls.await(next.get().steps(operations));
                 page = read.entries().iterator();
                 next = read.next();
             }

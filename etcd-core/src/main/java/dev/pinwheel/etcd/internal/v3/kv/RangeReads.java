@@ -1,10 +1,10 @@
 package dev.pinwheel.etcd.internal.v3.kv;
 
-import dev.pinwheel.etcd.RefusedException;
 import dev.pinwheel.etcd.RefusedException.Reason;
 import dev.pinwheel.etcd.internal.engine.ApiCall;
-import dev.pinwheel.etcd.internal.engine.CallSequence;
 import dev.pinwheel.etcd.internal.engine.Calls;
+import dev.pinwheel.etcd.internal.engine.Steps;
+import dev.pinwheel.etcd.internal.v3.Refusals;
 import dev.pinwheel.etcd.internal.v3.watch.RangeRead;
 import dev.pinwheel.etcd.internal.v3.watch.RangeReader;
 import dev.pinwheel.etcd.internal.v3.watch.WatchedRange;
@@ -26,28 +26,19 @@ record RangeReads(Calls calls, KvOperations operations, KeyRange range, Optional
     private static final int ATTEMPTS = 3;
 
     /** Returns what a watch of the range needs. */
-    static WatchedRange of(KeyRange range, Calls calls, KvOperations operations) {
-        return of(range, calls, operations, Optional.empty());
-    }
-
-    /** Returns what a watch of the range needs. A watch of more than the guards leaves them out. */
-    static WatchedRange of(KeyRange range, Calls calls, KvOperations operations, GuardKeys guards) {
-        return of(range, calls, operations, guards.within(range, operations.namespace()));
-    }
-
-    private static WatchedRange of(KeyRange range, Calls calls, KvOperations operations, Optional<KeyRange> hidden) {
+    static WatchedRange of(KeyRange range, Calls calls, KvOperations operations, Optional<KeyRange> hidden) {
         RangeReads reads = new RangeReads(calls.onEngine(), operations, range, hidden);
         return new WatchedRange(range, operations.namespace(), reads, hidden);
     }
 
     @Override
-    public RangeRead await(boolean withEntries) {
-        return withEntries ? calls.withoutDeadline().join("reading " + range, start(true)) : calls.await(revision());
+    public Steps<RangeRead> read(boolean withEntries) {
+        return withEntries ? entries(ATTEMPTS) : revision();
     }
 
     @Override
     public CompletableFuture<RangeRead> start(boolean withEntries) {
-        return withEntries ? entries() : calls.start(revision());
+        return calls.start(read(withEntries));
     }
 
     @Override
@@ -77,31 +68,24 @@ record RangeReads(Calls calls, KvOperations operations, KeyRange range, Optional
                 .map(result -> new RangeRead(List.of(), result.position()));
     }
 
-    private CompletableFuture<RangeRead> entries() {
-        return CallSequence.of(
-                sequence -> read(sequence, Page.Request.first(Get.range(range), hidden), List.of(), ATTEMPTS));
+    /** Reads all pages. If the cluster has compacted the revision of the first one, begins again. */
+    private Steps<RangeRead> entries(int attemptsLeft) {
+        return pages(Page.Request.first(Get.range(range), hidden), new ArrayList<>())
+                .then(Steps::done, failure -> {
+                    if (attemptsLeft > 1 && Refusals.is(failure, Reason.COMPACTED)) {
+                        return entries(attemptsLeft - 1);
+                    }
+                    throw failure;
+                });
     }
 
-    /** Reads the next page. If the cluster has compacted the revision of the first one, begins again. */
-    private void read(CallSequence<RangeRead> sequence, Page.Request next, List<KeyValue> before, int attemptsLeft) {
-        sequence.step(
-                next.plan(operations).start(calls),
-                page -> {
-                    List<KeyValue> entries = before.isEmpty() ? new ArrayList<>() : before;
-                    entries.addAll(page.entries());
-                    page.next()
-                            .ifPresentOrElse(
-                                    more -> read(sequence, more, entries, attemptsLeft),
-                                    () -> sequence.end(new RangeRead(entries, page.position())));
-                },
-                failure -> {
-                    boolean isCompacted =
-                            failure instanceof RefusedException refused && refused.reason() == Reason.COMPACTED;
-                    if (!isCompacted || attemptsLeft == 1) {
-                        return Optional.of(failure);
-                    }
-                    read(sequence, Page.Request.first(Get.range(range), hidden), List.of(), attemptsLeft - 1);
-                    return Optional.empty();
-                });
+    private Steps<RangeRead> pages(Page.Request next, List<KeyValue> entries) {
+        Steps<Page> read = options -> next.steps(operations).start(options.until(calls.newDeadline()));
+        return read.then(page -> {
+            entries.addAll(page.entries());
+            return page.next()
+                    .map(more -> pages(more, entries))
+                    .orElseGet(() -> Steps.done(new RangeRead(entries, page.position())));
+        });
     }
 }

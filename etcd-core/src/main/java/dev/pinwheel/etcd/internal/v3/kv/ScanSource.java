@@ -1,6 +1,7 @@
 package dev.pinwheel.etcd.internal.v3.kv;
 
 import dev.pinwheel.etcd.internal.engine.Calls;
+import dev.pinwheel.etcd.internal.engine.Futures;
 import dev.pinwheel.etcd.internal.stream.SerialExecutor;
 import dev.pinwheel.etcd.internal.stream.Source;
 import dev.pinwheel.etcd.v3.kv.KeyValue;
@@ -76,9 +77,9 @@ final class ScanSource implements Source {
     private void read(Page.Request request) {
         isBegun = true;
         try {
-            CompletableFuture<Page> started = request.plan(operations).start(calls);
+            CompletableFuture<Page> started = calls.start(request.steps(operations));
             reading = Optional.of(started);
-            var unused = started.whenComplete((read, failure) -> steps.execute(() -> pageEnded(read, failure)));
+            Futures.whenDone(started, (read, failure) -> steps.execute(() -> pageEnded(read, failure)));
         } catch (IllegalStateException closed) {
             fail(closed);
         }
@@ -90,11 +91,8 @@ final class ScanSource implements Source {
             page = read.entries().iterator();
             next = read.next();
             deliver();
-        } else if (!isEnded) {
-            fail(
-                    failure instanceof RuntimeException known
-                            ? known
-                            : new IllegalStateException("a read failed", failure));
+        } else if (failure != null && !isEnded) {
+            fail(Futures.unchecked(failure));
         }
     }
 

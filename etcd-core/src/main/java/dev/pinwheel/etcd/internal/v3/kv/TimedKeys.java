@@ -6,8 +6,8 @@ import dev.pinwheel.etcd.DeadlineExceededException;
 import dev.pinwheel.etcd.EtcdException;
 import dev.pinwheel.etcd.Outcome;
 import dev.pinwheel.etcd.RefusedException;
-import dev.pinwheel.etcd.internal.engine.Calls;
-import dev.pinwheel.etcd.internal.v3.Plan;
+import dev.pinwheel.etcd.internal.engine.Futures;
+import dev.pinwheel.etcd.internal.engine.Steps;
 import dev.pinwheel.etcd.v3.kv.Condition;
 import dev.pinwheel.etcd.v3.kv.Operation;
 import dev.pinwheel.etcd.v3.kv.OperationResult;
@@ -76,72 +76,42 @@ final class TimedKeys {
         return operation instanceof Txn txn ? lease(txn) : operation;
     }
 
-    /** Grants the leases and does the work on this thread. */
-    <T> T await(Calls calls, Plan<T> work, Predicate<T> isWritten) {
-        return awaitWork(calls, work, result -> isWritten.test(result) ? needed.keySet() : Set.of());
+    /** Returns steps that grant the leases, and then write all keys or none. */
+    <T> Steps<T> write(Steps<T> write, Predicate<T> isWritten) {
+        return withLeases(write, result -> isWritten.test(result) ? needed.keySet() : Set.of());
     }
 
-    /** Commits a transaction on this thread. */
-    Txn.Result awaitCommit(Calls calls, Txn leased, Plan<Txn.Result> commit) {
-        return awaitWork(calls, commit, result -> written(leased, result));
+    /** Returns steps that grant the leases, and then commit a transaction. */
+    Steps<Txn.Result> commit(Txn leased, Steps<Txn.Result> commit) {
+        return withLeases(commit, result -> written(leased, result));
     }
 
-    private <T> T awaitWork(Calls calls, Plan<T> work, Function<T, Set<Long>> written) {
-        T result;
-        try {
-            result = afterGrants(work).await(calls);
-        } catch (RuntimeException failure) {
-            discardAfter(failure);
-            throw failure;
+    private <T> Steps<T> withLeases(Steps<T> write, Function<T, Set<Long>> written) {
+        if (needed.isEmpty()) {
+            return write;
         }
-        discardExcept(written.apply(result));
-        return result;
+        return options -> {
+            CompletableFuture<T> result = afterGrants(write).start(options);
+            Futures.whenDone(result, (value, failure) -> {
+                if (failure == null) {
+                    discardExcept(written.apply(value));
+                } else {
+                    discardAfter(failure);
+                }
+            });
+            return result;
+        };
     }
 
-    /** Starts to grant the leases, and then to do the work. */
-    <T> CompletableFuture<T> start(Calls calls, Plan<T> work, Predicate<T> isWritten) {
-        return startWork(calls, work, result -> isWritten.test(result) ? needed.keySet() : Set.of());
-    }
-
-    /** Starts to commit a transaction. */
-    CompletableFuture<Txn.Result> startCommit(Calls calls, Txn leased, Plan<Txn.Result> commit) {
-        return startWork(calls, commit, result -> written(leased, result));
-    }
-
-    private <T> CompletableFuture<T> startWork(Calls calls, Plan<T> work, Function<T, Set<Long>> written) {
-        CompletableFuture<T> result = afterGrants(work).start(calls);
-        var unused = result.whenComplete((value, failure) -> {
-            if (failure == null) {
-                discardExcept(written.apply(value));
-            } else {
-                discardAfter(failure);
-            }
-        });
-        return result;
-    }
-
-    private <T> Plan<T> afterGrants(Plan<T> work) {
-        Plan<T> plan = work;
+    private <T> Steps<T> afterGrants(Steps<T> write) {
+        Steps<T> steps = write;
         for (Map.Entry<Long, Duration> lease : needed.entrySet()) {
-            Plan<T> next = plan;
-            Plan<Duration> grant = leases.grant(lease.getKey(), lease.getValue());
-            plan = new Plan.Step<>(new Grant(grant), granted -> next, failure -> {
+            Steps<T> next = steps;
+            steps = leases.grant(lease.getKey(), lease.getValue()).then(granted -> next, failure -> {
                 throw notWritten(failure);
             });
         }
-        return plan;
-    }
-
-    private record Grant(Plan<Duration> plan) implements Plan.Work<Duration> {
-        @Override
-        public Duration await(Calls calls) {
-            return plan.await(calls);
-        }
-
-        @Override
-        public CompletableFuture<Duration> start(Calls calls) {
-            return plan.start(calls);
-        }
+        return steps;
     }
 
     /** Only the lease may exist after a failed grant: the write itself was not sent. */
@@ -169,7 +139,7 @@ final class TimedKeys {
     private void discardAfter(Throwable failure) {
         CompletableFuture<Boolean> wasApplied =
                 failure instanceof EtcdException known ? known.wasApplied() : CompletableFuture.completedFuture(false);
-        var unused = wasApplied.whenComplete((applied, unknown) -> {
+        Futures.whenDone(wasApplied, (applied, unknown) -> {
             if (unknown != null || !applied) {
                 discardAll();
             }

@@ -7,7 +7,7 @@ import dev.pinwheel.etcd.RefusedException.Reason;
 import dev.pinwheel.etcd.WatchPosition;
 import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.engine.Deadline;
-import dev.pinwheel.etcd.internal.v3.Plan;
+import dev.pinwheel.etcd.internal.engine.Steps;
 import dev.pinwheel.etcd.v3.kv.Kv.Transacted;
 import dev.pinwheel.etcd.v3.kv.Kv.Transaction;
 import dev.pinwheel.etcd.v3.kv.Txn;
@@ -18,15 +18,14 @@ import java.util.function.Function;
  * Runs the work of {@code Kv.transact} until its transaction succeeds.
  *
  * @param calls all runs share their deadline
- * @param turns those of the client
  */
-record Transactions(Calls calls, KvWrites writes, KeyLeases leases, Turns turns) {
+record Transactions(Calls calls, KvView view) {
     <T> Transacted<T> run(Function<Transaction, T> work) {
-        try (ConflictPauses pauses =
-                new ConflictPauses(() -> calls.newDeadline().map(Deadline::left), turns)) {
+        try (ConflictPauses pauses = new ConflictPauses(
+                () -> calls.newDeadline().map(Deadline::left), view.services().turns())) {
             while (true) {
                 BufferedTransaction transaction = new BufferedTransaction(
-                        get -> calls.await(writes.operations().get(get)));
+                        get -> calls.await(view.operations().get(get)));
                 try {
                     T result = work.apply(transaction);
                     Optional<WatchPosition> position = write(transaction);
@@ -41,7 +40,7 @@ record Transactions(Calls calls, KvWrites writes, KeyLeases leases, Turns turns)
                 } catch (DeadlineExceededException late) {
                     throw pauses.conflicts() == 0 ? late : explained(late, pauses.conflicts());
                 }
-                pauses.pauseAfter(writes.operations()
+                pauses.pauseAfter(view.operations()
                         .namespace()
                         .outside(transaction.firstRead().orElseThrow()));
             }
@@ -53,11 +52,11 @@ record Transactions(Calls calls, KvWrites writes, KeyLeases leases, Turns turns)
         if (transaction.isReadOnly()) {
             return Optional.of(transaction.position()); // All reads belong to one revision.
         }
-        TimedKeys timed = new TimedKeys(leases);
+        TimedKeys timed = new TimedKeys(view.services().leases());
         transaction.lease(timed);
-        Plan<Txn.Result> write =
-                transaction.repeatable().map(writes::result).orElseGet(() -> writes.commit(transaction.txn()));
-        Txn.Result result = timed.await(calls, write, Txn.Result::succeeded);
+        Steps<Txn.Result> write =
+                transaction.repeatable().map(view::commit).orElseGet(() -> view.commit(transaction.txn()));
+        Txn.Result result = calls.await(timed.write(write, Txn.Result::succeeded));
         return result.succeeded() ? Optional.of(result.position()) : Optional.empty();
     }
 

@@ -1,5 +1,7 @@
 package dev.pinwheel.etcd.internal.v3.lease;
 
+import dev.pinwheel.etcd.Outcome;
+import dev.pinwheel.etcd.internal.engine.BackgroundWork;
 import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.v3.wire.Namespace;
 import dev.pinwheel.etcd.v3.kv.Put;
@@ -9,30 +11,16 @@ import java.time.Duration;
 import java.util.List;
 
 /** The blocking API for leases. Thread-safe. */
-public final class BlockingLeases implements Leases {
-    private final LeaseServices services;
-    private final Calls calls;
-    private final String namespace;
-
-    /** Uses these calls. */
-    public BlockingLeases(LeaseServices services, Calls calls, String namespace) {
-        this.services = services;
-        this.calls = calls;
-        this.namespace = namespace;
-    }
+public record BlockingLeases(LeaseServices services, Calls calls, String namespace) implements Leases {
 
     @Override
     public Registration register(Put put, Duration ttl) {
-        KeptKey key = KeptKey.of(services, calls, namespace, put, ttl);
-        Waiting.result(key.toString(), key.start());
-        return new HeldRegistration(services, key, new Throwable("registered here"));
+        return calls.await(HeldRegistration.register(services, KeptKey.of(services, calls, namespace, put, ttl)));
     }
 
     @Override
     public Lease grant(Duration ttl) {
-        KeptLease lease =
-                Waiting.result("the grant of a lease", services.leases().grantInTime(calls, ttl));
-        return new HeldLease(services, calls, lease, new Throwable("granted here"));
+        return calls.await(HeldLease.grant(services, calls, ttl));
     }
 
     @Override
@@ -43,17 +31,19 @@ public final class BlockingLeases implements Leases {
 
     @Override
     public long grantOnce(Duration ttl) {
-        return Waiting.result("the grant of a lease", services.leases().grantOnce(calls, ttl));
+        return calls.await(BackgroundWork.of(
+                "the grant of a lease", () -> services.leases().grantOnce(calls, ttl), Outcome.NOT_APPLIED));
     }
 
     @Override
     public void renew(long id) {
-        var unused = renewOnce(id);
+        renewOnce(id);
     }
 
     private LeaseTiming renewOnce(long id) {
-        return calls.join(
-                "the renewal of " + LeaseOperations.name(id), services.leases().renewOnce(calls, id));
+        return calls.await(BackgroundWork.bounded(
+                "the renewal of " + LeaseOperations.name(id),
+                () -> services.leases().renewOnce(calls, id)));
     }
 
     @Override

@@ -9,32 +9,15 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
 /** The API for leases with futures. Thread-safe. */
-public final class FutureLeases implements AsyncLeases {
-    private final LeaseServices services;
-    private final Calls calls;
-    private final String namespace;
-
-    /** Uses these calls. */
-    public FutureLeases(LeaseServices services, Calls calls, String namespace) {
-        this.services = services;
-        this.calls = calls;
-        this.namespace = namespace;
-    }
+public record FutureLeases(LeaseServices services, Calls calls, String namespace) implements AsyncLeases {
 
     @Override
     public CompletableFuture<Registration> register(Put put, Duration ttl) {
-        Throwable here = new Throwable("registered here");
-        KeptKey key = KeptKey.of(services, calls, namespace, put, ttl);
-        return calls.acquired(
-                key.start(), started -> new HeldRegistration(services, key, here), HeldRegistration::discard);
+        return calls.start(HeldRegistration.register(services, KeptKey.of(services, calls, namespace, put, ttl)));
     }
 
     @Override
     public CompletableFuture<Lease> grant(Duration ttl) {
-        Throwable here = new Throwable("granted here");
-        return calls.acquired(
-                services.leases().grantInTime(calls, ttl),
-                lease -> new HeldLease(services, calls, lease, here),
-                HeldLease::discard);
+        return calls.start(HeldLease.grant(services, calls, ttl));
     }
 }

@@ -1,6 +1,9 @@
 package dev.pinwheel.etcd.internal.v3.lease;
 
+import dev.pinwheel.etcd.internal.engine.BackgroundWork;
 import dev.pinwheel.etcd.internal.engine.Calls;
+import dev.pinwheel.etcd.internal.engine.Futures;
+import dev.pinwheel.etcd.internal.engine.Steps;
 import dev.pinwheel.etcd.internal.engine.UnclosedResources;
 import dev.pinwheel.etcd.v3.lease.Lease;
 import java.time.Duration;
@@ -15,11 +18,18 @@ final class HeldLease implements Lease {
     private final UnclosedResources.Tracking tracking;
     private final AtomicBoolean isClosed = new AtomicBoolean();
 
-    /**
-     * Gives a lease to the application.
-     *
-     * @param openedHere its stack trace shows where the application has asked for it
-     */
+    /** Returns the step that grants a lease for the application. */
+    static Steps<Lease> grant(LeaseServices services, Calls calls, Duration ttl) {
+        Throwable here = new Throwable("granted here");
+        return BackgroundWork.acquiring(
+                "the grant of a lease",
+                () -> services.leases().grantInTime(calls, ttl),
+                lease -> new HeldLease(services, calls, lease, here),
+                HeldLease::discard,
+                held -> held);
+    }
+
+    /** The stack trace of {@code openedHere} shows where the application has asked for the lease. */
     HeldLease(LeaseServices services, Calls calls, KeptLease lease, Throwable openedHere) {
         this.services = services;
         this.calls = calls;
@@ -53,12 +63,12 @@ final class HeldLease implements Lease {
     @Override
     public void close() {
         if (stop()) {
-            Waiting.untilDone(services.leases().end(lease, calls));
+            Futures.awaitEnd(services.leases().end(lease, calls));
         }
     }
 
     /** Ends the lease in the background, because the application has never got it. */
-    void discard() {
+    private void discard() {
         if (stop()) {
             services.leases().discard(lease);
         }

@@ -3,6 +3,9 @@ package dev.pinwheel.etcd.internal.v3.lease;
 import dev.pinwheel.etcd.Bytes;
 import dev.pinwheel.etcd.Outcome;
 import dev.pinwheel.etcd.WatchPosition;
+import dev.pinwheel.etcd.internal.engine.BackgroundWork;
+import dev.pinwheel.etcd.internal.engine.Futures;
+import dev.pinwheel.etcd.internal.engine.Steps;
 import dev.pinwheel.etcd.internal.engine.UnclosedResources;
 import dev.pinwheel.etcd.v3.lease.Leases.Registration;
 
@@ -11,12 +14,18 @@ final class HeldRegistration implements Registration {
     private final KeptKey key;
     private final UnclosedResources.Tracking tracking;
 
-    /**
-     * Gives a registration to the application.
-     *
-     * @param openedHere its stack trace shows where the application has registered the key
-     */
-    HeldRegistration(LeaseServices services, KeptKey key, Throwable openedHere) {
+    /** Returns the step that registers a key for the application. */
+    static Steps<Registration> register(LeaseServices services, KeptKey key) {
+        Throwable here = new Throwable("registered here");
+        return BackgroundWork.acquiring(
+                key.toString(),
+                key::start,
+                started -> new HeldRegistration(services, key, here),
+                HeldRegistration::discard,
+                held -> held);
+    }
+
+    private HeldRegistration(LeaseServices services, KeptKey key, Throwable openedHere) {
         this.key = key;
         this.tracking = services.unclosed().track(this, "the " + key, key::discard, openedHere);
     }
@@ -28,7 +37,7 @@ final class HeldRegistration implements Registration {
 
     @Override
     public void update(Bytes value) {
-        Waiting.result("the update of the " + key, key.update(value), Outcome.UNKNOWN);
+        key.calls().await(BackgroundWork.of("the update of the " + key, () -> key.update(value), Outcome.UNKNOWN));
     }
 
     @Override
@@ -39,11 +48,11 @@ final class HeldRegistration implements Registration {
     @Override
     public void close() {
         tracking.closed();
-        Waiting.untilDone(key.close());
+        Futures.awaitEnd(key.close());
     }
 
     /** Deletes the key in the background, because the application has never got the registration. */
-    void discard() {
+    private void discard() {
         tracking.closed();
         key.discard();
     }

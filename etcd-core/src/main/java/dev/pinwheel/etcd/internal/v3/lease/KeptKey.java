@@ -3,12 +3,13 @@ package dev.pinwheel.etcd.internal.v3.lease;
 import static java.util.Objects.requireNonNull;
 
 import dev.pinwheel.etcd.Bytes;
-import dev.pinwheel.etcd.RefusedException;
 import dev.pinwheel.etcd.RefusedException.Reason;
 import dev.pinwheel.etcd.WatchPosition;
 import dev.pinwheel.etcd.internal.engine.Calls;
+import dev.pinwheel.etcd.internal.engine.Futures;
 import dev.pinwheel.etcd.internal.engine.Timer;
 import dev.pinwheel.etcd.internal.stream.SerialExecutor;
+import dev.pinwheel.etcd.internal.v3.Refusals;
 import dev.pinwheel.etcd.internal.v3.kv.KvOperations;
 import dev.pinwheel.etcd.v3.kv.Put;
 import java.time.Duration;
@@ -62,18 +63,13 @@ final class KeptKey {
                     put + " has a lease or a time to live, but register() grants the lease; pass a Put without one");
         }
         return new KeptKey(
-                services,
-                calls.onEngine(),
-                KvOperations.of(namespace),
-                put.keyBytes(),
-                put.valueBytes(),
-                Ttl.require(ttl));
+                services, calls, KvOperations.of(namespace), put.keyBytes(), put.valueBytes(), Ttl.require(ttl));
     }
 
     /** Writes the key for the first time. If that fails, nothing remains. */
     CompletableFuture<Void> start() {
         CompletableFuture<Void> first = update(value);
-        var unused = first.whenComplete((done, failure) -> {
+        Futures.whenDone(first, (done, failure) -> {
             if (failure != null) {
                 discard();
             }
@@ -89,6 +85,10 @@ final class KeptKey {
             advance();
         });
         return change.done();
+    }
+
+    Calls calls() {
+        return calls;
     }
 
     /** Returns the position of the last write. */
@@ -124,9 +124,9 @@ final class KeptKey {
 
     private void grant(Calls within) {
         isBusy = true;
-        var unused = services.leases()
-                .grant(within, ttl)
-                .whenComplete((granted, failure) -> steps.execute(() -> {
+        Futures.whenDone(
+                services.leases().grant(within, ttl),
+                (granted, failure) -> steps.execute(() -> {
                     isBusy = false;
                     if (failure != null) {
                         fail(failure);
@@ -134,7 +134,7 @@ final class KeptKey {
                     }
                     lease = granted;
                     isWritten = false;
-                    var unusedToo = granted.loss().thenRun(() -> steps.execute(() -> lost(granted)));
+                    Futures.onSuccess(granted.loss(), done -> steps.execute(() -> lost(granted)));
                     advance();
                 }));
     }
@@ -150,23 +150,20 @@ final class KeptKey {
     private void write(KeptLease with, Bytes written, Calls within) {
         isBusy = true;
         Put put = Put.of(key, written).withLease(with.id());
-        CompletableFuture<Put.Result> sent;
-        try {
-            sent = within.start(operations.put(put));
-        } catch (IllegalStateException closed) {
-            sent = CompletableFuture.failedFuture(closed);
-        }
-        var unused = sent.whenComplete((result, failure) -> steps.execute(() -> {
-            isBusy = false;
-            if (failure instanceof RefusedException refused && refused.reason() == Reason.LEASE_NOT_FOUND) {
-                services.leases().discard(with);
-                lost(with);
-            } else if (failure != null) {
-                fail(failure);
-            } else {
-                written(written, result.position());
-            }
-        }));
+        CompletableFuture<Put.Result> sent = within.startInBackground(operations.put(put));
+        Futures.whenDone(
+                sent,
+                (result, failure) -> steps.execute(() -> {
+                    isBusy = false;
+                    if (Refusals.is(failure, Reason.LEASE_NOT_FOUND)) {
+                        services.leases().discard(with);
+                        lost(with);
+                    } else if (failure != null) {
+                        fail(failure);
+                    } else {
+                        written(written, result.position());
+                    }
+                }));
     }
 
     private void written(Bytes now, WatchPosition where) {
@@ -207,17 +204,17 @@ final class KeptKey {
 
     /** Deletes the key. The result completes when a member has answered, or the deadline for calls has passed. */
     CompletableFuture<Void> close() {
-        steps.execute(() -> {
-            isClosed = true;
-            next.cancel();
-            advance();
-        });
+        discard();
         return ended;
     }
 
     /** Deletes the key in the background. */
     void discard() {
-        var unused = close();
+        steps.execute(() -> {
+            isClosed = true;
+            next.cancel();
+            advance();
+        });
     }
 
     private void end(@Nullable KeptLease last) {
@@ -226,7 +223,7 @@ final class KeptKey {
             ended.complete(null);
         } else {
             isBusy = true;
-            var unused = services.leases().end(last, calls).thenRun(() -> ended.complete(null));
+            Futures.onSuccess(services.leases().end(last, calls), done -> ended.complete(null));
         }
     }
 

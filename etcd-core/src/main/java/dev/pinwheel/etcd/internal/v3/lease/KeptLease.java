@@ -87,7 +87,7 @@ public final class KeptLease {
         if (isDue) {
             renewals.add(this, now);
         } else {
-            var unused = isAlive(); // Reports the loss.
+            isAlive(); // Reports the loss.
         }
     }
 

@@ -2,10 +2,13 @@ package dev.pinwheel.etcd.internal.v3.lease;
 
 import dev.pinwheel.etcd.EtcdException;
 import dev.pinwheel.etcd.Outcome;
+import dev.pinwheel.etcd.internal.engine.CallExceptions;
 import dev.pinwheel.etcd.internal.engine.Calls;
+import dev.pinwheel.etcd.internal.engine.Futures;
+import dev.pinwheel.etcd.internal.engine.Pauses;
+import dev.pinwheel.etcd.internal.engine.Steps;
 import dev.pinwheel.etcd.internal.engine.Timer;
 import dev.pinwheel.etcd.internal.v3.GrpcStreams;
-import dev.pinwheel.etcd.internal.v3.Plan;
 import dev.pinwheel.etcd.internal.v3.kv.KeyLeases;
 import java.time.Duration;
 import java.util.List;
@@ -72,16 +75,12 @@ public final class KeptLeases implements KeyLeases {
     private <T> CompletableFuture<T> grant(
             Calls calls, Duration ttl, BiFunction<Long, LeaseTiming, T> granted, Consumer<T> discard) {
         long id = LeaseOperations.newId();
-        Plan<LeaseTiming> grant = LeaseOperations.grant(id, ttl);
-        CompletableFuture<LeaseTiming> started;
-        try {
-            requireOpen();
-            started = grant.start(calls.onEngine());
-        } catch (IllegalStateException closed) {
-            return CompletableFuture.failedFuture(closed);
+        Steps<LeaseTiming> grant = LeaseOperations.grant(id, ttl);
+        if (isClosed) {
+            return CompletableFuture.failedFuture(CallExceptions.clientClosed());
         }
         CompletableFuture<T> result = new CompletableFuture<>();
-        var unused = started.whenComplete((timing, failure) -> {
+        Futures.whenDone(calls.startInBackground(grant), (timing, failure) -> {
             if (failure != null) {
                 discardAfter(failure, id);
                 result.completeExceptionally(failure);
@@ -102,14 +101,9 @@ public final class KeptLeases implements KeyLeases {
 
     /** Renews a lease once. In an outage, tries again until the deadline of the calls. */
     CompletableFuture<LeaseTiming> renewOnce(Calls calls, long id) {
-        Function<Calls, CompletableFuture<LeaseTiming>> renewal = within -> {
-            try {
-                requireOpen();
-                return SingleRenewal.start(streams, id);
-            } catch (IllegalStateException closed) {
-                return CompletableFuture.failedFuture(closed);
-            }
-        };
+        Function<Calls, CompletableFuture<LeaseTiming>> renewal = within -> isClosed
+                ? CompletableFuture.failedFuture(CallExceptions.clientClosed())
+                : SingleRenewal.start(streams, id);
         return RepeatedWork.start(calls, pauses, random, renewal, renewed -> {});
     }
 
@@ -124,12 +118,6 @@ public final class KeptLeases implements KeyLeases {
             lease.follow();
         }
         return lease;
-    }
-
-    private void requireOpen() {
-        if (isClosed) {
-            throw new IllegalStateException("the client is closed; build a new one, or close it later");
-        }
     }
 
     /** What the holders of a lost lease have written must not remain. */
@@ -170,8 +158,8 @@ public final class KeptLeases implements KeyLeases {
     }
 
     @Override
-    public Plan<Duration> grant(long id, Duration ttl) {
-        return LeaseOperations.grant(id, ttl).then(timing -> new Plan.Result<>(timing.granted()));
+    public Steps<Duration> grant(long id, Duration ttl) {
+        return LeaseOperations.grant(id, ttl).map(LeaseTiming::granted);
     }
 
     @Override
@@ -204,6 +192,6 @@ public final class KeptLeases implements KeyLeases {
                 })
                 .toList();
         pauses.close();
-        Waiting.untilDone(CompletableFuture.allOf(ends.toArray(CompletableFuture[]::new)));
+        Futures.awaitEnd(CompletableFuture.allOf(ends.toArray(CompletableFuture[]::new)));
     }
 }

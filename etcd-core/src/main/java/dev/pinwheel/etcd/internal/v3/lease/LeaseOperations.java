@@ -3,10 +3,11 @@ package dev.pinwheel.etcd.internal.v3.lease;
 import dev.pinwheel.etcd.RefusedException;
 import dev.pinwheel.etcd.RefusedException.Reason;
 import dev.pinwheel.etcd.internal.engine.ApiCall;
+import dev.pinwheel.etcd.internal.engine.Steps;
 import dev.pinwheel.etcd.internal.engine.Timer;
 import dev.pinwheel.etcd.internal.failover.CallKind;
 import dev.pinwheel.etcd.internal.v3.GrpcCalls;
-import dev.pinwheel.etcd.internal.v3.Plan;
+import dev.pinwheel.etcd.internal.v3.Refusals;
 import dev.pinwheel.etcd.internal.v3.wire.LeaseMessages;
 import dev.pinwheel.etcd.internal.v3.wire.LeaseMessages.Renewal;
 import dev.pinwheel.etcd.internal.v3.wire.Namespace;
@@ -26,8 +27,8 @@ final class LeaseOperations {
         return UUID.randomUUID().getLeastSignificantBits() & Long.MAX_VALUE;
     }
 
-    /** Grants a lease. The plan can be repeated, because the client chooses the id. */
-    static Plan<LeaseTiming> grant(long id, Duration ttl) {
+    /** Grants a lease. The call can be repeated, because the client chooses the id. */
+    static Steps<LeaseTiming> grant(long id, Duration ttl) {
         ApiCall<Renewal> grant = GrpcCalls.of(
                 "Lease/LeaseGrant",
                 LeaseMessages.grant(id, Ttl.require(ttl)),
@@ -45,21 +46,19 @@ final class LeaseOperations {
                 throw refused;
             }
         });
-        return Plan.call(
-                granted,
-                timing -> timing.<Plan<LeaseTiming>>map(Plan.Result::new).orElseGet(() -> readOrGrant(id, ttl)));
+        return granted.then(timing -> timing.map(Steps::done).orElseGet(() -> readOrGrant(id, ttl)));
     }
 
     /** Reads how long a lease still lives that an earlier attempt has granted. On a busy system, it may have ended. */
-    private static Plan<LeaseTiming> readOrGrant(long id, Duration ttl) {
+    private static Steps<LeaseTiming> readOrGrant(long id, Duration ttl) {
         ApiCall<Times> times = times(id);
         ApiCall<LeaseTiming> timing = new ApiCall<>(times.request(), (request, response) -> {
             Times found = times.reader().read(request, response);
             Duration elapsed = found.granted().minus(found.remaining());
             return LeaseTiming.startingAt(response.sentAt() - Timer.nanos(elapsed), found.granted());
         });
-        return new Plan.Step<>(timing, Plan.Result::new, failure -> {
-            if (failure instanceof RefusedException refused && refused.reason() == Reason.LEASE_NOT_FOUND) {
+        return timing.then(Steps::done, failure -> {
+            if (Refusals.is(failure, Reason.LEASE_NOT_FOUND)) {
                 return grant(id, ttl);
             }
             throw failure;

@@ -1,5 +1,6 @@
 package dev.pinwheel.etcd.internal.v3.lease;
 
+import dev.pinwheel.etcd.internal.engine.Futures;
 import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,7 +28,7 @@ public final class LossActions {
     public static LossActions after(CompletableFuture<?> loss, LossNotices notices) {
         LossActions actions = new LossActions(notices);
         WeakReference<LossActions> weak = new WeakReference<>(actions);
-        var unused = loss.thenRun(() -> {
+        Futures.onSuccess(loss, done -> {
             LossActions known = weak.get();
             if (known != null) {
                 known.lost();

@@ -1,5 +1,6 @@
 package dev.pinwheel.etcd.internal.v3.lease;
 
+import dev.pinwheel.etcd.internal.engine.Futures;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.LinkedHashMap;
@@ -14,7 +15,7 @@ final class LostLeases {
 
     /** Remembers the loss of a lease as soon as it happens. */
     void follow(KeptLease lease) {
-        var unused = lease.loss().thenAccept(reason -> add(lease.id(), reason));
+        Futures.onSuccess(lease.loss(), reason -> add(lease.id(), reason));
     }
 
     private synchronized void add(long id, String reason) {

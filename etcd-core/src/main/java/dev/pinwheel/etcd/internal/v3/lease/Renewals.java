@@ -64,7 +64,7 @@ final class Renewals {
     void add(KeptLease lease, long sentAt) {
         waiting.add(new Due(lease, sentAt));
         if (isCollecting.compareAndSet(false, true)) {
-            var unused = timer.after(COLLECTED_FOR, this::send);
+            timer.after(COLLECTED_FOR, this::send);
         }
     }
 
@@ -109,7 +109,7 @@ final class Renewals {
                 stream = opened;
                 timeout = timer.after(LONGEST_STREAM, opened::close);
                 opened.send(messages.toByteArray());
-                opened.request(Long.MAX_VALUE);
+                opened.fetch(Long.MAX_VALUE);
             } catch (IllegalStateException closed) {
                 // The client ends all leases when it is closed.
             }
@@ -117,7 +117,7 @@ final class Renewals {
 
         @Override
         public void received(byte[] message) {
-            GrpcStream open = requireNonNull(stream, "messages are requested after the stream was opened");
+            GrpcStream open = requireNonNull(stream, "messages are fetched after the stream was opened");
             try {
                 Renewal answer = LeaseMessages.renewal(message);
                 Due due = unanswered.remove(answer.id());

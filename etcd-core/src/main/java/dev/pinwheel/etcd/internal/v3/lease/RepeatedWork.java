@@ -1,6 +1,8 @@
 package dev.pinwheel.etcd.internal.v3.lease;
 
 import dev.pinwheel.etcd.internal.engine.Calls;
+import dev.pinwheel.etcd.internal.engine.Futures;
+import dev.pinwheel.etcd.internal.engine.Pauses;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -44,7 +46,7 @@ final class RepeatedWork<T> {
 
     private void attempt() {
         if (!result.isDone()) {
-            var unused = work.apply(retries.calls()).whenComplete((acquired, failure) -> {
+            Futures.whenDone(work.apply(retries.calls()), (acquired, failure) -> {
                 if (failure != null) {
                     failed(failure);
                 } else if (!result.complete(acquired)) {
@@ -57,7 +59,7 @@ final class RepeatedWork<T> {
     private void failed(Throwable failure) {
         Optional<Duration> pause = retries.pauseAfter(failure);
         if (pause.isPresent()) {
-            var unused = pauses.after(pause.get(), this::attempt);
+            pauses.after(pause.get(), this::attempt);
         } else {
             result.completeExceptionally(retries.result(failure));
         }

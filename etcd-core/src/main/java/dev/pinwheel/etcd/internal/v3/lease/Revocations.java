@@ -2,6 +2,7 @@ package dev.pinwheel.etcd.internal.v3.lease;
 
 import dev.pinwheel.etcd.RefusedException;
 import dev.pinwheel.etcd.internal.engine.Calls;
+import dev.pinwheel.etcd.internal.engine.Futures;
 import dev.pinwheel.etcd.internal.engine.Timer;
 import dev.pinwheel.etcd.internal.stream.SerialExecutor;
 import java.lang.System.Logger.Level;
@@ -67,7 +68,7 @@ final class Revocations {
     /** Revokes a lease whose grant may still be under way: a revocation can overtake it. */
     void inDoubt(long id) {
         later(id);
-        var unused = timer.after(GRANT_UNDER_WAY, () -> later(id));
+        timer.after(GRANT_UNDER_WAY, () -> later(id));
     }
 
     private void next() {
@@ -76,7 +77,7 @@ final class Revocations {
             long id = waiting.iterator().next();
             waiting.remove(id);
             running++;
-            var unused = start(id, calls).whenComplete((existed, failure) -> steps.execute(() -> ended(id, failure)));
+            Futures.whenDone(start(id, calls), (existed, failure) -> steps.execute(() -> ended(id, failure)));
         }
     }
 
@@ -95,7 +96,7 @@ final class Revocations {
         if (!isPausing) {
             isPausing = true;
             failures++;
-            var unused = timer.after(
+            timer.after(
                     Retries.pause(failures, random),
                     () -> steps.execute(() -> {
                         isPausing = false;
@@ -105,12 +106,7 @@ final class Revocations {
     }
 
     private CompletableFuture<Boolean> start(long id, Calls calls) {
-        try {
-            return calls.onEngine().start(LeaseOperations.revoke(id));
-        } catch (IllegalStateException closed) {
-            steps.execute(waiting::clear);
-            return CompletableFuture.failedFuture(closed);
-        }
+        return calls.startInBackground(LeaseOperations.revoke(id));
     }
 
     private static boolean isRepeated(long id, Throwable failure) {

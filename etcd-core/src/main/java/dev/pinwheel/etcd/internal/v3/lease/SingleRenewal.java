@@ -50,7 +50,7 @@ final class SingleRenewal implements GrpcStream.Listener {
             stream = opened;
             timeout = streams.timer().after(LONGEST_STREAM, this::giveUp);
             opened.send(LeaseMessages.renew(id));
-            opened.request(1);
+            opened.fetch(Long.MAX_VALUE);
         } catch (IllegalStateException closed) {
             result.completeExceptionally(closed);
         }
@@ -66,9 +66,9 @@ final class SingleRenewal implements GrpcStream.Listener {
 
     @Override
     public void received(byte[] message) {
-        GrpcStream open = requireNonNull(stream, "a message is requested after the stream was opened");
+        GrpcStream open = requireNonNull(stream, "a message is fetched after the stream was opened");
         open.finish();
-        open.request(1); // Until the end.
+
         try {
             Renewal answer = LeaseMessages.renewal(message);
             if (answer.isAlive()) {

@@ -1,12 +1,12 @@
 package dev.pinwheel.etcd.internal.v3.lock;
 
 import dev.pinwheel.etcd.Bytes;
-import dev.pinwheel.etcd.RefusedException;
 import dev.pinwheel.etcd.RefusedException.Reason;
+import dev.pinwheel.etcd.internal.engine.Futures;
 import dev.pinwheel.etcd.internal.engine.Timer;
 import dev.pinwheel.etcd.internal.stream.SerialExecutor;
+import dev.pinwheel.etcd.internal.v3.Refusals;
 import dev.pinwheel.etcd.internal.v3.lease.KeptLease;
-import dev.pinwheel.etcd.internal.v3.lease.KeptLeases;
 import dev.pinwheel.etcd.internal.v3.lease.Retries;
 import dev.pinwheel.etcd.v3.kv.Txn;
 import java.time.Duration;
@@ -65,7 +65,7 @@ final class Acquisition {
             Queues queues, LockQueue queue, Bytes value, Duration ttl, Optional<Duration> atMost) {
         Acquisition acquisition = new Acquisition(queues, queue, value, ttl);
         CompletableFuture<Optional<Holding>> result = acquisition.result;
-        var unused = result.whenComplete((held, failure) -> {
+        Futures.whenDone(result, (held, failure) -> {
             if (result.isCancelled()) {
                 acquisition.steps.execute(acquisition::leave);
             }
@@ -78,8 +78,8 @@ final class Acquisition {
     }
 
     private void limit(Duration atMost) {
-        timeLimit = queues.services()
-                .lease()
+        timeLimit = queues.calls()
+                .engine()
                 .timer()
                 .after(
                         atMost,
@@ -94,19 +94,22 @@ final class Acquisition {
     }
 
     private void begin() {
-        CompletableFuture<KeptLease> grant = queues.services().lease().leases().grant(queues.requests(), ttl);
+        CompletableFuture<KeptLease> grant = queues.leases().grant(queues.calls(), ttl);
         request = grant;
-        var unused = grant.whenComplete((granted, failure) -> steps.execute(() -> {
-            if (failure != null) {
-                goOnAfter(failure, this::beginUnlessDone);
-            } else if (result.isDone()) {
-                queues.services().lease().leases().discard(granted);
-            } else {
-                lease = granted;
-                var unusedToo = granted.loss().thenRun(() -> steps.execute(() -> ifCurrent(granted, this::beginAgain)));
-                enter(granted);
-            }
-        }));
+        Futures.whenDone(
+                grant,
+                (granted, failure) -> steps.execute(() -> {
+                    if (failure != null) {
+                        goOnAfter(failure, this::beginUnlessDone);
+                    } else if (result.isDone()) {
+                        queues.leases().discard(granted);
+                    } else {
+                        lease = granted;
+                        Futures.onSuccess(
+                                granted.loss(), done -> steps.execute(() -> ifCurrent(granted, this::beginAgain)));
+                        enter(granted);
+                    }
+                }));
     }
 
     private void beginUnlessDone() {
@@ -143,21 +146,23 @@ final class Acquisition {
     private void send(KeptLease contender, Txn txn, Runnable again, Function<Txn.Result, Place> reader) {
         CompletableFuture<Txn.Result> sent = queues.commit(txn);
         request = sent;
-        var unused = sent.whenComplete((found, failure) -> steps.execute(() -> ifCurrent(contender, () -> {
-            if (failure == null) {
-                retries.succeeded();
-                arrived(contender, reader.apply(found));
-            } else if (isRefusal(failure, Reason.LEASE_NOT_FOUND)) {
-                beginAgain();
-            } else {
-                goOnAfter(failure, () -> ifCurrent(contender, again));
-            }
-        })));
+        Futures.whenDone(
+                sent,
+                (found, failure) -> steps.execute(() -> ifCurrent(contender, () -> {
+                    if (failure == null) {
+                        retries.succeeded();
+                        arrived(contender, reader.apply(found));
+                    } else if (Refusals.is(failure, Reason.LEASE_NOT_FOUND)) {
+                        beginAgain();
+                    } else {
+                        goOnAfter(failure, () -> ifCurrent(contender, again));
+                    }
+                })));
     }
 
     /** Waits until an outage is over, or a full disk has space again: a contender waits as long as it takes. */
     private void goOnAfter(Throwable failure, Runnable step) {
-        boolean canPass = queues.requests().isOutage(failure) || isRefusal(failure, Reason.OUT_OF_SPACE);
+        boolean canPass = queues.calls().isOutage(failure) || Refusals.is(failure, Reason.OUT_OF_SPACE);
         if (isTimeUp || !canPass) {
             fail(failure);
             return;
@@ -166,18 +171,14 @@ final class Acquisition {
         stepAfter(retries.pauseAfter(failure), step);
     }
 
-    private static boolean isRefusal(Throwable failure, Reason reason) {
-        return failure instanceof RefusedException refused && refused.reason() == reason;
-    }
-
     private void stepAfter(Duration pause, Runnable step) {
-        KeptLeases leases = queues.services().lease().leases();
-        next = leases.after(
-                pause,
-                () -> steps.execute(() -> {
-                    obstacle = null;
-                    step.run();
-                }));
+        next = queues.leases()
+                .after(
+                        pause,
+                        () -> steps.execute(() -> {
+                            obstacle = null;
+                            step.run();
+                        }));
     }
 
     private void ifCurrent(KeptLease contender, Runnable step) {
@@ -225,7 +226,7 @@ final class Acquisition {
     }
 
     private void whenDeleted(CompletableFuture<Void> deletion, KeptLease contender, Runnable then) {
-        var unused = deletion.thenRun(() -> steps.execute(() -> ifCurrent(contender, then)));
+        Futures.onSuccess(deletion, done -> steps.execute(() -> ifCurrent(contender, then)));
     }
 
     private void hold(KeptLease contender) {
@@ -254,11 +255,7 @@ final class Acquisition {
         if (left == null) {
             last.run();
         } else {
-            var unused = queues.services()
-                    .lease()
-                    .leases()
-                    .end(left, queues.requests())
-                    .thenRun(last);
+            Futures.onSuccess(queues.leases().end(left, queues.calls()), done -> last.run());
         }
     }
 
@@ -267,7 +264,7 @@ final class Acquisition {
         KeptLease left = lease;
         stop();
         if (left != null) {
-            queues.services().lease().leases().discard(left);
+            queues.leases().discard(left);
         }
     }
 

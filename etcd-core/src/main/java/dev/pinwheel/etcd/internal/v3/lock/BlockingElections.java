@@ -1,12 +1,10 @@
 package dev.pinwheel.etcd.internal.v3.lock;
 
-import dev.pinwheel.etcd.Bytes;
 import dev.pinwheel.etcd.CallCancelledException;
 import dev.pinwheel.etcd.LockLostException;
 import dev.pinwheel.etcd.Outcome;
 import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.v3.lease.Ttl;
-import dev.pinwheel.etcd.internal.v3.lease.Waiting;
 import dev.pinwheel.etcd.v3.kv.Get;
 import dev.pinwheel.etcd.v3.kv.KeyValue;
 import dev.pinwheel.etcd.v3.lock.Elections;
@@ -16,69 +14,48 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** The blocking API for elections. Thread-safe. */
-public final class BlockingElections implements Elections {
-    private final Calls calls;
-    private final Queues queues;
-    private final Duration ttl;
+public record BlockingElections(Queues queues, Duration ttl) implements Elections {
 
     /** Uses these calls for each step. */
     public BlockingElections(LockServices services, Calls calls, String namespace) {
-        this(calls, Queues.of(services, calls, namespace), Ttl.USUAL);
-    }
-
-    private BlockingElections(Calls calls, Queues queues, Duration ttl) {
-        this.calls = calls;
-        this.queues = queues;
-        this.ttl = ttl;
+        this(Queues.of(services, calls, namespace), Ttl.USUAL);
     }
 
     @Override
     public Elections withTtl(Duration other) {
-        return new BlockingElections(calls, queues, Ttl.require(other));
+        return new BlockingElections(queues, Ttl.require(other));
     }
 
     @Override
     public Leadership campaign(String election, String candidate) {
-        return campaign(queue(election), candidate);
-    }
-
-    private HeldLeadership campaign(LockQueue queue, String candidate) {
-        Holding holding = Waiting.result(
-                        "the campaign for the " + queue,
-                        queues.enter(queue, Bytes.utf8(candidate), ttl, Optional.empty()))
-                .orElseThrow();
-        return new HeldLeadership(new HeldLock(queues, holding, new Throwable("acquired here")));
-    }
-
-    static LockQueue queue(String election) {
-        return new LockQueue(LockQueue.Kind.ELECTION, election);
+        return queues.calls().await(queues.campaign(election, candidate, ttl));
     }
 
     @Override
     public Optional<String> leader(String election) {
-        LockQueue queue = queue(election);
-        Get.Result oldest = calls.await(queues.operations().get(queue.oldest()));
+        LockQueue queue = LockQueue.election(election);
+        Get.Result oldest = queues.calls().await(queues.operations().get(queue.oldest()));
         boolean isData =
                 oldest.first().filter(entry -> !queue.isContender(entry)).isPresent();
-        Get.Result found =
-                isData ? calls.await(queues.operations().get(queue.oldest().limit(LockQueue.MOST_DATA))) : oldest;
+        Get.Result found = isData
+                ? queues.calls().await(queues.operations().get(queue.oldest().limit(LockQueue.MOST_DATA)))
+                : oldest;
         return found.entries().stream().filter(queue::isContender).findFirst().map(KeyValue::value);
     }
 
     @Override
     public void lead(String election, String candidate, Job job) {
-        LockQueue queue = queue(election);
-        HeldLeadership leadership = campaign(queue, candidate);
-        while (!isCompleted(leadership, job)) {
-            leadership = campaign(queue, candidate);
-        }
+        HeldLeadership leadership;
+        do {
+            leadership = (HeldLeadership) campaign(election, candidate);
+        } while (!isCompleted(leadership, job));
     }
 
     /** Runs the job. Returns false if the leadership was lost, whatever the job has done then. */
     private static boolean isCompleted(HeldLeadership leadership, Job job) {
         Throwable thrown = null;
         try {
-            var unused = JobThread.run(leadership.lock(), () -> {
+            JobThread.run(leadership.lock(), () -> {
                 job.run(leadership);
                 return true;
             });
@@ -124,6 +101,6 @@ public final class BlockingElections implements Elections {
 
     @Override
     public Observation observe(String election, Consumer<Optional<String>> listener) {
-        return LeaderObservation.start(queues, calls, queue(election), listener);
+        return LeaderObservation.start(queues, queues.calls(), LockQueue.election(election), listener);
     }
 }

@@ -1,44 +1,31 @@
 package dev.pinwheel.etcd.internal.v3.lock;
 
-import dev.pinwheel.etcd.Bytes;
 import dev.pinwheel.etcd.CallCancelledException;
 import dev.pinwheel.etcd.LockLostException;
 import dev.pinwheel.etcd.Outcome;
 import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.v3.lease.Ttl;
-import dev.pinwheel.etcd.internal.v3.lease.Waiting;
 import dev.pinwheel.etcd.v3.lock.Lock;
 import dev.pinwheel.etcd.v3.lock.Locks;
 import java.time.Duration;
 import java.util.Optional;
 
 /** The blocking API for locks. Thread-safe. */
-public final class BlockingLocks implements Locks {
-    static final Bytes NO_VALUE = Bytes.utf8("");
-
-    private final Calls calls;
-    private final Queues queues;
-    private final Duration ttl;
+public record BlockingLocks(Queues queues, Duration ttl) implements Locks {
 
     /** Uses these calls for each step. */
     public BlockingLocks(LockServices services, Calls calls, String namespace) {
-        this(calls, Queues.of(services, calls, namespace), Ttl.USUAL);
-    }
-
-    private BlockingLocks(Calls calls, Queues queues, Duration ttl) {
-        this.calls = calls;
-        this.queues = queues;
-        this.ttl = ttl;
+        this(Queues.of(services, calls, namespace), Ttl.USUAL);
     }
 
     @Override
     public Locks withTtl(Duration other) {
-        return new BlockingLocks(calls, queues, Ttl.require(other));
+        return new BlockingLocks(queues, Ttl.require(other));
     }
 
     @Override
     public Lock acquire(String name) {
-        return enter(new LockQueue(LockQueue.Kind.LOCK, name), Optional.empty()).orElseThrow();
+        return queues.calls().await(queues.acquire(name, ttl));
     }
 
     @Override
@@ -46,24 +33,20 @@ public final class BlockingLocks implements Locks {
         if (atMost.isNegative()) {
             throw new IllegalArgumentException("atMost is " + atMost + "; give zero to try once, or a time to wait");
         }
-        LockQueue queue = new LockQueue(LockQueue.Kind.LOCK, name);
+        LockQueue queue = LockQueue.lock(name);
         if (atMost.isZero() && isTaken(queue)) {
             return Optional.empty();
         }
-        return enter(queue, Optional.of(atMost)).map(lock -> lock);
+        return queues.calls().await(queues.enter(queue, "", ttl, Optional.of(atMost), held -> held.map(lock -> lock)));
     }
 
     /** A read is enough to see that others hold the lock. To enter the queue and leave it again takes three writes. */
     private boolean isTaken(LockQueue queue) {
-        return calls.await(queues.operations().get(queue.oldest()))
+        return queues.calls()
+                .await(queues.operations().get(queue.oldest()))
                 .first()
                 .filter(queue::isContender)
                 .isPresent();
-    }
-
-    private Optional<HeldLock> enter(LockQueue queue, Optional<Duration> atMost) {
-        return Waiting.result("the wait for the " + queue, queues.enter(queue, NO_VALUE, ttl, atMost))
-                .map(holding -> new HeldLock(queues, holding, new Throwable("acquired here")));
     }
 
     @Override
@@ -71,13 +54,13 @@ public final class BlockingLocks implements Locks {
         try {
             return runWhileHeld(name, job);
         } catch (InterruptedException interrupted) {
-            var unused = Thread.interrupted(); // The exception replaces the flag, as it does in the JDK.
+            Thread.interrupted(); // The exception replaces the flag, as it does in the JDK.
             throw interrupted;
         }
     }
 
     private <T> T runWhileHeld(String name, Job<T> job) throws InterruptedException {
-        try (HeldLock lock = acquireForJob(new LockQueue(LockQueue.Kind.LOCK, name))) {
+        try (HeldLock lock = acquireForJob(name)) {
             T result;
             try {
                 result = JobThread.run(lock, () -> job.run(lock));
@@ -96,9 +79,9 @@ public final class BlockingLocks implements Locks {
         }
     }
 
-    private HeldLock acquireForJob(LockQueue queue) throws InterruptedException {
+    private HeldLock acquireForJob(String name) throws InterruptedException {
         try {
-            return enter(queue, Optional.empty()).orElseThrow();
+            return (HeldLock) acquire(name);
         } catch (CallCancelledException cancelled) {
             if (Thread.interrupted()) {
                 InterruptedException interrupted = new InterruptedException(cancelled.getMessage());

@@ -3,14 +3,14 @@ package dev.pinwheel.etcd.internal.v3.lock;
 import dev.pinwheel.etcd.Bytes;
 import dev.pinwheel.etcd.LockLostException;
 import dev.pinwheel.etcd.Outcome;
+import dev.pinwheel.etcd.internal.engine.BackgroundWork;
+import dev.pinwheel.etcd.internal.engine.Steps;
 import dev.pinwheel.etcd.internal.engine.UnclosedResources;
 import dev.pinwheel.etcd.internal.v3.kv.Guard;
 import dev.pinwheel.etcd.internal.v3.lease.LeaseServices;
 import dev.pinwheel.etcd.internal.v3.lease.LossActions;
-import dev.pinwheel.etcd.internal.v3.lease.Waiting;
 import dev.pinwheel.etcd.v3.kv.Txn;
 import dev.pinwheel.etcd.v3.lock.Lock;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /** A lock as the application has it. Thread-safe. */
@@ -87,8 +87,9 @@ final class HeldLock implements Lock, Guard {
     /** Writes the value that others can read. */
     void write(Bytes value) {
         Txn write = holding.queue().write(holding.lease().id(), fencingToken(), value);
-        if (!Waiting.result("the write to the " + holding.queue(), queues.commit(write), Outcome.UNKNOWN)
-                .succeeded()) {
+        String what = "the write to the " + holding.queue();
+        Steps<Txn.Result> commit = BackgroundWork.of(what, () -> queues.commit(write), Outcome.UNKNOWN);
+        if (!queues.calls().await(commit).succeeded()) {
             throw lost(Outcome.NOT_APPLIED);
         }
     }
@@ -100,9 +101,7 @@ final class HeldLock implements Lock, Guard {
         }
         tracking.closed();
         actions.close();
-        CompletableFuture<Boolean> released = queues.release(holding);
-        Waiting.untilDone(released);
-        if (!released.join() && !isLossReported) {
+        if (!queues.release(holding).join() && !isLossReported) {
             throw new LockLostException(
                     "the " + holding.queue() + " was lost before it was closed, so another process may have worked at"
                             + " the same time: " + holding.loss().getNow(KEY_MISSING),

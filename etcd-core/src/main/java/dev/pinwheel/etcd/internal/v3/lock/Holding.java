@@ -1,5 +1,6 @@
 package dev.pinwheel.etcd.internal.v3.lock;
 
+import dev.pinwheel.etcd.internal.engine.Futures;
 import dev.pinwheel.etcd.internal.v3.lease.KeptLease;
 import java.util.concurrent.CompletableFuture;
 
@@ -19,8 +20,8 @@ record Holding(
 
     static Holding of(LockQueue queue, KeptLease lease, long token, CompletableFuture<Void> keyDeletion) {
         CompletableFuture<String> loss = new CompletableFuture<>();
-        var unused = lease.loss().thenAccept(loss::complete);
-        var unusedToo = keyDeletion.thenRun(() -> loss.complete("its key was deleted"));
+        Futures.onSuccess(lease.loss(), loss::complete);
+        Futures.onSuccess(keyDeletion, done -> loss.complete("its key was deleted"));
         return new Holding(queue, lease, token, keyDeletion, loss);
     }
 

@@ -1,5 +1,6 @@
 package dev.pinwheel.etcd.internal.v3.lock;
 
+import dev.pinwheel.etcd.internal.engine.Futures;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
@@ -17,7 +18,7 @@ final class JobThread {
         Thread thread = new Thread(task, "etcd-job");
         thread.setDaemon(true);
         thread.start();
-        var unused = lock.holding().loss().thenRun(thread::interrupt);
+        Futures.onSuccess(lock.holding().loss(), done -> thread.interrupt());
         boolean isInterrupted = false;
         try {
             while (true) {

@@ -1,6 +1,7 @@
 package dev.pinwheel.etcd.internal.v3.lock;
 
 import dev.pinwheel.etcd.internal.engine.Calls;
+import dev.pinwheel.etcd.internal.engine.Futures;
 import dev.pinwheel.etcd.internal.engine.Timer;
 import dev.pinwheel.etcd.internal.stream.Source;
 import dev.pinwheel.etcd.internal.v3.kv.KvOperations;
@@ -51,7 +52,7 @@ final class KeyDeletion implements Source.Listener<WatchEvent> {
         WatchOptions options = WatchOptions.after(revision).withoutPuts();
         Source watch = services.watches().open(operations.watched(KeyRange.key(key), calls), options, this);
         watch.request(1);
-        var unused = deleted.whenComplete((done, cancelled) -> watch.cancel());
+        Futures.whenDone(deleted, (done, cancelled) -> watch.cancel());
     }
 
     @Override
@@ -63,7 +64,7 @@ final class KeyDeletion implements Source.Listener<WatchEvent> {
     public void ended(Supplier<RuntimeException> reason) {
         if (!deleted.isDone()) {
             Timer timer = services.lease().timer();
-            var unused = timer.after(PAUSE, this::read);
+            timer.after(PAUSE, this::read);
         }
     }
 
@@ -72,7 +73,7 @@ final class KeyDeletion implements Source.Listener<WatchEvent> {
             return;
         }
         try {
-            var unused = calls.start(operations.get(Get.key(key))).whenComplete((found, failure) -> {
+            Futures.whenDone(calls.start(operations.get(Get.key(key))), (found, failure) -> {
                 if (failure != null) {
                     ended(() -> new IllegalStateException(failure));
                 } else if (found.first()

@@ -53,6 +53,14 @@ record LockQueue(Kind kind, String name) {
         return name + "/";
     }
 
+    static LockQueue lock(String name) {
+        return new LockQueue(Kind.LOCK, name);
+    }
+
+    static LockQueue election(String name) {
+        return new LockQueue(Kind.ELECTION, name);
+    }
+
     /** Returns the key of a contender. */
     String keyOf(long leaseId) {
         return prefix() + Long.toHexString(leaseId);

@@ -1,5 +1,6 @@
 package dev.pinwheel.etcd.internal.v3.once;
 
+import dev.pinwheel.etcd.internal.engine.Futures;
 import dev.pinwheel.etcd.internal.engine.Timer;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -26,7 +27,7 @@ final class CurrentWork {
     /** Passes on the end of the work, in a step of the write. */
     <T> void follow(CompletableFuture<T> work, Runnable cancelWork, BiConsumer<T, @Nullable Throwable> whenEnded) {
         begin(work, cancelWork);
-        var unused = work.whenComplete((value, failure) -> end(work, () -> whenEnded.accept(value, failure)));
+        Futures.whenDone(work, (value, failure) -> end(work, () -> whenEnded.accept(value, failure)));
     }
 
     void pause(Timer timer, Duration time, Runnable then) {

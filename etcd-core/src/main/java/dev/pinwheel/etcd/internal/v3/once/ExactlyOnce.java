@@ -1,14 +1,17 @@
 package dev.pinwheel.etcd.internal.v3.once;
 
+import dev.pinwheel.etcd.internal.engine.BackgroundWork;
+import dev.pinwheel.etcd.internal.engine.CallExceptions;
+import dev.pinwheel.etcd.internal.engine.Caller;
 import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.engine.Deadline;
+import dev.pinwheel.etcd.internal.engine.Futures;
+import dev.pinwheel.etcd.internal.engine.Steps;
 import dev.pinwheel.etcd.internal.engine.Timer;
-import dev.pinwheel.etcd.internal.v3.Plan;
 import dev.pinwheel.etcd.internal.v3.kv.GuardKeys;
 import dev.pinwheel.etcd.internal.v3.kv.KvOperations;
 import dev.pinwheel.etcd.internal.v3.kv.OnceWrites;
 import dev.pinwheel.etcd.internal.v3.lease.KeptLeases;
-import dev.pinwheel.etcd.internal.v3.lease.Waiting;
 import dev.pinwheel.etcd.internal.v3.watch.Watches;
 import dev.pinwheel.etcd.v3.kv.Put;
 import dev.pinwheel.etcd.v3.kv.Txn;
@@ -25,7 +28,7 @@ public final class ExactlyOnce implements OnceWrites {
 
     private final Calls calls;
     private final Watches watches;
-    private final Timer timer;
+
     private final GuardKeys guards;
     private final GuardLease lease;
     private final GuardPool pool = new GuardPool();
@@ -38,36 +41,40 @@ public final class ExactlyOnce implements OnceWrites {
     private volatile boolean isClosed;
 
     /** Sends nothing yet. */
-    public ExactlyOnce(KeptLeases leases, Watches watches, Calls calls, Timer timer, GuardKeys guards) {
+    public ExactlyOnce(KeptLeases leases, Watches watches, Calls calls, GuardKeys guards) {
         this.calls = calls;
         this.watches = watches;
-        this.timer = timer;
+
         this.guards = guards;
         this.lease = new GuardLease(leases, calls.within(GRANT), guards.prefix());
     }
 
     @Override
-    public Plan.Work<Txn.Result> commit(KvOperations view, Txn txn, Object subject) {
+    public Steps<Txn.Result> commit(KvOperations view, Txn txn, Object subject) {
         DeletedRanges ranges = new DeletedRanges(guards, view.namespace());
         OnceRequests requests = OnceRequests.of(view, ranges.without(txn), subject);
-        return new OnceWork(this, deadline -> newWrite(requests, deadline), result -> ranges.merge(txn, result));
+        return new OnceWork(
+                this,
+                subject,
+                options -> newWrite(requests, options.deadline(), options.caller()),
+                result -> ranges.merge(txn, result));
     }
 
     @Override
-    public Plan.Work<Txn.Result> join(KvOperations view, Put put) {
+    public Steps<Txn.Result> join(KvOperations view, Put put) {
         OnceRequests requests = OnceRequests.of(view, Txn.when().then(put), put);
-        return new OnceWork(this, deadline -> new JoinedPut(joinedPuts, requests, put, deadline), result -> result);
+        return new OnceWork(this, put, options -> new JoinedPut(joinedPuts, requests, put, options), result -> result);
     }
 
     void requireOpen() {
-        calls.dispatcher().requireOpen();
+
         if (isClosed) {
-            throw new IllegalStateException("the client is closed; build a new one, or close it later");
+            throw CallExceptions.clientClosed();
         }
     }
 
-    OnceWrite newWrite(OnceRequests requests, Optional<Deadline> deadline) {
-        OnceWrite write = new OnceWrite(this, requests, deadline);
+    OnceWrite newWrite(OnceRequests requests, Optional<Deadline> deadline, Optional<Caller> caller) {
+        OnceWrite write = new OnceWrite(this, requests, deadline, caller);
         running.add(write);
         return write;
     }
@@ -81,7 +88,7 @@ public final class ExactlyOnce implements OnceWrites {
     }
 
     Timer timer() {
-        return timer;
+        return calls.engine().timer();
     }
 
     /** The executor that runs what depends on the futures of users. */
@@ -111,18 +118,18 @@ public final class ExactlyOnce implements OnceWrites {
      */
     void givenUp(PendingWrite write) {
         unsettled.add(write);
-        var unused = write.settled().whenComplete((known, unknown) -> unsettled.remove(write));
-    }
-
-    boolean hasUnsettled() {
-        return !unsettled.isEmpty();
+        Futures.whenDone(write.settled(), (known, unknown) -> unsettled.remove(write));
     }
 
     /** Runs {@code start} when all writes are settled whose callers have given up. */
     void whenEarlierAreSettled(Runnable start) {
+        if (unsettled.isEmpty()) {
+            start.run();
+            return;
+        }
         CompletableFuture<?>[] earlier =
                 unsettled.stream().map(PendingWrite::settled).toArray(CompletableFuture[]::new);
-        var unused = CompletableFuture.allOf(earlier).whenComplete((known, unknown) -> start.run());
+        Futures.whenDone(CompletableFuture.allOf(earlier), (known, unknown) -> start.run());
     }
 
     /**
@@ -137,7 +144,8 @@ public final class ExactlyOnce implements OnceWrites {
         running.forEach(write -> write.stop(JoinedPuts.CLOSED));
         CompletableFuture<?>[] ends = running.stream().map(OnceWrite::settled).toArray(CompletableFuture[]::new);
         if (ends.length > 0) {
-            Waiting.untilDone(last.bounded("the end of exactly-once writes", CompletableFuture.allOf(ends)));
+            Futures.awaitEnd(last.startInBackground(
+                    BackgroundWork.bounded("the end of exactly-once writes", () -> CompletableFuture.allOf(ends))));
             running.forEach(OnceWrite::clientClosed);
         }
     }

@@ -1,11 +1,12 @@
 package dev.pinwheel.etcd.internal.v3.once;
 
 import dev.pinwheel.etcd.GapReason;
-import dev.pinwheel.etcd.RefusedException;
 import dev.pinwheel.etcd.RefusedException.Reason;
 import dev.pinwheel.etcd.WatchGapException;
 import dev.pinwheel.etcd.internal.engine.Calls;
+import dev.pinwheel.etcd.internal.engine.Futures;
 import dev.pinwheel.etcd.internal.stream.Source;
+import dev.pinwheel.etcd.internal.v3.Refusals;
 import dev.pinwheel.etcd.internal.v3.kv.KvOperations;
 import dev.pinwheel.etcd.internal.v3.once.Answer.FirstChange;
 import dev.pinwheel.etcd.internal.v3.once.Answer.Plain;
@@ -29,9 +30,9 @@ final class GuardHistory implements Source.Listener<WatchEvent> {
     static CompletableFuture<Reply> read(Calls calls, Watches watches, String guard, long revision) {
         GuardHistory history = new GuardHistory();
         Get known = Get.key(guard).atRevision(revision);
-        var unused = calls.start(OPERATIONS.get(known)).whenComplete((found, failure) -> {
+        Futures.whenDone(calls.start(OPERATIONS.get(known)), (found, failure) -> {
             if (failure != null) {
-                history.end(isCompacted(failure) ? Plain.COMPACTED : Plain.UNANSWERED);
+                history.end(Refusals.is(failure, Reason.COMPACTED) ? Plain.COMPACTED : Plain.UNANSWERED);
             } else if (found.first()
                     .filter(entry -> entry.modRevision() == revision)
                     .isEmpty()) {
@@ -43,14 +44,10 @@ final class GuardHistory implements Source.Listener<WatchEvent> {
         return history.answer;
     }
 
-    private static boolean isCompacted(Throwable failure) {
-        return failure instanceof RefusedException refused && refused.reason() == Reason.COMPACTED;
-    }
-
     private void watch(Calls calls, Watches watches, String guard, long revision) {
         Source watch = watches.open(OPERATIONS.watched(KeyRange.key(guard), calls), WatchOptions.after(revision), this);
         watch.request(1);
-        var unused = answer.whenComplete((done, cancelled) -> watch.cancel());
+        Futures.whenDone(answer, (done, cancelled) -> watch.cancel());
     }
 
     private void end(Answer found) {

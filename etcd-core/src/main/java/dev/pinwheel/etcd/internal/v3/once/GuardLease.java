@@ -2,6 +2,7 @@ package dev.pinwheel.etcd.internal.v3.once;
 
 import dev.pinwheel.etcd.Bytes;
 import dev.pinwheel.etcd.internal.engine.Calls;
+import dev.pinwheel.etcd.internal.engine.Futures;
 import dev.pinwheel.etcd.internal.v3.lease.KeptLease;
 import dev.pinwheel.etcd.internal.v3.lease.KeptLeases;
 import java.time.Duration;
@@ -47,13 +48,7 @@ final class GuardLease {
             }
             CompletableFuture<KeptLease> next = new CompletableFuture<>();
             if (current.compareAndSet(now, next)) {
-                var unused = leases.grant(calls, TTL).whenComplete((lease, failure) -> {
-                    if (failure == null) {
-                        next.complete(lease);
-                    } else {
-                        next.completeExceptionally(failure);
-                    }
-                });
+                Futures.forward(leases.grant(calls, TTL), next);
                 return next;
             }
         }

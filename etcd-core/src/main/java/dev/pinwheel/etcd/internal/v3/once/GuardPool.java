@@ -38,18 +38,6 @@ final class GuardPool {
         write.accept(guard);
     }
 
-    /** Returns a guard that is free now. */
-    Optional<GuardKey> takeFree() {
-        lock.lock();
-        try {
-            Optional<GuardKey> guard = used < MOST_WRITES ? pollAlive() : Optional.empty();
-            used += guard.isPresent() ? 1 : 0;
-            return guard;
-        } finally {
-            lock.unlock();
-        }
-    }
-
     /** Ends a write, and returns its guard unless that was lost. */
     void release(Optional<GuardKey> guard) {
         Consumer<Optional<GuardKey>> next;

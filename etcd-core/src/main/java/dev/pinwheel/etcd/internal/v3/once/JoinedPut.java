@@ -1,7 +1,10 @@
 package dev.pinwheel.etcd.internal.v3.once;
 
 import dev.pinwheel.etcd.Bytes;
+import dev.pinwheel.etcd.internal.engine.CallOptions;
+import dev.pinwheel.etcd.internal.engine.Caller;
 import dev.pinwheel.etcd.internal.engine.Deadline;
+import dev.pinwheel.etcd.internal.engine.Futures;
 import dev.pinwheel.etcd.internal.v3.kv.Guard;
 import dev.pinwheel.etcd.internal.v3.wire.Namespace;
 import dev.pinwheel.etcd.v3.kv.Put;
@@ -9,7 +12,6 @@ import dev.pinwheel.etcd.v3.kv.Txn;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import org.jspecify.annotations.Nullable;
 
 /** A put that may share a transaction with others. */
 final class JoinedPut implements PendingWrite, PutSelection.Candidate {
@@ -22,40 +24,19 @@ final class JoinedPut implements PendingWrite, PutSelection.Candidate {
     private final Put put;
     private final Bytes key;
     private final Scope scope;
-    private final Optional<Deadline> deadline;
+    private final CallOptions options;
     private final TimeLimits limits;
     private final CompletableFuture<Ending> result = new CompletableFuture<>();
     private final CompletableFuture<Boolean> settled = new CompletableFuture<>();
 
-    private volatile @Nullable Thread caller; // That waits for this put, and can send it.
-    private @Nullable OnceWrite toSend; // Only the caller's thread uses it.
-
-    JoinedPut(JoinedPuts queue, OnceRequests requests, Put put, Optional<Deadline> deadline) {
+    JoinedPut(JoinedPuts queue, OnceRequests requests, Put put, CallOptions options) {
         this.queue = queue;
         this.requests = requests;
         this.put = put;
         this.key = requests.view().namespace().outside(put.keyBytes());
         this.scope = new Scope(requests.view().namespace(), requests.view().lock());
-        this.deadline = deadline;
-        this.limits = TimeLimits.of(deadline);
-    }
-
-    @Override
-    public void startOnCaller() {
-        caller = Thread.currentThread();
-        queue.add(this);
-        if (toSend != null) {
-            toSend.startOnCaller();
-        }
-    }
-
-    /** Leaves it to the caller to send a transaction that has only this put. Returns whether this is its thread. */
-    boolean sendOnCaller(OnceWrite transaction) {
-        boolean isCaller = Thread.currentThread().equals(caller);
-        if (isCaller) {
-            toSend = transaction;
-        }
-        return isCaller;
+        this.options = options;
+        this.limits = TimeLimits.of(options.deadline());
     }
 
     @Override
@@ -99,7 +80,11 @@ final class JoinedPut implements PendingWrite, PutSelection.Candidate {
     }
 
     Optional<Deadline> deadline() {
-        return deadline;
+        return options.deadline();
+    }
+
+    Optional<Caller> caller() {
+        return options.caller();
     }
 
     TimeLimits limits() {
@@ -116,13 +101,7 @@ final class JoinedPut implements PendingWrite, PutSelection.Candidate {
 
     /** Its transaction has ended. */
     void ended(OnceWrite transaction, Ending ending, int index) {
-        var unused = transaction.settled().whenComplete((wasApplied, unknown) -> {
-            if (unknown == null) {
-                settled.complete(wasApplied);
-            } else {
-                settled.completeExceptionally(unknown);
-            }
-        });
+        Futures.forward(transaction.settled(), settled);
         result.complete(() -> {
             Txn.Result all = ending.result();
             return new Txn.Result(

@@ -3,7 +3,9 @@ package dev.pinwheel.etcd.internal.v3.once;
 import static java.util.Comparator.comparing;
 
 import dev.pinwheel.etcd.Bytes;
+import dev.pinwheel.etcd.internal.engine.Caller;
 import dev.pinwheel.etcd.internal.engine.Deadline;
+import dev.pinwheel.etcd.internal.engine.Futures;
 import dev.pinwheel.etcd.internal.stream.SerialExecutor;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -74,7 +76,8 @@ final class JoinedPuts {
 
     private void send(List<JoinedPut> puts) {
         JoinedPut first = puts.get(0);
-        OnceWrite write = client.newWrite(first.requestsFor(puts), firstDeadline(puts));
+        Optional<Caller> caller = puts.size() == 1 ? first.caller() : Optional.empty(); // Its interrupt would hit all.
+        OnceWrite write = client.newWrite(first.requestsFor(puts), firstDeadline(puts), caller);
         Transaction transaction = new Transaction(write, puts);
         underWay++;
         for (JoinedPut put : puts) {
@@ -82,10 +85,8 @@ final class JoinedPuts {
             busyKeys.add(put.key());
             sent.put(put, transaction);
         }
-        var unused = write.result().thenAccept(ending -> steps.execute(() -> ended(transaction, ending)));
-        if (puts.size() > 1 || !first.sendOnCaller(write)) {
-            write.start();
-        }
+        Futures.onSuccess(write.result(), ending -> steps.execute(() -> ended(transaction, ending)));
+        write.start();
     }
 
     /** A transaction has to be settled in time for the first of its callers. */

@@ -1,6 +1,6 @@
 package dev.pinwheel.etcd.internal.v3.once;
 
-import dev.pinwheel.etcd.internal.v3.Plan;
+import dev.pinwheel.etcd.internal.engine.Steps;
 import dev.pinwheel.etcd.internal.v3.kv.KvOperations;
 import dev.pinwheel.etcd.internal.v3.once.WriteTask.Applied;
 import dev.pinwheel.etcd.v3.kv.Delete;
@@ -65,14 +65,14 @@ record LostResult(List<Operation> branch, Header header, boolean succeeded) {
     }
 
     /** Returns how to read the result, which takes no call for plain puts. */
-    Plan<Txn.Result> plan(KvOperations view) {
+    Steps<Txn.Result> steps(KvOperations view) {
         List<Get> reads = new ArrayList<>();
         for (int i = 0; i < branch.size(); i++) {
             read(i).ifPresent(reads::add);
         }
         return reads.isEmpty()
-                ? new Plan.Result<>(result(List.of()))
-                : Plan.call(view.read(reads.toArray(Get[]::new)), found -> new Plan.Result<>(result(found.results())));
+                ? Steps.done(result(List.of()))
+                : view.read(reads.toArray(Get[]::new)).map(found -> result(found.results()));
     }
 
     private Optional<Get> read(int index) {

@@ -25,6 +25,7 @@ final class OnceFailures {
     private String cancellation = "";
     private @Nullable EtcdException last;
     private @Nullable RefusedException refusal; // Of the write itself, or of its guard.
+    private boolean isGuardRefused;
 
     /**
      * No failure yet.
@@ -43,6 +44,7 @@ final class OnceFailures {
         if (failure instanceof RefusedException refused
                 && (request == Request.WRITE || request == Request.MAKE_GUARD)) {
             refusal = refused;
+            isGuardRefused = request == Request.MAKE_GUARD;
         }
     }
 
@@ -59,18 +61,18 @@ final class OnceFailures {
         return its;
     }
 
-    /** etcd has refused the write. */
+    /** etcd has refused the write, or its guard. */
     Ending refused() {
-        return failing(refusal);
+        return isGuardRefused ? refusedGuard() : failing(refusal);
     }
 
     /** etcd has refused to make a guard, which the caller's own keys have nothing to do with. */
-    Ending refusedGuard() {
+    private Ending refusedGuard() {
         RefusedException refused = refusal;
         if (refused != null && refused.outcome() == Outcome.UNKNOWN) {
             return refusedLease(refused);
         } else if (refused == null || refused.reason() != Reason.PERMISSION_DENIED) {
-            return refused();
+            return failing(refused);
         }
         String prefix = guards.prefix().utf8();
         String message = refused.getMessage() + "; exactly-once writes also change keys below " + prefix

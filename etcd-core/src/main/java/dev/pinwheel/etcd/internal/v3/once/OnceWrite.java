@@ -1,9 +1,7 @@
 package dev.pinwheel.etcd.internal.v3.once;
 
 import dev.pinwheel.etcd.EtcdException;
-import dev.pinwheel.etcd.RefusedException;
-import dev.pinwheel.etcd.RefusedException.Reason;
-import dev.pinwheel.etcd.internal.engine.ApiCall;
+import dev.pinwheel.etcd.internal.engine.Caller;
 import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.engine.Deadline;
 import dev.pinwheel.etcd.internal.stream.SerialExecutor;
@@ -18,7 +16,6 @@ import dev.pinwheel.etcd.v3.kv.Txn;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 
 /**
@@ -28,6 +25,7 @@ import java.util.function.Consumer;
 final class OnceWrite implements PendingWrite {
     private final ExactlyOnce client;
     private final OnceRequests requests;
+    private final Optional<Caller> caller;
     private final TimeLimits limits;
     private final OnceFailures failures;
     private final WriteGuard guard;
@@ -39,12 +37,15 @@ final class OnceWrite implements PendingWrite {
     // Only the steps use the fields below.
     private WriteState state = WriteState.begin(0);
     private Optional<Txn.Result> answer = Optional.empty(); // The last one to a copy of the write.
+    private boolean isAnswered; // Whether that copy is the one that was applied.
+    private boolean hasBegun;
     private boolean isStopped;
     private boolean isNotSent;
 
-    OnceWrite(ExactlyOnce client, OnceRequests requests, Optional<Deadline> deadline) {
+    OnceWrite(ExactlyOnce client, OnceRequests requests, Optional<Deadline> deadline, Optional<Caller> caller) {
         this.client = client;
         this.requests = requests;
+        this.caller = caller;
         this.limits = TimeLimits.of(deadline);
         this.failures = new OnceFailures(requests.subject(), client.guards(), deadline);
         this.guard = new WriteGuard(client.pool(), client.lease());
@@ -62,31 +63,13 @@ final class OnceWrite implements PendingWrite {
     }
 
     @Override
-    public void startOnCaller() {
-        Optional<GuardKey> free = client.pool().takeFree();
-        if (free.isEmpty()) {
-            start();
-            return;
-        }
-        steps.execute(() -> {
-            state = WriteState.begin(guard.take(free));
-            try {
-                replied(calls(Request.WRITE).await(operation(Request.WRITE)));
-            } catch (EtcdException failure) {
-                replied(Reply.failed(failure));
-            } catch (RuntimeException | Error broken) {
-                broken(broken);
-            }
-        });
-    }
-
-    @Override
     public void start() {
         client.pool().take(taken -> steps.execute(() -> begin(taken)));
     }
 
     private void begin(Optional<GuardKey> taken) {
         if (state.task() instanceof Request) {
+            hasBegun = true;
             state = WriteState.begin(guard.take(taken));
             next();
         } else {
@@ -105,10 +88,7 @@ final class OnceWrite implements PendingWrite {
             } else if (request == Request.MAKE_GUARD && guard.name().isEmpty()) {
                 findLease();
             } else {
-                Calls calls = calls(request).onEngine();
-                CompletableFuture<Reply> call = request == Request.READ_HISTORY
-                        ? GuardHistory.read(calls, client.watches(), guard.name(), state.guard())
-                        : calls.start(operation(request));
+                CompletableFuture<Reply> call = send(request);
                 work.follow(call, () -> call.cancel(true), (reply, failure) -> {
                     if (failure == null) {
                         replied(reply);
@@ -122,18 +102,22 @@ final class OnceWrite implements PendingWrite {
         }
     }
 
-    private Calls calls(Request request) {
-        return limits.calls(client.calls(), request, repetitions.count());
+    /** Only the write runs on its caller's thread: the other requests have to go on when the caller leaves. */
+    private CompletableFuture<Reply> send(Request request) {
+        Calls calls = calls(request);
+        return switch (request) {
+            case MAKE_GUARD -> calls.start(requests.make(guard.name(), guard.leaseId()));
+            case WRITE ->
+                calls.start(options ->
+                        requests.write(guard.name(), state.guard()).start(options.on(Runnable::run, caller)));
+            case FENCE -> calls.start(requests.fence(guard.name(), state.guard()));
+            case DELETE_GUARD -> calls.start(requests.delete(guard.name(), state.guard()));
+            case READ_HISTORY -> GuardHistory.read(calls, client.watches(), guard.name(), state.guard());
+        };
     }
 
-    private ApiCall<Reply> operation(Request request) {
-        return switch (request) {
-            case MAKE_GUARD -> requests.make(guard.name(), guard.leaseId());
-            case WRITE -> requests.write(guard.name(), state.guard());
-            case FENCE -> requests.fence(guard.name(), state.guard());
-            case DELETE_GUARD -> requests.delete(guard.name(), state.guard());
-            case READ_HISTORY -> throw new IllegalArgumentException(request + " takes several calls");
-        };
+    private Calls calls(Request request) {
+        return limits.calls(client.calls().onEngine(), request, repetitions.count());
     }
 
     private void findLease() {
@@ -149,55 +133,41 @@ final class OnceWrite implements PendingWrite {
     }
 
     private void failed(Throwable failure) {
-        Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
-        if (cause instanceof EtcdException known) {
+        if (failure instanceof EtcdException known) {
             replied(Reply.failed(known));
         } else {
-            broken(cause == null ? failure : cause);
+            broken(failure);
         }
     }
 
     private void replied(Reply reply) {
         Request asked = (Request) state.task();
-        reply.failure().ifPresent(failure -> failures.add(asked, failure));
-        if (asked == Request.MAKE_GUARD && isOfLostLease(reply)) {
-            guard.forgetLease();
+        learn(asked, reply);
+        if (state.task() == asked || (asked == Request.DELETE_GUARD && state.task() == Request.FENCE)) {
             pause();
-            return;
-        }
-        if (reply.isNotSent()) {
-            isNotSent = !state.isOpen(); // Like other writes, it does not wait for a cluster that is down.
-            isStopped |= isNotSent;
-            pause();
-            return;
-        }
-        if (asked == Request.WRITE || answer.isEmpty()) {
-            answer = reply.result().or(() -> answer);
-        }
-        if (reply.isRepeated()) {
-            state = state.after(Plain.UNANSWERED);
-        }
-        state = state.after(reply.answer());
-        if (state.task() instanceof Applied applied) {
-            applied(applied, asked == Request.WRITE && reply.answer() instanceof Changed);
-        } else if (state.task() == Request.MAKE_GUARD && asked != Request.MAKE_GUARD) {
-            guard.forgetName();
-            next();
-        } else if (state.task() == asked || (asked == Request.DELETE_GUARD && state.task() == Request.FENCE)) {
-            pause();
-        } else if (state.task() instanceof NotApplied && asked == Request.MAKE_GUARD) {
-            notApplied(failures.refusedGuard());
         } else {
             next();
         }
     }
 
-    /** A restored backup, for example, may not have the lease. */
-    private static boolean isOfLostLease(Reply reply) {
-        return reply.failure()
-                .filter(failure ->
-                        failure instanceof RefusedException refused && refused.reason() == Reason.LEASE_NOT_FOUND)
-                .isPresent();
+    /** Passes a reply on to the state, unless it says nothing about the write. The request is repeated then. */
+    private void learn(Request asked, Reply reply) {
+        reply.failure().ifPresent(failure -> failures.add(asked, failure));
+        if (asked == Request.MAKE_GUARD && reply.isOfLostLease()) {
+            guard.forgetLease();
+        } else if (reply.isNotSent()) {
+            isNotSent = !state.isOpen(); // Like other writes, it does not wait for a cluster that is down.
+            isStopped |= isNotSent;
+        } else {
+            if (asked == Request.WRITE || answer.isEmpty()) {
+                answer = reply.result().or(() -> answer);
+            }
+            isAnswered = asked == Request.WRITE && reply.answer() instanceof Changed;
+            state = (reply.isRepeated() ? state.after(Plain.UNANSWERED) : state).after(reply.answer());
+            if (state.task() == Request.MAKE_GUARD && asked != Request.MAKE_GUARD) {
+                guard.forgetName();
+            }
+        }
     }
 
     /** Waits before a request is repeated, except for the first time. */
@@ -211,33 +181,32 @@ final class OnceWrite implements PendingWrite {
     }
 
     private void end() {
-        if (!(state.task() instanceof NotApplied notApplied)) {
-            release();
-            result.unknown(guard.name());
-        } else if (notApplied.cause() == Cause.CONDITIONS) {
-            Txn.Result unmet = answer.orElseThrow();
-            notApplied(requests.view().lock().map(failures::lockLost).orElseGet(() -> () -> unmet));
-        } else if (notApplied.cause() == Cause.REFUSED) {
-            notApplied(failures.refused());
+        release();
+        if (state.task() instanceof Applied applied) {
+            applied(applied);
+        } else if (state.task() instanceof NotApplied notApplied) {
+            result.notApplied(endingFor(notApplied.cause()));
         } else {
-            notApplied(isNotSent ? failures.notSent() : failures.givenUp(guard.isTaken()));
+            result.unknown(guard.name());
         }
     }
 
-    private void applied(Applied applied, boolean isAnswered) {
+    private void applied(Applied applied) {
         Txn.Result known = answer.orElseThrow();
-        release();
         if (isAnswered) {
             result.applied(known);
         } else {
             LostResult lost = LostResult.of(requests.txn(), known.header(), applied);
-            result.applied(lost, requests.view(), calls(Request.READ_HISTORY).onEngine());
+            result.applied(lost, requests.view(), calls(Request.READ_HISTORY));
         }
     }
 
-    private void notApplied(Ending why) {
-        release();
-        result.notApplied(why);
+    private Ending endingFor(Cause cause) {
+        return switch (cause) {
+            case CONDITIONS -> requests.view().lock().map(failures::lockLost).orElse(answer::orElseThrow);
+            case REFUSED -> failures.refused();
+            case NONE, GIVEN_UP -> isNotSent ? failures.notSent() : failures.givenUp(hasBegun);
+        };
     }
 
     private void broken(Throwable cause) {

@@ -5,9 +5,6 @@ import java.util.concurrent.CompletableFuture;
 /** A write that its caller waits for. Thread-safe. */
 interface PendingWrite {
 
-    /** Starts the write, and sends it on this thread if that is possible at once. This avoids a switch of threads. */
-    void startOnCaller();
-
     /** Starts the write. */
     void start();
 

@@ -4,6 +4,7 @@ import dev.pinwheel.etcd.EtcdException;
 import dev.pinwheel.etcd.Outcome;
 import dev.pinwheel.etcd.RefusedException;
 import dev.pinwheel.etcd.RefusedException.Reason;
+import dev.pinwheel.etcd.internal.v3.Refusals;
 import dev.pinwheel.etcd.v3.kv.Txn;
 import java.util.Optional;
 
@@ -30,6 +31,11 @@ record Reply(Answer answer, boolean isRepeated, Optional<Txn.Result> result, Opt
         return failure instanceof RefusedException refused // The login that the request needs.
                 ? refused(refused, refused.outcome() == Outcome.UNKNOWN)
                 : new Reply(Answer.Plain.UNANSWERED, false, Optional.empty(), Optional.of(failure));
+    }
+
+    /** A restored backup, for example, may not have the lease. */
+    boolean isOfLostLease() {
+        return failure.filter(one -> Refusals.is(one, Reason.LEASE_NOT_FOUND)).isPresent();
     }
 
     /** Whether no copy of the request was received, although no member has answered. */

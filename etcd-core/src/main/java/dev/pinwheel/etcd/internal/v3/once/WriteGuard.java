@@ -27,11 +27,6 @@ final class WriteGuard {
         return given.map(GuardKey::revision).orElse(0L);
     }
 
-    /** Whether the pool has allowed the write to begin. */
-    boolean isTaken() {
-        return isTaken;
-    }
-
     /** Returns the name; empty if the write has yet to choose one. */
     String name() {
         return name;

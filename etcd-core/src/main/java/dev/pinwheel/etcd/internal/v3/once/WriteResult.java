@@ -1,6 +1,7 @@
 package dev.pinwheel.etcd.internal.v3.once;
 
 import dev.pinwheel.etcd.internal.engine.Calls;
+import dev.pinwheel.etcd.internal.engine.Futures;
 import dev.pinwheel.etcd.internal.v3.kv.KvOperations;
 import dev.pinwheel.etcd.v3.kv.Txn;
 import java.util.concurrent.CompletableFuture;
@@ -39,9 +40,9 @@ final class WriteResult {
             forCaller.complete(failures.withoutResult(revision, settled, null));
             return;
         }
-        var unused = lost.plan(view)
-                .start(calls)
-                .whenComplete((read, failure) -> forCaller.complete(
+        Futures.whenDone(
+                calls.startInBackground(lost.steps(view)),
+                (read, failure) -> forCaller.complete(
                         failure == null ? () -> read : failures.withoutResult(revision, settled, failure)));
     }
 

@@ -5,7 +5,6 @@ import dev.pinwheel.etcd.v3.kv.KeyValue;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -65,11 +64,7 @@ final class ChangeListeners {
 
     private void changed() {
         if (!listeners.isEmpty() && changes.getAndIncrement() == 0) {
-            try {
-                callbacks.execute(this::callUntilCurrent);
-            } catch (RejectedExecutionException full) {
-                callUntilCurrent(); // Better on this thread than never: there may be no further change.
-            }
+            callbacks.execute(this::callUntilCurrent);
         }
     }
 

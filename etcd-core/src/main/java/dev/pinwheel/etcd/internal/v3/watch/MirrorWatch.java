@@ -3,13 +3,14 @@ package dev.pinwheel.etcd.internal.v3.watch;
 import dev.pinwheel.etcd.CallCancelledException;
 import dev.pinwheel.etcd.RefusedException;
 import dev.pinwheel.etcd.WatchPosition;
+import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.engine.ClientEvents;
+import dev.pinwheel.etcd.internal.engine.Futures;
 import dev.pinwheel.etcd.internal.engine.Timer;
 import dev.pinwheel.etcd.v3.watch.WatchOptions;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -57,10 +58,10 @@ final class MirrorWatch {
     }
 
     /** Starts, and returns when the copy is complete. */
-    void start() {
+    void start(Calls calls) {
         confirmedAt = System.nanoTime();
         watch.request(Integer.MAX_VALUE);
-        watch.startOnCaller();
+        calls.await(watch.opening());
         confirmAfter(INTERVAL);
     }
 
@@ -98,7 +99,7 @@ final class MirrorWatch {
     }
 
     private void confirmAfter(Duration pause) {
-        var unused = timer.after(pause, () -> {
+        timer.after(pause, () -> {
             if (copy.isOpen()) {
                 confirm();
             }
@@ -111,10 +112,11 @@ final class MirrorWatch {
      */
     private void confirm() {
         long askedAt = System.nanoTime();
-        var unused = reader.start(false)
-                .thenCompose(present -> whenReached(present.position().revision()))
-                .thenRun(() -> confirmedAt = askedAt)
-                .whenComplete((done, failure) -> {
+        Futures.whenDone(
+                reader.start(false)
+                        .thenCompose(present -> whenReached(present.position().revision()))
+                        .thenRun(() -> confirmedAt = askedAt),
+                (done, failure) -> {
                     if (!endIfRefused(failure)) {
                         confirmAfter(INTERVAL.minusNanos(System.nanoTime() - askedAt));
                     }
@@ -122,8 +124,7 @@ final class MirrorWatch {
     }
 
     private boolean endIfRefused(@Nullable Throwable failure) {
-        Throwable reason = failure instanceof CompletionException ? failure.getCause() : failure;
-        if (reason instanceof RefusedException refused && WatchExceptions.isFinal(refused)) {
+        if (failure instanceof RefusedException refused && WatchExceptions.isFinal(refused)) {
             watch.end(refused);
             return true;
         }
@@ -169,7 +170,7 @@ final class MirrorWatch {
     private void askLater(Waiter waiter, Duration pause) {
         Duration longer = pause.multipliedBy(2);
         Duration next = longer.compareTo(LONGEST_PAUSE) < 0 ? longer : LONGEST_PAUSE;
-        var unused = timer.after(pause, () -> ask(waiter, next));
+        timer.after(pause, () -> ask(waiter, next));
     }
 
     /**
@@ -178,7 +179,7 @@ final class MirrorWatch {
      */
     private void compare(Runnable then) {
         LocalCopy.State now = copy.state();
-        var unused = reader.modifiedAfter(now.revision()).whenComplete((found, failure) -> {
+        Futures.whenDone(reader.modifiedAfter(now.revision()), (found, failure) -> {
             if (failure == null
                     && found.entries().isEmpty()
                     && found.count() == now.entries().size()) {

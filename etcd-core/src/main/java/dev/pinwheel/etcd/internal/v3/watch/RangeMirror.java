@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import dev.pinwheel.etcd.Bytes;
 import dev.pinwheel.etcd.WatchPosition;
 import dev.pinwheel.etcd.WatchPosition.ApiVersion;
+import dev.pinwheel.etcd.internal.engine.BackgroundWork;
 import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.engine.ClientEvents;
 import dev.pinwheel.etcd.internal.engine.UnclosedResources;
@@ -13,7 +14,6 @@ import dev.pinwheel.etcd.v3.watch.Mirror;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /** The mirror that users get. Closed by the client if the application forgets to. */
@@ -71,12 +71,8 @@ final class RangeMirror implements Mirror {
             throw new IllegalArgumentException(position + " is not a position of this cluster, " + cluster
                     + ", in the v3 API; give that of a response or an event of this client");
         }
-        CompletableFuture<Void> reached = watch.whenReached(position.revision());
-        try {
-            calls.join("waiting until " + name + " includes " + position, reached);
-        } finally {
-            reached.cancel(false); // It no longer waits if the deadline has passed.
-        }
+        calls.await(BackgroundWork.bounded(
+                "waiting until " + name + " includes " + position, () -> watch.whenReached(position.revision())));
     }
 
     @Override

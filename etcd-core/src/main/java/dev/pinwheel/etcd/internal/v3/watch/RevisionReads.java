@@ -1,6 +1,7 @@
 package dev.pinwheel.etcd.internal.v3.watch;
 
 import dev.pinwheel.etcd.RefusedException;
+import dev.pinwheel.etcd.internal.engine.Futures;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
@@ -19,13 +20,9 @@ final class RevisionReads {
         if (shared != null) {
             return shared.exceptionallyCompose(failure -> afterFailure(failure, reader));
         }
-        var unused = reader.start(false).whenComplete((found, failure) -> {
+        Futures.whenDone(reader.start(false), (found, failure) -> {
             running.set(null);
-            if (failure == null) {
-                mine.complete(found);
-            } else {
-                mine.completeExceptionally(failure);
-            }
+            Futures.complete(mine, found, failure);
         });
         return mine.copy();
     }

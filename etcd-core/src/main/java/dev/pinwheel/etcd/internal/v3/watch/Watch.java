@@ -1,6 +1,8 @@
 package dev.pinwheel.etcd.internal.v3.watch;
 
 import dev.pinwheel.etcd.WatchPosition;
+import dev.pinwheel.etcd.internal.engine.Futures;
+import dev.pinwheel.etcd.internal.engine.Steps;
 import dev.pinwheel.etcd.internal.engine.Timer;
 import dev.pinwheel.etcd.internal.stream.EventSource;
 import dev.pinwheel.etcd.internal.stream.SerialExecutor;
@@ -11,9 +13,7 @@ import dev.pinwheel.etcd.v3.watch.WatchEvent;
 import dev.pinwheel.etcd.v3.watch.WatchOptions;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -64,12 +64,15 @@ final class Watch implements EventSource {
         this.position = state.position();
     }
 
-    /** Starts; if the watch begins with a read, waits for its result on this thread. */
-    void startOnCaller() {
-        Optional<RangeRead> first = state.task() instanceof WatchTask.Read read
-                ? Optional.of(range.reader().await(read.withEntries()))
-                : Optional.empty();
-        begin(() -> first.ifPresentOrElse(found -> advance(state.read(found)), this::act));
+    /** Returns steps that start the watch. If it begins with a read, they end after it, or with its failure. */
+    Steps<EventSource> opening() {
+        Steps<Runnable> first = state.task() instanceof WatchTask.Read read
+                ? range.reader().read(read.withEntries()).map(found -> () -> advance(state.read(found)))
+                : Steps.done(this::act);
+        return first.then(step -> {
+            begin(step);
+            return Steps.done(this);
+        });
     }
 
     @Override
@@ -166,18 +169,20 @@ final class Watch implements EventSource {
                 ? watches.readRevision(range.reader())
                 : range.reader().start(task.withEntries());
         doing(read, () -> read.cancel(true));
-        var unused = read.whenComplete((found, failure) -> ifCurrent(read, () -> {
-            current = null;
-            if (failure == null) {
-                advance(state.read(found));
-            } else {
-                readFailed(failure instanceof CompletionException ? failure.getCause() : failure);
-            }
-        }));
+        Futures.whenDone(
+                read,
+                (found, failure) -> ifCurrent(read, () -> {
+                    current = null;
+                    if (failure == null) {
+                        advance(state.read(found));
+                    } else {
+                        readFailed(failure);
+                    }
+                }));
     }
 
     /** A watch that has begun waits for the cluster as long as it takes. */
-    private void readFailed(@Nullable Throwable failure) {
+    private void readFailed(Throwable failure) {
         if (failure instanceof RuntimeException reason
                 && (WatchExceptions.isFinal(reason) || state.task() instanceof WatchTask.Begin)) {
             end(() -> reason);

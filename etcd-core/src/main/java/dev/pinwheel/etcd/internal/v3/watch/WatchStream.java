@@ -58,7 +58,7 @@ final class WatchStream implements GrpcStream.Listener {
         if (pause.isZero()) {
             open();
         } else {
-            var unused = streams.timer().after(pause, () -> requests.execute(this::open));
+            streams.timer().after(pause, () -> requests.execute(this::open));
         }
     }
 
@@ -71,7 +71,7 @@ final class WatchStream implements GrpcStream.Listener {
         try {
             GrpcStream opened = streams.openWatches(this);
             stream = opened;
-            opened.request(isOwn ? 1 : Long.MAX_VALUE);
+            opened.fetch(isOwn ? 1 : Long.MAX_VALUE);
             opened.send(WatchRequests.progress()); // See isProgressOrdered.
             first.forEach(one -> opened.send(one.request()));
             checkLater();
@@ -129,7 +129,7 @@ final class WatchStream implements GrpcStream.Listener {
     }
 
     private void checkLater() {
-        var unused = streams.timer().after(CHECK_INTERVAL, () -> requests.execute(this::check));
+        streams.timer().after(CHECK_INTERVAL, () -> requests.execute(this::check));
     }
 
     private void check() {
@@ -183,9 +183,7 @@ final class WatchStream implements GrpcStream.Listener {
             } else {
                 members.find(response.id()).ifPresent(one -> pass(response, one, message.length));
             }
-            if (isOwn) {
-                fetchLater();
-            }
+
         } catch (MalformedMessageException malformed) {
             GrpcStream open = stream;
             if (open != null) {
@@ -253,8 +251,12 @@ final class WatchStream implements GrpcStream.Listener {
         }
     }
 
-    /** Fetches the next message when the slow watch has room for it. */
-    private void fetchLater() {
+    /** Fetches the next part when the slow watch has room for it. */
+    @Override
+    public void partRead() {
+        if (!isOwn) {
+            return;
+        }
         List<MemberWatch> created = members.created();
         if (created.isEmpty()) {
             fetch();
@@ -265,7 +267,7 @@ final class WatchStream implements GrpcStream.Listener {
     private void fetch() {
         GrpcStream open = stream;
         if (open != null) {
-            open.request(1);
+            open.fetch(1);
         }
     }
 

@@ -45,8 +45,7 @@ public final class Watches implements AutoCloseable {
     private static final long FIRST_ID = 1L << 32;
 
     private final GrpcStreams streams;
-    private final Calls.Callbacks callbacks;
-    private final RandomGenerator random;
+
     private final UnclosedResources unclosed;
     private final ClientEvents events;
     private final Set<Watch> open = ConcurrentHashMap.newKeySet();
@@ -65,27 +64,19 @@ public final class Watches implements AutoCloseable {
     private volatile boolean isClosed;
 
     /** Opens watches over the streams of a client. */
-    public Watches(
-            GrpcStreams streams,
-            Calls.Callbacks callbacks,
-            RandomGenerator random,
-            UnclosedResources unclosed,
-            ClientEvents events) {
+    public Watches(GrpcStreams streams, UnclosedResources unclosed) {
         this.streams = streams;
-        this.callbacks = callbacks;
-        this.random = random;
+
         this.unclosed = unclosed;
-        this.events = events;
+        this.events = streams.engine().events();
     }
 
     /** Opens a watch whose events a thread waits for. */
-    public Watcher watcher(WatchedRange range, WatchOptions options) {
-        BlockingWatcher<WatchEvent> watcher =
-                new BlockingWatcher<>("a change of " + range, WatchEvent::position, listener -> {
-                    Watch watch = new Watch(this, range, options, listener, () -> {});
-                    watch.startOnCaller();
-                    return watch;
-                });
+    public Watcher watcher(WatchedRange range, WatchOptions options, Calls calls) {
+        BlockingWatcher<WatchEvent> watcher = new BlockingWatcher<>(
+                "a change of " + range,
+                WatchEvent::position,
+                listener -> calls.await(new Watch(this, range, options, listener, () -> {}).opening()));
         return new RangeWatcher(watcher, "the watch of " + range, unclosed);
     }
 
@@ -103,7 +94,7 @@ public final class Watches implements AutoCloseable {
     /** Returns a publisher that opens a watch for each subscriber. */
     public Flow.Publisher<WatchEvent> publisher(WatchedRange range, WatchOptions options) {
         return new EventPublisher<>(
-                callbacks.executor(), listener -> new Watch(this, range, options, listener, () -> {}));
+                streams.engine()::runCallback, listener -> new Watch(this, range, options, listener, () -> {}));
     }
 
     /** Opens a watch that passes its events to a consumer. */
@@ -122,7 +113,7 @@ public final class Watches implements AutoCloseable {
     public Mirror mirror(WatchedRange range, Calls calls) {
         String name = "the mirror of " + range;
         MirrorWatch watch = new MirrorWatch(this, range, name, events);
-        watch.start();
+        watch.start(calls);
         return new RangeMirror(name, watch, calls, events, unclosed);
     }
 
@@ -173,7 +164,7 @@ public final class Watches implements AutoCloseable {
     /** Tries all endpoints without a pause, and only then begins to wait between attempts. */
     Duration pauseBeforeStream() {
         int failed = failures.get();
-        return BackOff.before(failed == 0 ? 0 : 1 + failed / streams.endpoints().size(), random);
+        return BackOff.before(failed == 0 ? 0 : 1 + failed / streams.endpoints().size(), random());
     }
 
     /** A member has responded on a stream. */
@@ -208,7 +199,7 @@ public final class Watches implements AutoCloseable {
     }
 
     RandomGenerator random() {
-        return random;
+        return streams.engine().settings().random();
     }
 
     Timer timer() {

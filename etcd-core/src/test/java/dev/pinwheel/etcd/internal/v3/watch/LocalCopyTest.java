@@ -16,7 +16,6 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -147,16 +146,6 @@ class LocalCopyTest {
         });
         assertThat(seen).containsExactly("b1");
         callbacks.remove().run();
-        assertThat(seen).containsExactly("b1", "a6b1");
-    }
-
-    @Test // E13
-    void fullExecutor_losesNoChange() {
-        listeners(task -> {
-                    throw new RejectedExecutionException("full");
-                })
-                .add(this::see);
-        put("a", 6, true);
         assertThat(seen).containsExactly("b1", "a6b1");
     }
 }

@@ -6,6 +6,7 @@ import dev.pinwheel.etcd.RefusedException;
 import dev.pinwheel.etcd.RefusedException.Reason;
 import dev.pinwheel.etcd.WatchPosition;
 import dev.pinwheel.etcd.WatchPosition.ApiVersion;
+import dev.pinwheel.etcd.internal.engine.Steps;
 import dev.pinwheel.etcd.v3.kv.Get;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -36,7 +37,7 @@ class RevisionReadsTest {
         }
 
         @Override
-        public RangeRead await(boolean withEntries) {
+        public Steps<RangeRead> read(boolean withEntries) {
             throw new UnsupportedOperationException();
         }
     }

@@ -1,6 +1,5 @@
-package dev.pinwheel.etcd.internal.v3.lease;
+package dev.pinwheel.etcd.internal.engine;
 
-import dev.pinwheel.etcd.internal.engine.Timer;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -8,12 +7,12 @@ import java.util.concurrent.ConcurrentHashMap;
 /**
  * The pauses of repeated work. They end early when the client is closed, so that no caller waits for ever. Thread-safe.
  */
-final class Pauses {
+public final class Pauses {
     private final Timer timer;
     private final Set<Pause> open = ConcurrentHashMap.newKeySet();
     private volatile boolean isClosed;
 
-    Pauses(Timer timer) {
+    public Pauses(Timer timer) {
         this.timer = timer;
     }
 
@@ -40,7 +39,7 @@ final class Pauses {
     }
 
     /** Runs the next step after a pause, unless it is cancelled. */
-    Timer.Task after(Duration time, Runnable next) {
+    public Timer.Task after(Duration time, Runnable next) {
         Pause pause = new Pause(next);
         open.add(pause);
         pause.timeout = timer.after(time, pause::end);
@@ -51,7 +50,7 @@ final class Pauses {
     }
 
     /** Ends all pauses. */
-    void close() {
+    public void close() {
         isClosed = true;
         open.forEach(Pause::end);
     }

@@ -1,0 +1,94 @@
+package dev.pinwheel.etcd.internal.engine;
+
+import dev.pinwheel.etcd.CallCancelledException;
+import dev.pinwheel.etcd.DeadlineExceededException;
+import dev.pinwheel.etcd.EtcdException;
+import dev.pinwheel.etcd.Outcome;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * A step that waits for work on the engine's threads, such as the way through the queue of a lock. If the step ends
+ * early, it cancels the work.
+ *
+ * @param what names the work in messages
+ * @param work starts the work
+ * @param take takes over what the work has acquired
+ * @param discard gives it back if the step was cancelled meanwhile. Must not block
+ * @param result makes what the application gets. A later step could not discard it
+ * @param ifInterrupted whether a write may have been applied if an interrupt ends the wait
+ */
+public record BackgroundWork<A, R, T>(
+        String what,
+        Supplier<CompletableFuture<A>> work,
+        Function<A, R> take,
+        Consumer<R> discard,
+        Function<R, T> result,
+        Outcome ifInterrupted)
+        implements Steps<T> {
+
+    /** Returns a step that waits as long as the work takes. */
+    public static <T> Steps<T> of(String what, Supplier<CompletableFuture<T>> work, Outcome ifInterrupted) {
+        return new BackgroundWork<T, T, T>(what, work, value -> value, value -> {}, value -> value, ifInterrupted);
+    }
+
+    /** Returns a step for work that acquires something, which must not be lost. */
+    public static <A, R, T> Steps<T> acquiring(
+            String what,
+            Supplier<CompletableFuture<A>> work,
+            Function<A, R> take,
+            Consumer<R> discard,
+            Function<R, T> result) {
+        return new BackgroundWork<>(what, work, take, discard, result, Outcome.NOT_APPLIED);
+    }
+
+    /** Returns a step that lets the future of the work fail at the deadline. */
+    public static <T> Steps<T> bounded(String what, Supplier<CompletableFuture<T>> work) {
+        return options -> {
+            CompletableFuture<T> started = work.get();
+            options.deadline().ifPresent(until -> {
+                String text = what + " did not end within its deadline of "
+                        + until.allowed().toMillis() + " ms";
+                Runnable fail =
+                        () -> started.completeExceptionally(new DeadlineExceededException(text, Outcome.NOT_APPLIED));
+                Timer.Task late = options.engine().timer().after(until.left(), fail);
+                Futures.whenDone(started, (value, failure) -> late.cancel());
+            });
+            return of(what, () -> started, Outcome.NOT_APPLIED).start(options);
+        };
+    }
+
+    @Override
+    public CompletableFuture<T> start(CallOptions options) {
+        CompletableFuture<A> started = work.get();
+        CallFuture<T> future = new CallFuture<>(() -> started.cancel(true));
+        options.onInterrupt(() -> started.cancel(true));
+        Futures.whenDone(
+                started,
+                (value, failure) -> options.callbacks().execute(() -> {
+                    if (failure != null) {
+                        future.completeExceptionally(exception(failure, options));
+                        return;
+                    }
+                    R acquired = take.apply(value);
+                    if (!future.complete(result.apply(acquired))) {
+                        discard.accept(acquired);
+                    }
+                }));
+        Futures.whenDone(future, (value, failure) -> started.cancel(true)); // For example, after orTimeout.
+        return future;
+    }
+
+    private Throwable exception(Throwable failure, CallOptions options) {
+        if (failure instanceof CancellationException && options.isInterrupted()) {
+            return new CallCancelledException(what + " was cancelled, because " + Caller.INTERRUPTED, ifInterrupted);
+        }
+        if (failure instanceof EtcdException && options.callbacks() instanceof Caller) {
+            failure.setStackTrace(new Throwable().getStackTrace()); // It has to show the application's call.
+        }
+        return failure;
+    }
+}

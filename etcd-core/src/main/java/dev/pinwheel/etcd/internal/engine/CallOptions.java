@@ -1,0 +1,102 @@
+package dev.pinwheel.etcd.internal.engine;
+
+import dev.pinwheel.etcd.internal.failover.EndpointRing;
+import dev.pinwheel.etcd.internal.failover.Rings;
+import java.net.URI;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+
+/**
+ * How the calls of one operation run: where, for how long, and on which threads.
+ *
+ * @param rings the endpoints to try, which also learn from the calls
+ * @param responseTimeout of each attempt; zero for none (F11)
+ * @param deadline of all calls together
+ * @param callbacks reads the responses, and completes the futures
+ * @param caller the thread that waits for the operation, if it also runs the exchanges
+ */
+public record CallOptions(
+        Engine engine,
+        Purpose purpose,
+        Rings rings,
+        Duration responseTimeout,
+        Optional<Deadline> deadline,
+        Executor callbacks,
+        Optional<Caller> caller) {
+
+    /** Decides which services of the engine a call gets. */
+    public enum Purpose {
+        /** For the client's endpoints: with a permit, credentials and the endpoint monitor. */
+        CLUSTER,
+        /** For given members: with a permit and credentials. */
+        MEMBERS,
+        /** For a server that may not belong to the cluster: with a permit (F10). */
+        ANY_SERVER,
+        /** Without a permit, because the calls that wait for the login may hold all of them. */
+        LOGIN,
+        /** Without a permit, and without reports of its failures. */
+        PROBE
+    }
+
+    /** Returns the options of the application's calls, without a deadline. */
+    public static CallOptions of(Engine engine) {
+        return new CallOptions(
+                engine,
+                Purpose.CLUSTER,
+                engine.rings(),
+                engine.settings().responseTimeout(),
+                Optional.empty(),
+                engine::runCallback,
+                Optional.empty());
+    }
+
+    /** Returns a copy for one endpoint, without credentials. Its calls never change the client's ring. */
+    public CallOptions at(URI endpoint) {
+        return to(Purpose.ANY_SERVER, new Rings(EndpointRing.of(endpoint)));
+    }
+
+    CallOptions to(Purpose other, Rings endpoints) {
+        return new CallOptions(engine, other, endpoints, responseTimeout, deadline, callbacks, caller);
+    }
+
+    /** Returns a copy with another deadline. */
+    public CallOptions until(Optional<Deadline> other) {
+        return new CallOptions(engine, purpose, rings, responseTimeout, other, callbacks, caller);
+    }
+
+    CallOptions withoutResponseTimeout() {
+        return new CallOptions(engine, purpose, rings, Duration.ZERO, deadline, callbacks, caller);
+    }
+
+    /** Returns a copy with other threads for the futures and the exchanges. */
+    public CallOptions on(Executor forFutures, Optional<Caller> forExchanges) {
+        return new CallOptions(engine, purpose, rings, responseTimeout, deadline, forFutures, forExchanges);
+    }
+
+    /** Whether a thread waits for the operation, and was interrupted. */
+    public boolean isInterrupted() {
+        return callbacks instanceof Caller waiting && waiting.isInterrupted();
+    }
+
+    /** Sets how an interrupt ends the step that has just begun, if a thread waits for the operation. */
+    public void onInterrupt(Runnable end) {
+        if (callbacks instanceof Caller waiting) {
+            waiting.onInterrupt(end);
+        }
+    }
+
+    Authorization authorization() {
+        boolean isTrusted = purpose == Purpose.CLUSTER || purpose == Purpose.MEMBERS;
+        return isTrusted ? engine.shared().authorization() : Authorization.NONE;
+    }
+
+    Optional<EndpointMonitor> monitor() {
+        return purpose == Purpose.CLUSTER ? Optional.of(engine.monitor()) : Optional.empty();
+    }
+
+    /** Whether the engine makes the call for itself. */
+    boolean isInternal() {
+        return purpose == Purpose.LOGIN || purpose == Purpose.PROBE;
+    }
+}

@@ -1,0 +1,135 @@
+package dev.pinwheel.etcd.internal.engine;
+
+import dev.pinwheel.etcd.EndpointFailure;
+import dev.pinwheel.etcd.Outcome;
+import dev.pinwheel.etcd.internal.failover.BackOff;
+import dev.pinwheel.etcd.internal.failover.EndpointRing;
+import dev.pinwheel.etcd.internal.failover.FailoverCall;
+import dev.pinwheel.etcd.internal.failover.FailoverCall.Reason;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+
+/**
+ * Finds what a {@link Call} does after an attempt without a usable response. {@link FailoverCall} chooses the
+ * endpoints; this class adds the pauses and the logins. For one thread at a time.
+ */
+final class Recovery {
+
+    /** How long to try again while every endpoint says that it has not processed the request (F3). */
+    private static final Duration LONGEST_ELECTION = Duration.ofSeconds(2);
+
+    /** How long to try again while users or roles change, if the call has no deadline (K4). */
+    private static final Duration LONGEST_CHANGES = Duration.ofSeconds(30);
+
+    private static final Duration ELECTION_PAUSE = Duration.ofMillis(100);
+    private static final int MOST_LOGINS = 2;
+    private static final int LONGEST_PAUSE = 4; // As after so many failures: up to 0.2 s.
+
+    /** What the call does next. */
+    sealed interface Next {
+        /** Makes another attempt. */
+        record Retry(FailoverCall failover) implements Next {}
+
+        /** Waits for the next decision. If the call has to end meanwhile, it ends as {@code failed}. */
+        record Pause(FailoverCall failed, CompletableFuture<Next> then) implements Next {}
+
+        /** Gives up, and changes the ring. */
+        record End(CallResult result, FailoverCall failed, UnaryOperator<EndpointRing> change) implements Next {}
+    }
+
+    private final CallOptions options;
+    private final Request request;
+    private final long startedAt;
+    private int logins;
+    private int changes; // Of users or roles, which have stopped an attempt.
+    private boolean hasBegunAgain;
+
+    Recovery(CallOptions options, Request request, long startedAt) {
+        this.options = options;
+        this.request = request;
+        this.startedAt = startedAt;
+    }
+
+    Next afterFailure(FailoverCall failed) {
+        Optional<Reason> reason = failed.giveUp();
+        if (reason.isEmpty()) {
+            return new Next.Retry(failed);
+        }
+        boolean isExhausted = reason.get() == Reason.EXHAUSTED;
+        if (isExhausted && failed.isConnectionReplaced() && !hasBegunAgain) {
+            hasBegunAgain = true;
+            return beginAgain();
+        }
+        boolean isElection = options.monitor().isPresent() && isWithin(LONGEST_ELECTION) && failed.isUnprocessed();
+        return isExhausted && isElection
+                ? pause(failed, ELECTION_PAUSE, this::beginAgain)
+                : giveUp(failed, reason.get());
+    }
+
+    /** Reads try the next endpoint. Only if no endpoint responds as etcd, an invalid response is the result (F8). */
+    Next afterInvalidResponse(FailoverCall failover, InvalidResponse invalid) {
+        EndpointFailure failure = new EndpointFailure.Invalid(failover.endpoint(), "answered with " + invalid.fault());
+        FailoverCall failed = failover.failed(failure, false);
+        if (request.kind().isRepeatable() && failed.untried() > 0) {
+            return new Next.Retry(failed);
+        }
+        return failed.failures().stream().allMatch(EndpointFailure.Invalid.class::isInstance)
+                ? new Next.End(invalid, failed, failover.changeAfterInvalidResponse())
+                : giveUp(failed, failed.giveUp().orElse(Reason.EXHAUSTED));
+    }
+
+    /** Logs in and tries the same endpoint again. Empty if the refusal is the result of the call. */
+    Optional<Next> afterRefusedToken(FailoverCall failover, RefusedToken refused, String token) {
+        boolean canLogIn = options.authorization().isRenewable(); // Not if the user has only a certificate.
+        if (refused.isOutdated() && (options.deadline().isPresent() || isWithin(LONGEST_CHANGES))) {
+            return Optional.of(pause(
+                    failedFor(failover, "users or roles were changing"),
+                    BackOff.before(Math.min(++changes, LONGEST_PAUSE), ThreadLocalRandom.current()),
+                    () -> canLogIn ? logIn(failover, token) : new Next.Retry(failover)));
+        }
+        return canLogIn && ++logins <= MOST_LOGINS ? Optional.of(logIn(failover, token)) : Optional.empty();
+    }
+
+    private Next logIn(FailoverCall failover, String refused) {
+        CompletableFuture<Next> then = options.authorization()
+                .renew(refused, options)
+                .thenApply(
+                        failure -> failure.isEmpty() ? new Next.Retry(failover) : loginFailed(failover, failure.get()));
+        return new Next.Pause(failedFor(failover, "the server wanted a login, which has not ended"), then);
+    }
+
+    /** An earlier attempt may have been applied, whatever the login says. */
+    private Next loginFailed(FailoverCall failover, CallResult failure) {
+        if (failover.outcome() == Outcome.NOT_APPLIED) {
+            return new Next.End(failure, failover, UnaryOperator.identity());
+        }
+        String why = CallExceptions.of(request, failure).getMessage();
+        return giveUp(failedFor(failover, "the server wanted a login, which failed: " + why), Reason.EXHAUSTED);
+    }
+
+    private Next beginAgain() {
+        return new Next.Retry(FailoverCall.on(options.rings().current(), request.kind()));
+    }
+
+    private Next pause(FailoverCall failed, Duration time, Supplier<Next> next) {
+        CompletableFuture<Next> then = new CompletableFuture<>();
+        options.engine().shared().pauses().after(time, () -> then.complete(next.get()));
+        return new Next.Pause(failed, then);
+    }
+
+    private static Next giveUp(FailoverCall failed, Reason reason) {
+        return new Next.End(new CallFailure(failed, reason, "", false), failed, failed.changeAfter(reason));
+    }
+
+    private static FailoverCall failedFor(FailoverCall failover, String description) {
+        return failover.failed(new EndpointFailure.NotProcessed(failover.endpoint(), description), false);
+    }
+
+    private boolean isWithin(Duration limit) {
+        return System.nanoTime() - startedAt < limit.toNanos();
+    }
+}

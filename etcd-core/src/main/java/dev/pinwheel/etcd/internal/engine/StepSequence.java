@@ -1,0 +1,67 @@
+package dev.pinwheel.etcd.internal.engine;
+
+import dev.pinwheel.etcd.EtcdException;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+/** Runs {@link Steps} in a row as one future. The thread that ends a step starts the next one. */
+final class StepSequence<T> {
+
+    /** A step, and what follows its success or its failure. */
+    record Link<A, T>(Steps<A> first, Function<A, Steps<T>> next, Function<EtcdException, Steps<T>> orElse)
+            implements Steps<T> {
+        @Override
+        public CompletableFuture<T> start(CallOptions options) {
+            StepSequence<T> sequence = new StepSequence<>(options);
+            sequence.run(this);
+            return sequence.result;
+        }
+    }
+
+    private final CallOptions options;
+    private final CompletableFuture<T> result = new CallFuture<>(this::beforeCancel, () -> this.running.cancel(true));
+    private volatile CompletableFuture<?> running = result;
+
+    private StepSequence(CallOptions options) {
+        this.options = options;
+    }
+
+    private <A> void run(Link<A, T> link) {
+        Futures.whenDone(start(link.first()), (value, failure) -> {
+            try {
+                if (failure == null) {
+                    goOn(link.next().apply(value));
+                } else if (failure instanceof EtcdException known) {
+                    goOn(link.orElse().apply(known));
+                } else {
+                    result.completeExceptionally(failure);
+                }
+            } catch (RuntimeException | Error thrown) {
+                result.completeExceptionally(thrown);
+            }
+        });
+    }
+
+    private void goOn(Steps<T> rest) {
+        if (rest instanceof Link<?, T> link) {
+            run(link); // Not as a sequence of its own: the ends of thousands of them would overflow the stack.
+        } else {
+            Futures.forward(start(rest), result);
+        }
+    }
+
+    private <A> CompletableFuture<A> start(Steps<A> step) {
+        CompletableFuture<A> started = step.start(options);
+        running = started;
+        if (result.isDone()) {
+            started.cancel(true); // The sequence was cancelled between two steps.
+        }
+        return started;
+    }
+
+    private void beforeCancel() {
+        if (running instanceof CallFuture<?> call) {
+            call.beforeCancel();
+        }
+    }
+}

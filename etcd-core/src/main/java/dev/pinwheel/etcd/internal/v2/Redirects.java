@@ -1,0 +1,98 @@
+package dev.pinwheel.etcd.internal.v2;
+
+import dev.pinwheel.etcd.internal.engine.InvalidResponse;
+import dev.pinwheel.etcd.internal.engine.Response;
+import dev.pinwheel.etcd.internal.engine.Verdict;
+import dev.pinwheel.etcd.internal.failover.Rings;
+import dev.pinwheel.etcd.spi.Headers;
+import dev.pinwheel.etcd.spi.HttpRequest;
+import dev.pinwheel.etcd.spi.ServerText;
+import dev.pinwheel.etcd.spi.support.HttpUris;
+import dev.pinwheel.etcd.v2.RedirectPolicy;
+import java.net.URI;
+import java.util.Locale;
+
+/**
+ * Decides whether and where to follow a redirect (F9).
+ *
+ * @param rings the only servers that may receive the credentials (F10)
+ */
+public record Redirects(RedirectPolicy policy, Rings rings) {
+
+    private static final int MOST = 10;
+
+    static boolean isRedirect(int status) {
+        return (status >= 301 && status <= 303) || keepsMethod(status);
+    }
+
+    private static boolean keepsMethod(int status) {
+        return status == 307 || status == 308;
+    }
+
+    /** Returns the request that follows a redirect, or an invalid response if none may. */
+    Verdict follow(HttpRequest request, int followed, Response response) {
+        String what = "a redirect (" + response.status() + ") ";
+        if (!keepsMethod(response.status()) && !request.method().equals("GET")) {
+            return InvalidResponse.of(response, what + "that would turn " + request.method() + " into GET", null);
+        }
+        String location = response.headers().first("Location").orElse("");
+        if (location.isBlank()) {
+            return InvalidResponse.of(response, what + "without a Location", null);
+        }
+        URI to;
+        try {
+            to = request.uri().resolve(location);
+        } catch (IllegalArgumentException unparsable) {
+            return InvalidResponse.of(
+                    response, what + "to an unusable Location: " + ServerText.printable(location), null);
+        }
+        String fault = objection(what + "to " + ServerText.printable(to.toString()), request.uri(), to, followed);
+        return fault.isEmpty()
+                ? new Verdict.FollowUp(request.toBuilder()
+                        .uri(to)
+                        .headers(headersFor(to, request.headers()))
+                        .build())
+                : InvalidResponse.of(response, fault, null);
+    }
+
+    /** Returns why the redirect must not be followed; empty if it may. */
+    private String objection(String what, URI from, URI to, int followed) {
+        boolean secure = "https".equalsIgnoreCase(to.getScheme());
+        if (HttpUris.host(to).isEmpty() || !(secure || "http".equalsIgnoreCase(to.getScheme()))) {
+            return what + ", which is not an http or https URI";
+        } else if (!secure && "https".equalsIgnoreCase(from.getScheme())) {
+            return what + ", a step down from https to http";
+        } else if (to.getRawUserInfo() != null) {
+            return "a redirect to a URI with user info";
+        } else if (followed >= MOST) {
+            return what + ", the " + (followed + 1) + "th in a row";
+        }
+        try {
+            return policy.follow(from, to, followed + 1) ? "" : what + ", which the redirect policy refuses";
+        } catch (RuntimeException | Error thrown) {
+            return what + ", for which the redirect policy threw " + thrown;
+        }
+    }
+
+    private Headers headersFor(URI to, Headers headers) {
+        if (rings.current().all().stream().anyMatch(endpoint -> isOneOrigin(endpoint, to))) {
+            return headers;
+        }
+        return new Headers(headers.fields().stream()
+                .filter(field -> !field.name().equalsIgnoreCase("Authorization"))
+                .toList());
+    }
+
+    private static boolean isOneOrigin(URI one, URI other) {
+        return one.getScheme().equalsIgnoreCase(other.getScheme())
+                && HttpUris.host(one).equalsIgnoreCase(HttpUris.host(other))
+                && port(one) == port(other);
+    }
+
+    private static int port(URI uri) {
+        if (HttpUris.port(uri) >= 0) {
+            return HttpUris.port(uri);
+        }
+        return uri.getScheme().toLowerCase(Locale.ROOT).equals("https") ? 443 : 80;
+    }
+}

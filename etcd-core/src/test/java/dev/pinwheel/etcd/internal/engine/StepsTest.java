@@ -1,0 +1,47 @@
+package dev.pinwheel.etcd.internal.engine;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.ArrayDeque;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+class StepsTest {
+
+    @SuppressWarnings("NullAway") // These steps make no calls, and only pass the options on.
+    private static <T> CompletableFuture<T> start(Steps<T> steps) {
+        return steps.start(null);
+    }
+
+    private final Queue<CompletableFuture<Integer>> running = new ArrayDeque<>();
+    private final Steps<Integer> step = options -> {
+        CompletableFuture<Integer> started = new CompletableFuture<>();
+        running.add(started);
+        return started;
+    };
+
+    private Steps<Integer> sum(int before, int left) {
+        return left == 0 ? Steps.done(before) : step.then(value -> sum(before + value, left - 1));
+    }
+
+    @Test // As the pages of a large range.
+    void hundredThousandSteps_doNotOverflowTheStack() {
+        CompletableFuture<Integer> result = start(sum(0, 100_000));
+        while (!running.isEmpty()) {
+            running.remove().complete(2);
+        }
+
+        assertThat(result).isCompletedWithValue(200_000);
+    }
+
+    @Test // TC6
+    void cancellation_reachesTheCurrentStepOfNestedSteps() {
+        CompletableFuture<Integer> result = start(sum(0, 3).map(total -> -total));
+        running.remove().complete(1);
+
+        result.thenApply(String::valueOf).cancel(true);
+
+        assertThat(running).singleElement().matches(CompletableFuture::isCancelled);
+    }
+}
