@@ -17,8 +17,9 @@ public interface ClientProvider {
                 .findFirst()
                 .or(() -> ServiceLoader.load(ClientProvider.class).findFirst())
                 .orElseThrow(() -> new IllegalStateException(
-                        "no etcd transport on the path; declare one of dev.pinwheel.etcd:etcd-transport-apache,"
-                                + " etcd-transport-okhttp and etcd-transport-jetty, which brings the engine along"));
+                        "no etcd transport on the path; declare one of dev.pinwheel.etcd:etcd-transport-jdk,"
+                                + " etcd-transport-apache, etcd-transport-okhttp and etcd-transport-jetty,"
+                                + " which brings the engine along"));
     }
 
     /** Returns a new builder for the v2 API with default options. */
