@@ -43,13 +43,24 @@ public record WatchPosition(ApiVersion api, String clusterId, long revision) {
      */
     public WatchPosition {
         requireNonNull(api, "api");
-        if (!clusterId.matches("[0-9a-f]{0,16}")) {
+        if (!isClusterId(clusterId)) {
             throw new IllegalArgumentException("clusterId is \"" + clusterId
                     + "\"; give up to 16 digits in lower-case hexadecimal, or \"\" for any cluster");
         }
         if (revision < 0 || revision > LARGEST) {
             throw new IllegalArgumentException("revision is " + revision + "; give that of a response or an event");
         }
+    }
+
+    // Not a regular expression, because every event of a watch has a position.
+    private static boolean isClusterId(String text) {
+        for (int i = 0; i < text.length(); i++) {
+            char digit = text.charAt(i);
+            if ((digit < '0' || digit > '9') && (digit < 'a' || digit > 'f')) {
+                return false;
+            }
+        }
+        return text.length() <= 16;
     }
 
     /**
