@@ -16,10 +16,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.tools.JavaCompiler;
 import javax.tools.ToolProvider;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Every Java code block of the documentation compiles, if the variables exist that it uses. */
 class CodeBlocksTest {
@@ -112,9 +112,10 @@ class CodeBlocksTest {
         }
     }
 
-    @Test
-    void everyCallInTheTableOfOtherClients_compiles() throws IOException {
-        Matcher calls = LAST_COLUMN.matcher(Files.readString(Path.of("../docs/from-v3-clients.md")));
+    @ParameterizedTest
+    @ValueSource(strings = {"from-v3-clients.md", "from-jetcd.md"})
+    void everyCallInTheTableOfOtherClients_compiles(String page) throws IOException {
+        Matcher calls = LAST_COLUMN.matcher(Files.readString(Path.of("../docs", page)));
         String statements = calls.results().map(call -> call.group(1) + ";\n").collect(Collectors.joining());
 
         StringWriter errors = new StringWriter();
