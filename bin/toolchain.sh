@@ -57,6 +57,7 @@ look_for() {
     dnsmasq) test='PATH=$PATH:/usr/sbin command -v dnsmasq' package=dnsmasq-base purpose='a name server, for the tests of discovery' ;;
     curl) test='command -v curl' package=curl purpose='asks etcd whether it is ready' ;;
     openssl) test='command -v openssl' package=openssl purpose='creates certificates' ;;
+    pandoc) test='command -v pandoc' package=pandoc purpose='converts the guides to HTML' ;;
     esac
 }
 
