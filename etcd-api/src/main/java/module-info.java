@@ -4,8 +4,7 @@ import dev.pinwheel.etcd.spi.TransportFactory;
 /**
  * The public API of Pinwheel, and the SPI that HTTP transports implement.
  *
- * <p>To use it, declare a transport such as {@code etcd-transport-jetty}, which depends on this module and on the
- * engine.
+ * <p>To use it, declare a transport such as {@code etcd-transport-jdk}, which depends on this module and on the engine.
  */
 @SuppressWarnings("module") // The engine, which alone sees the provider, is compiled later.
 module dev.pinwheel.etcd.api {

@@ -18,7 +18,7 @@ import java.util.random.RandomGenerator;
 public interface ClientBuilder<B extends ClientBuilder<B, C>, C extends ClusterClient> {
 
     /**
-     * Sets the endpoints: one or more members of the cluster.
+     * Sets the endpoints: one or more members of the cluster. There is no default.
      *
      * <p>The client shuffles them once, so that many clients with the same configuration spread over the members.
      *
@@ -31,7 +31,7 @@ public interface ClientBuilder<B extends ClientBuilder<B, C>, C extends ClusterC
      */
     B endpoints(String... endpoints);
 
-    /** Sets the endpoints, as {@link #endpoints(String...)} does. */
+    /** Sets the endpoints, as {@link #endpoints(String...)} does. There is no default. */
     B endpoints(List<URI> endpoints);
 
     /**
@@ -48,7 +48,7 @@ public interface ClientBuilder<B extends ClientBuilder<B, C>, C extends ClusterC
         throw new UnsupportedOperationException("this builder does not read environment variables");
     }
 
-    /** Reads the endpoints from DNS when the client is built. */
+    /** Reads the endpoints from DNS when the client is built. By default, the client reads no SRV records. */
     B discover(SrvDiscovery discovery);
 
     /** Sets which endpoint calls prefer after a sync. The default is {@link EndpointSelection#RANDOM}. */
@@ -61,17 +61,23 @@ public interface ClientBuilder<B extends ClientBuilder<B, C>, C extends ClusterC
     B memberEndpoints(MemberEndpoints mapping);
 
     /**
-     * Lets a client with https endpoints take http endpoints from a sync or from DNS. Without this option it skips
-     * them, because it would send its password and all data in clear text.
+     * Lets a client with https endpoints take http endpoints from a sync or from DNS. By default, it skips them,
+     * because it would send its password and all data in clear text.
      */
     B allowHttpEndpoints();
 
-    /** Sets the user and password for a cluster with authentication. The client sends them only to its endpoints. */
+    /**
+     * Sets the user and password for a cluster with authentication. The client sends them only to its endpoints. By
+     * default, the client does not log in.
+     */
     default B credentials(String user, String password) {
         return credentials(new Credentials(user, password));
     }
 
-    /** Sets the credentials for a cluster with authentication. The client sends them only to its endpoints. */
+    /**
+     * Sets the credentials for a cluster with authentication. The client sends them only to its endpoints. By default,
+     * the client does not log in.
+     */
     B credentials(Credentials credentials);
 
     /** Configures https connections. By default the platform's certificate authorities are trusted. */
@@ -193,7 +199,10 @@ public interface ClientBuilder<B extends ClientBuilder<B, C>, C extends ClusterC
      */
     B callbackExecutor(Executor executor);
 
-    /** Sets the source of randomness for shuffling and jitter, for reproducible tests. */
+    /**
+     * Sets the source of randomness for shuffling and jitter, for reproducible tests. By default, the client uses
+     * {@link java.util.concurrent.ThreadLocalRandom}.
+     */
     B random(RandomGenerator random);
 
     /**

@@ -61,7 +61,7 @@ public record SrvDiscovery(
     }
 
     /**
-     * Sets a service name, for domains with several clusters.
+     * Sets a service name, for domains with several clusters. By default, there is none.
      *
      * @param name such as "orders", for {@code _etcd-client-orders._tcp}
      * @throws IllegalArgumentException if the name is not usable
@@ -72,13 +72,14 @@ public record SrvDiscovery(
 
     /**
      * Uses http endpoints even if there are https endpoints, or if the client was built with {@link ClientBuilder#tls}.
+     * By default, the client leaves them out then.
      */
     public SrvDiscovery withInsecure() {
         return new SrvDiscovery(domain, serviceName, true, nameServer, timeout);
     }
 
     /**
-     * Sets the DNS server to ask.
+     * Sets the DNS server to ask. By default, the client asks the system's servers.
      *
      * @param server an IP address and a port
      */

@@ -60,7 +60,8 @@ public final class Tls {
     }
 
     /**
-     * Authenticates the client with this certificate, as {@code etcdctl --cert} and {@code --key} do.
+     * Authenticates the client with this certificate, as {@code etcdctl --cert} and {@code --key} do. By default, the
+     * client has no certificate, unless its {@link SSLContext} has one.
      *
      * @param certificate a file with the certificate and, in any order, those of intermediate authorities
      * @param privateKey a file with the key, without a password, in any format of OpenSSL for RSA, EC or EdDSA
@@ -78,7 +79,7 @@ public final class Tls {
 
     /**
      * Accepts certificates that were issued for another host. Only for tests: anyone with such a certificate can then
-     * pose as the server.
+     * pose as the server. By default, the client refuses such certificates.
      */
     public Tls withoutHostnameVerification() {
         return new Tls(context, trustManager, isTrustKnown, false);

@@ -99,7 +99,7 @@ public interface EtcdV2Client extends ClusterClient {
 
         /**
          * Receives every request, probes included, as a curl command that can be pasted into a shell. For debugging:
-         * the commands contain the values, but no credentials.
+         * the commands contain the values, but no credentials. By default, there is no listener.
          *
          * <pre>
          * curl -g -X PUT 'http://10.0.0.1:2379/v2/keys/foo' -H 'Content-Type: …' --data-raw 'value=bar'

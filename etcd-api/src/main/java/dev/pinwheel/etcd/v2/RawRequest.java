@@ -103,7 +103,7 @@ public final class RawRequest {
     }
 
     /**
-     * Returns a copy with this body, encoded as UTF-8.
+     * Returns a copy with this body, encoded as UTF-8. By default, a request has no body.
      *
      * @param contentType such as "application/json"
      * @throws IllegalArgumentException if the content type is blank or has a control character

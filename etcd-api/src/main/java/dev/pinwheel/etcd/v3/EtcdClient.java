@@ -79,7 +79,7 @@ public interface EtcdClient extends ClusterClient {
 
     /**
      * Returns a view that adds a prefix to every key, lock and election, and removes it from results. It cannot read or
-     * write other keys.
+     * write other keys. By default, a client has no prefix.
      *
      * <pre>{@code
      * etcd.withNamespace("team-a/").kv().put("color", "blue");     // writes "team-a/color"

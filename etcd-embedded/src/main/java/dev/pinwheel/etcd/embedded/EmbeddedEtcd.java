@@ -130,7 +130,7 @@ public final class EmbeddedEtcd implements AutoCloseable {
         }
 
         /**
-         * Sets the number of members.
+         * Sets the number of members. By default, there is one.
          *
          * @param count at least 1
          * @throws IllegalArgumentException if {@code count} is less than 1
@@ -160,7 +160,8 @@ public final class EmbeddedEtcd implements AutoCloseable {
         }
 
         /**
-         * Sets the clock for times to live, so that a test does not have to wait.
+         * Sets the clock for times to live, so that a test does not have to wait. By default, the cluster uses the
+         * system's clock.
          *
          * <p>The first request after its expiration removes a node. Without requests, the cluster removes expired nodes
          * every half second by the system's clock, and at {@link EmbeddedEtcd#expireDue()}.
@@ -218,7 +219,7 @@ public final class EmbeddedEtcd implements AutoCloseable {
         }
 
         /**
-         * Enables TLS. The members' URLs then start with {@code https}.
+         * Enables TLS. The members' URLs then start with {@code https}. By default, the members use http.
          *
          * <p>Clients connect to 127.0.0.1 or localhost, so the certificate must include these names.
          * {@link dev.pinwheel.etcd.embedded.tls.CertificateAuthority#serverTls()} creates one; {@code mutualTls()} also

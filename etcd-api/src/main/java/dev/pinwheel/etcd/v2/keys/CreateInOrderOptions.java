@@ -36,7 +36,7 @@ public record CreateInOrderOptions(Optional<Duration> ttl, boolean isNoValueOnSu
     }
 
     /**
-     * Lets the node expire.
+     * Lets the node expire. By default, it does not expire.
      *
      * @throws IllegalArgumentException if the time to live is not positive, or longer than 200 years
      */
@@ -44,7 +44,7 @@ public record CreateInOrderOptions(Optional<Duration> ttl, boolean isNoValueOnSu
         return new CreateInOrderOptions(Optional.of(ttl), isNoValueOnSuccess);
     }
 
-    /** Leaves the node out of the response. Needs etcd 3.1 or later. */
+    /** Leaves the node out of the response. Needs etcd 3.1 or later. By default, the response contains the node. */
     public CreateInOrderOptions withNoValueOnSuccess() {
         return new CreateInOrderOptions(ttl, true);
     }

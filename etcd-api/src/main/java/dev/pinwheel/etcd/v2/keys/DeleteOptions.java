@@ -53,18 +53,18 @@ public record DeleteOptions(Optional<String> prevValue, OptionalLong prevIndex, 
         return NONE.withPrevIndex(index);
     }
 
-    /** Deletes a directory with everything below it. */
+    /** Deletes a directory with everything below it. By default, etcd refuses to delete a directory. */
     public static DeleteOptions recursive() {
         return new DeleteOptions(Optional.empty(), OptionalLong.empty(), true, false);
     }
 
-    /** Deletes an empty directory. */
+    /** Deletes an empty directory. By default, etcd refuses to delete a directory. */
     public static DeleteOptions dir() {
         return new DeleteOptions(Optional.empty(), OptionalLong.empty(), false, true);
     }
 
     /**
-     * Deletes the key only if it has this value.
+     * Deletes the key only if it has this value. By default, the value does not matter.
      *
      * @throws IllegalArgumentException if the value is empty, or a directory is to be deleted
      */
@@ -73,7 +73,7 @@ public record DeleteOptions(Optional<String> prevValue, OptionalLong prevIndex, 
     }
 
     /**
-     * Deletes the key only if it has this {@code modifiedIndex}.
+     * Deletes the key only if it has this {@code modifiedIndex}. By default, the index does not matter.
      *
      * @throws IllegalArgumentException if the index is below 1, or a directory is to be deleted
      */

@@ -32,17 +32,20 @@ public record GetOptions(boolean isRecursive, boolean isSorted, boolean isQuorum
         return NONE.withQuorum();
     }
 
-    /** Lists everything below a directory. */
+    /** Lists everything below a directory. By default, a listing has only its children. */
     public GetOptions withRecursive() {
         return new GetOptions(true, isSorted, isQuorum);
     }
 
-    /** Sorts listings by key. */
+    /** Sorts listings by key. By default, their order is random. */
     public GetOptions withSorted() {
         return new GetOptions(isRecursive, true, isQuorum);
     }
 
-    /** Reads through the cluster's consensus, and so sees every write that was acknowledged before. */
+    /**
+     * Reads through the cluster's consensus, and so sees every write that was acknowledged before. By default, one
+     * member answers from its own copy, which may be out of date.
+     */
     public GetOptions withQuorum() {
         return new GetOptions(isRecursive, isSorted, true);
     }

@@ -117,7 +117,7 @@ public record SetOptions(
     }
 
     /**
-     * Writes only if the key has this value.
+     * Writes only if the key has this value. By default, the value does not matter.
      *
      * @throws IllegalArgumentException if the value is empty, or contradicts another option
      */
@@ -126,7 +126,7 @@ public record SetOptions(
     }
 
     /**
-     * Writes only if the key has this {@code modifiedIndex}.
+     * Writes only if the key has this {@code modifiedIndex}. By default, the index does not matter.
      *
      * @throws IllegalArgumentException if the index is below 1, or contradicts another option
      */
@@ -135,7 +135,7 @@ public record SetOptions(
     }
 
     /**
-     * Writes only if the key exists, or only if it does not.
+     * Writes only if the key exists, or only if it does not. By default, that does not matter.
      *
      * @throws IllegalArgumentException if this contradicts another option
      */
@@ -144,7 +144,7 @@ public record SetOptions(
     }
 
     /**
-     * Lets the key expire.
+     * Lets the key expire. By default, it does not expire, even if it did before.
      *
      * @throws IllegalArgumentException if the time to live is not positive, or longer than 200 years
      */
@@ -153,7 +153,7 @@ public record SetOptions(
                 prevValue, prevIndex, prevExist, Optional.of(value), isRefresh, isDir, isNoValueOnSuccess);
     }
 
-    /** Leaves the nodes out of the response. Needs etcd 3.1 or later. */
+    /** Leaves the nodes out of the response. Needs etcd 3.1 or later. By default, the response contains the nodes. */
     public SetOptions withNoValueOnSuccess() {
         return new SetOptions(prevValue, prevIndex, prevExist, ttl, isRefresh, isDir, true);
     }

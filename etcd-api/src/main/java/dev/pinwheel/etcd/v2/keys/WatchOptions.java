@@ -63,13 +63,13 @@ public record WatchOptions(boolean isRecursive, Optional<WatchPosition> start, O
         return NONE.withFrom(position);
     }
 
-    /** Watches everything below the key, too. */
+    /** Watches everything below the key, too. By default, a watch covers only the key. */
     public WatchOptions withRecursive() {
         return new WatchOptions(true, start, onGap);
     }
 
     /**
-     * Starts after an index, in whichever cluster responds.
+     * Starts after an index, in whichever cluster responds. By default, a watch starts now.
      *
      * <p>An index that the servers no longer remember leads to a gap. So does an index that the cluster has not reached
      * yet, because the cluster must have been restored from a backup.
@@ -83,7 +83,7 @@ public record WatchOptions(boolean isRecursive, Optional<WatchPosition> start, O
 
     /**
      * Continues after the position of another watch. If the position is from another cluster, the watch starts with a
-     * gap.
+     * gap. By default, a watch starts now.
      *
      * @param position such as {@link WatchEvent#position()} of the last event that you have processed
      * @throws IllegalArgumentException if the position is one of the v3 API

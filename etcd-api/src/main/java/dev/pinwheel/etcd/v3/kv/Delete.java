@@ -38,7 +38,7 @@ public final class Delete implements Operation {
         return new Delete(range, false);
     }
 
-    /** Returns the deleted entries in {@link Result#previous()}. */
+    /** Returns the deleted entries in {@link Result#previous()}. By default, the result has only their number. */
     @CheckReturnValue
     public Delete returnPrevious() {
         return new Delete(range, true);

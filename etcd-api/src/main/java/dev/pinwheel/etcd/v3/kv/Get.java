@@ -119,7 +119,7 @@ public final class Get implements Operation {
 
     /**
      * Reads at most this many keys. Without a limit etcd returns the whole range in one response, which can be too
-     * large; {@link Kv#scan} reads any number of keys.
+     * large; {@link Kv#scan} reads any number of keys. By default, there is no limit.
      *
      * @throws IllegalArgumentException if the limit is below 1
      */
@@ -131,13 +131,16 @@ public final class Get implements Operation {
         return with(changed -> changed.limit = keys);
     }
 
-    /** Reads only keys after this one, for example after the last of the previous page. */
+    /**
+     * Reads only keys after this one, for example after the last of the previous page. By default, a read starts at the
+     * first key of its range.
+     */
     @CheckReturnValue
     public Get after(String key) {
         return after(Bytes.utf8(requireNonNull(key, "key")));
     }
 
-    /** Reads only keys after this one. */
+    /** Reads only keys after this one. By default, a read starts at the first key of its range. */
     @CheckReturnValue
     public Get after(Bytes key) {
         KeyRange rest = options.range.after(requireNonNull(key, "key"));
@@ -159,7 +162,7 @@ public final class Get implements Operation {
 
     /**
      * Lets any member answer from its own copy, which may be out of date. Such a read is faster, and works without a
-     * quorum.
+     * quorum. By default, a read needs the quorum, and sees every write that was acknowledged before.
      */
     @CheckReturnValue
     public Get serializable() {
@@ -167,7 +170,7 @@ public final class Get implements Operation {
     }
 
     /**
-     * Reads only keys that were last written at one of these revisions.
+     * Reads only keys that were last written at one of these revisions. By default, the revision does not matter.
      *
      * @param min the lowest revision; 0 or more
      * @param max the highest revision; 1 or more
@@ -180,7 +183,7 @@ public final class Get implements Operation {
     }
 
     /**
-     * Reads only keys that were created at one of these revisions.
+     * Reads only keys that were created at one of these revisions. By default, the revision does not matter.
      *
      * @param min the lowest revision; 0 or more
      * @param max the highest revision; 1 or more
@@ -192,13 +195,13 @@ public final class Get implements Operation {
         return with(changed -> changed.created = created);
     }
 
-    /** Leaves out the values. */
+    /** Leaves out the values. By default, entries have their values. */
     @CheckReturnValue
     public Get keysOnly() {
         return with(changed -> changed.content = Content.KEYS);
     }
 
-    /** Returns only the number of keys, without entries. */
+    /** Returns only the number of keys, without entries. By default, the result has the entries, too. */
     @CheckReturnValue
     public Get countOnly() {
         return with(changed -> changed.content = Content.COUNT);

@@ -10,7 +10,7 @@ package dev.pinwheel.etcd.v3.kv;
 public enum OnceOption {
     /**
      * Sends puts together that wait at the same time. With many writers, this takes far less time than a transaction
-     * for each put.
+     * for each put. By default, each put has its own.
      *
      * <p>Each put still succeeds or fails by itself. Those that were sent together have the same revision. Puts of one
      * key are applied in the order in which they were made, one after the other. Other writes, and puts that return the

@@ -102,7 +102,7 @@ public final class Put implements Operation {
 
     /**
      * Attaches the key to a lease: etcd deletes it when the lease ends. etcd refuses the write if the lease does not
-     * exist.
+     * exist. By default, the key has no lease.
      *
      * @param leaseId 0 for no lease
      * @throws IllegalArgumentException if the key has another lease already
@@ -115,7 +115,7 @@ public final class Put implements Operation {
 
     /**
      * Attaches the key to a lease: etcd deletes it when the lease ends. etcd refuses the write if that has happened
-     * already.
+     * already. By default, the key has no lease.
      *
      * @throws IllegalArgumentException if the key has another lease already
      */
@@ -125,7 +125,7 @@ public final class Put implements Operation {
     }
 
     /**
-     * Lets etcd delete the key after this time, unless it is written again before.
+     * Lets etcd delete the key after this time, unless it is written again before. By default, the key does not expire.
      *
      * <p>The client grants a lease for this key alone, and does not keep it alive. If the key is then not written, the
      * client revokes the lease.
@@ -145,7 +145,8 @@ public final class Put implements Operation {
     }
 
     /**
-     * Keeps the lease that the key has. etcd refuses the write if the key does not exist.
+     * Keeps the lease that the key has. etcd refuses the write if the key does not exist. By default, a write detaches
+     * the key from its lease.
      *
      * @throws IllegalArgumentException if this write has another lease already
      */
@@ -155,7 +156,10 @@ public final class Put implements Operation {
         return new Put(new Options(o.key, o.value, o.leaseId, o.ttl, true, o.returnsPrevious));
     }
 
-    /** Returns the entry as it was before the write in {@link Result#previous()}. */
+    /**
+     * Returns the entry as it was before the write in {@link Result#previous()}. By default, the result does not have
+     * it.
+     */
     @CheckReturnValue
     public Put returnPrevious() {
         Options o = options;

@@ -74,14 +74,17 @@ public final class WatchOptions {
         return from(new WatchPosition(ApiVersion.V3, "", revision));
     }
 
-    /** Delivers a {@link WatchEvent.Snapshot} if changes were lost, instead of ending the watch. */
+    /**
+     * Delivers a {@link WatchEvent.Snapshot} if changes were lost, instead of ending the watch. By default, only a
+     * watch {@link #fromSnapshot()} does this.
+     */
     @CheckReturnValue
     public WatchOptions snapshotAfterGap() {
         return with(Choice.SNAPSHOT_AFTER_GAP);
     }
 
     /**
-     * Leaves out the events of writes.
+     * Leaves out the events of writes. By default, a watch delivers them.
      *
      * @throws IllegalArgumentException if those of deletions are left out, too
      */
@@ -91,7 +94,7 @@ public final class WatchOptions {
     }
 
     /**
-     * Leaves out the events of deletions.
+     * Leaves out the events of deletions. By default, a watch delivers them.
      *
      * @throws IllegalArgumentException if those of writes are left out, too
      */
@@ -100,7 +103,7 @@ public final class WatchOptions {
         return with(Choice.WITHOUT_DELETES);
     }
 
-    /** Adds the entry before each change to its event. */
+    /** Adds the entry before each change to its event. By default, events do not have it. */
     @CheckReturnValue
     public WatchOptions withPrevious() {
         return with(Choice.WITH_PREVIOUS);
