@@ -11,9 +11,15 @@ function Link(link)
   return link
 end
 
--- A wide table scrolls by itself, not with the page.
+-- Lets long calls wrap after a bracket or before a dot.
+local function wrappable(code)
+  local html = code.text:gsub('&', '&amp;'):gsub('<', '&lt;'):gsub('(%()([^)])', '%1<wbr>%2'):gsub('%.%a', '<wbr>%0')
+  return pandoc.RawInline('html', '<code>' .. html .. '</code>')
+end
+
+-- A table that is still too wide scrolls by itself, not with the page.
 function Table(wide)
-  return pandoc.Div(wide, { class = 'table' })
+  return pandoc.Div(pandoc.walk_block(wide, { Code = wrappable }), { class = 'table' })
 end
 
 function Pandoc(page)
