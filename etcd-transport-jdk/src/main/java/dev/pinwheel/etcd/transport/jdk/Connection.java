@@ -183,10 +183,9 @@ final class Connection {
                     isReading = false;
                     turn.giveBack();
                 }
-            } else if ((isQuiet || turn.needsOwnThread()) && turn.take()) {
-                isReading = true;
             } else {
-                LockSupport.parkNanos(this, PAUSE_NANOS);
+                isReading = (isQuiet || turn.needsOwnThread()) && turn.take();
+                LockSupport.parkNanos(this, isReading ? 0 : PAUSE_NANOS);
                 output.flush(); // Answers to pings, which callers leave to the next request.
             }
         }

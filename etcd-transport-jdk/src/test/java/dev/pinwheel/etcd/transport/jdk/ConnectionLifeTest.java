@@ -70,6 +70,28 @@ class ConnectionLifeTest {
         }
     }
 
+    /** A caller that reads a ping leaves the answer to the next request. Here none follows until it has arrived. */
+    @Test // T8.8
+    void pingThatCallerReads_isAnsweredWithoutRequest() throws Exception {
+        Frame ping = new Frame(Frame.PING, 0, CONNECTION, new byte[Long.BYTES]);
+        try (RawServer server = RawServer.plain(Http2Peer.speaking(peer -> {
+                    while (true) {
+                        int stream = peer.awaitRequest();
+                        peer.send(ping);
+                        peer.await(Frame.PING);
+                        peer.emptyResponse(stream);
+                    }
+                }));
+                Transport transport = new JdkTransportFactory().create(config().build())) {
+            for (int i = 0; i < 100; i++) {
+                RecordingListener listener = RecordingListener.unlimited();
+                transport.executeOnCaller(
+                        HttpRequest.builder("POST", server.uri("/")).build(), listener);
+                listener.awaitBody("");
+            }
+        }
+    }
+
     @Test
     void closeAfterGoAway_endsThread() throws Exception {
         try (RawServer server = RawServer.plain(Http2Peer.speaking(peer -> {

@@ -97,6 +97,6 @@ class Http1InputTest {
     }
 
     private static void read(Http1Input input, int length) throws IOException {
-        int unused = input.read(new byte[BUFFER], 1, Math.min(length, BUFFER - 1));
+        input.read(new byte[BUFFER], 1, Math.min(length, BUFFER - 1));
     }
 }
