@@ -35,7 +35,7 @@ class ExactlyOnceUnderFaultsTest {
     @ParameterizedTest
     @Tag("full")
     @Timeout(value = 1, unit = TimeUnit.HOURS)
-    @CsvSource({"apache, 3.5", "okhttp, 3.6", "jetty, 3.7"})
+    @CsvSource({"apache, 3.5", "okhttp, 3.6", "jetty, 3.7", "jdk, 3.6"})
     void historyAgrees_afterManyWrites(String transport, String version) {
         assumeThat(TRANSPORT).isIn("", transport);
         run(transport, version, 32, WRITES, 96, List.of(ClusterFault.values()), Duration.ofSeconds(3));
