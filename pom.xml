@@ -37,6 +37,7 @@
     <module>etcd-transport-jetty</module>
     <module>etcd-transport-jdk</module>
     <module>etcd-micrometer</module>
+    <module>etcd-migrate</module>
     <module>etcd-v2-names</module>
     <module>etcd-examples</module>
     <module>etcd-tests</module>
@@ -102,6 +103,11 @@
       <dependency>
         <groupId>dev.pinwheel.etcd</groupId>
         <artifactId>etcd-micrometer</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.pinwheel.etcd</groupId>
+        <artifactId>etcd-migrate</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -57,6 +57,11 @@
       </dependency>
       <dependency>
         <groupId>dev.pinwheel.etcd</groupId>
+        <artifactId>etcd-migrate</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.pinwheel.etcd</groupId>
         <artifactId>etcd-tck</artifactId>
         <version>${project.version}</version>
       </dependency>

@@ -31,6 +31,11 @@
       <artifactId>etcd-transport-jdk</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>dev.pinwheel.etcd</groupId>
+      <artifactId>etcd-migrate</artifactId>
+      <scope>test</scope>
+    </dependency>
     <!-- For the transport on java.net.http, which docs/writing-a-transport.md was tried with. -->
     <dependency>
       <groupId>dev.pinwheel.etcd</groupId>

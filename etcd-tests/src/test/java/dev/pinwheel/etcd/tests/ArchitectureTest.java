@@ -61,6 +61,7 @@ class ArchitectureTest {
                         independent("shared core", SHARED_CORE, List.of(V2, V3, CORE_V2, CORE_V3, CLIENT)),
                         independent("v2", List.of(V2, CORE_V2), List.of(V3, CORE_V3)),
                         independent("v3", List.of(V3, CORE_V3), List.of(V2, CORE_V2)),
+                        independent("migration", List.of(ROOT + ".migrate.."), List.of(CORE, EMBEDDED, ADAPTERS)),
                         independent("failover", List.of(FAILOVER), List.of(ENGINE)),
                         noClasses()
                                 .that()
@@ -113,7 +114,7 @@ class ArchitectureTest {
                                 .as("libraries use no reflection"),
                         noClasses()
                                 .that()
-                                .resideOutsideOfPackages(EXAMPLES, TCK, ROOT + ".embedded.command..")
+                                .resideOutsideOfPackages(EXAMPLES, TCK, ROOT + ".*.command..")
                                 .should()
                                 .accessField(System.class, "out")
                                 .orShould()

@@ -89,6 +89,11 @@ public final class RealEtcd implements AutoCloseable {
             process.onExit().join();
         }
 
+        /** Returns the program and its options. Changes of the list apply to the next {@link #restart()}. */
+        public List<String> command() {
+            return command.command();
+        }
+
         /** Starts the process again with its old data. */
         public void restart() {
             try {

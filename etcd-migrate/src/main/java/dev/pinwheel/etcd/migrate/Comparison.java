@@ -1,0 +1,108 @@
+package dev.pinwheel.etcd.migrate;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.pinwheel.etcd.Bytes;
+import dev.pinwheel.etcd.v2.keys.Node;
+import dev.pinwheel.etcd.v3.kv.KeyValue;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/** The result of {@link MigrationPlan#verify()}. Lists have sorted v2 paths, except for {@link #extra()}. Immutable. */
+public final class Comparison {
+    private final List<String> missing = new ArrayList<>();
+    private final List<String> different = new ArrayList<>();
+    private final List<String> extra = new ArrayList<>();
+    private final List<String> unreadable = new ArrayList<>();
+    private final List<String> withTtl = new ArrayList<>();
+    private final List<String> emptyDirectories = new ArrayList<>();
+    private final List<String> hiddenNotFound;
+    private final long compared;
+
+    Comparison(Scope scope, Source.Snapshot v2, Iterable<KeyValue> v3) {
+        Map<Bytes, Node> expected = new LinkedHashMap<>();
+        for (Node node : v2.nodes().values()) {
+            if (node.dir()) {
+                if (node.nodes().isEmpty()) {
+                    emptyDirectories.add(node.key());
+                }
+            } else if (!scope.copiesTtl() && v2.ttls().of(node).isPresent()) {
+                withTtl.add(node.key());
+            } else if (!Source.isReadable(node)) {
+                unreadable.add(node.key());
+            } else {
+                expected.put(Bytes.utf8(scope.v3Key(node.key())), node);
+            }
+        }
+        compared = expected.size();
+        for (KeyValue key : v3) {
+            Node node = expected.remove(key.keyBytes());
+            if (node == null) {
+                extra.add(new String(key.keyBytes().toByteArray(), UTF_8));
+            } else if (!key.valueBytes().equals(Bytes.utf8(node.value()))
+                    || v2.ttls().of(node).isPresent() != (key.leaseId() != 0)) {
+                different.add(node.key());
+            }
+        }
+        expected.values().forEach(node -> missing.add(node.key()));
+        hiddenNotFound = scope.hidden().stream()
+                .filter(path -> !v2.nodes().containsKey(path))
+                .toList();
+    }
+
+    /** Returns whether no key is missing, different, extra or unreadable. */
+    public boolean isEqual() {
+        return differences() == 0;
+    }
+
+    /** Returns how many v2 keys were looked for in v3. */
+    public long keysCompared() {
+        return compared;
+    }
+
+    /** Returns the keys that v3 lacks. */
+    public List<String> missing() {
+        return List.copyOf(missing);
+    }
+
+    /** Returns the keys that have another value in v3, or expire on one side only. */
+    public List<String> different() {
+        return List.copyOf(different);
+    }
+
+    /** Returns the v3 keys below the prefix that a copy would not write. */
+    public List<String> extra() {
+        return List.copyOf(extra);
+    }
+
+    /** Returns the keys that are not copied because name or value has U+FFFD, which v2 sends for binary data. */
+    public List<String> unreadable() {
+        return List.copyOf(unreadable);
+    }
+
+    /** Returns the keys that are left out because they expire. They are not differences. */
+    public List<String> withTtl() {
+        return List.copyOf(withTtl);
+    }
+
+    /** Returns the directories that are empty or have only hidden keys. They are not differences. */
+    public List<String> emptyDirectories() {
+        return List.copyOf(emptyDirectories);
+    }
+
+    /** Returns the hidden paths of the plan that v2 does not have. They are not differences, but may be misspelled. */
+    public List<String> hiddenNotFound() {
+        return hiddenNotFound;
+    }
+
+    private int differences() {
+        return missing.size() + different.size() + extra.size() + unreadable.size();
+    }
+
+    @Override
+    public String toString() {
+        return compared + " keys compared, " + differences() + " differences";
+    }
+}

@@ -1,0 +1,140 @@
+package dev.pinwheel.etcd.migrate;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.pinwheel.etcd.WatchGapException;
+import dev.pinwheel.etcd.v2.keys.WatchEvent;
+import dev.pinwheel.etcd.v2.keys.Watcher;
+import dev.pinwheel.etcd.v3.EtcdClient;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Queue;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicReference;
+
+/**
+ * The loop of a copy: reads a snapshot, writes what differs, and follows the changes. After a gap or any other doubt it
+ * begins again with a snapshot, as it does after a restart.
+ */
+final class Copy {
+    private static final Duration CHECK_INTERVAL = Duration.ofMillis(500);
+    private static final Duration BATCH_TIME = Duration.ofMillis(50);
+
+    private final Queue<CompletableFuture<Boolean>> requests = new ConcurrentLinkedQueue<>();
+    private final AtomicReference<Progress> progress = new AtomicReference<>(Progress.START);
+    private final Retry retry = new Retry(
+            Duration.ofSeconds(Long.MAX_VALUE), problem -> progress.updateAndGet(now -> now.withProblem(problem)));
+    private final Source source;
+    private final Ownership ownership;
+    private final SharedLeases leases;
+    private Target target;
+
+    /** Takes the ownership of the prefix, or throws why that is not safe. */
+    Copy(Source first, EtcdClient v3, boolean overwrite, SharedLeases leases) {
+        String owner = UUID.randomUUID().toString();
+        Ownership.Claim claim = new Ownership(v3, new StateStore(v3.kv(), first.scope(), first.retry()), owner)
+                .acquire(first, overwrite);
+        Scope scope = claim.stored().state().scope();
+        this.source = new Source(first.client(), scope, retry);
+        this.ownership = new Ownership(v3, new StateStore(v3.kv(), scope, retry), owner);
+        this.target = new Target(ownership.store(), claim, progress);
+        this.leases = leases;
+    }
+
+    Progress progress() {
+        return requireNonNull(progress.get());
+    }
+
+    /** Returns a future that completes when v3 has a snapshot that was read after this call. */
+    CompletableFuture<Boolean> catchUp() {
+        CompletableFuture<Boolean> request = new CompletableFuture<>();
+        requests.add(request);
+        return request;
+    }
+
+    /** Runs until the thread is interrupted, or the copy cannot go on. */
+    void run() {
+        while (!Thread.currentThread().isInterrupted()) {
+            List<Watcher> watchers = new ArrayList<>();
+            try {
+                follow(copySnapshot(watchers), watchers);
+                target.flush();
+            } catch (Target.StaleException stale) {
+                progress.updateAndGet(now -> now.behind(false, 1));
+                leases.renew();
+                target = new Target(ownership.store(), ownership.reload(), progress);
+            } finally {
+                watchers.forEach(Watcher::close);
+            }
+        }
+    }
+
+    /** Copies a snapshot, and adds the watchers that continue after it. */
+    private Rules copySnapshot(List<Watcher> watchers) {
+        progress.updateAndGet(now -> now.behind(false, Math.max(1, now.changesBehind())));
+        List<CompletableFuture<Boolean>> waiting = List.copyOf(requests);
+        Source.Snapshot snapshot = source.snapshot(target.state());
+        ownership.check();
+        Rules rules = new Rules(source.scope(), snapshot.ttls(), target, ttl -> retry.get(() -> leases.idFor(ttl)));
+        rules.apply(snapshot, remaining -> progress.updateAndGet(now -> now.behind(false, remaining)));
+        long leftOut =
+                snapshot.keys().stream().filter(key -> !rules.isCopied(key)).count();
+        long behind = source.index() - snapshot.lastIndex();
+        progress.updateAndGet(now -> now.afterSnapshot(leftOut).behind(true, behind));
+        waiting.forEach(request -> request.complete(true));
+        requests.removeIf(CompletableFuture::isDone);
+        snapshot.indexes()
+                .forEach((root, index) -> watchers.add(
+                        source.watch(root, Source.position(target.state().cluster(), index))));
+        return rules;
+    }
+
+    /** Applies changes until a new snapshot is needed. */
+    private void follow(Rules rules, List<Watcher> watchers) {
+        while (true) {
+            long goal = source.index();
+            // The index also counts changes of other trees, so only a watch that has events can be behind.
+            Set<Watcher> busy = new HashSet<>();
+            long end = System.nanoTime() + CHECK_INTERVAL.toNanos();
+            while (System.nanoTime() - end < 0) {
+                for (Watcher watcher : watchers) {
+                    if (!requests.isEmpty() || !applyBatch(rules, watcher, busy)) {
+                        return;
+                    }
+                }
+            }
+            if (leases.takeLoss()) {
+                throw new Target.StaleException();
+            }
+            ownership.check();
+            long reached = busy.stream()
+                    .mapToLong(watcher -> watcher.position().revision())
+                    .min()
+                    .orElse(goal);
+            progress.updateAndGet(now -> now.behind(true, goal - reached));
+        }
+    }
+
+    /** Returns false if a new snapshot is needed. */
+    private boolean applyBatch(Rules rules, Watcher watcher, Set<Watcher> busy) {
+        Duration wait = BATCH_TIME.dividedBy(source.scope().roots().size());
+        long end = System.nanoTime() + BATCH_TIME.toNanos();
+        try {
+            while (System.nanoTime() - end < 0 && watcher.next(wait).orElse(null) instanceof WatchEvent.Change change) {
+                busy.add(watcher);
+                if (!rules.apply(change)) {
+                    return false;
+                }
+            }
+        } catch (WatchGapException gap) {
+            return false; // The snapshot finds out whether this is another cluster, or a restored one.
+        }
+        target.flush();
+        return true;
+    }
+}

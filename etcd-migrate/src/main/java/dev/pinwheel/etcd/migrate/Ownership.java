@@ -1,0 +1,86 @@
+package dev.pinwheel.etcd.migrate;
+
+import dev.pinwheel.etcd.Bytes;
+import dev.pinwheel.etcd.WatchPosition;
+import dev.pinwheel.etcd.migrate.StateStore.Stored;
+import dev.pinwheel.etcd.v3.EtcdClient;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+
+/** The right of one run of the copy to write below the v3 prefix. The run that started last has it. */
+record Ownership(EtcdClient client, StateStore store, String owner) {
+
+    /** The state, and the keys that belong to it. */
+    record Claim(Stored stored, NavigableMap<Bytes, Inventory.Entry> entries) {}
+
+    /** Begins a migration, or takes it over from an earlier run. */
+    Claim acquire(Source source, boolean overwrite) {
+        Optional<Stored> earlier = store.read();
+        earlier.ifPresent(stored -> stored.state().requireUnfinished());
+        WatchPosition position = source.position();
+        earlier.ifPresent(stored -> stored.state().requireSource(position));
+        source.requireDirectory();
+        store.requireNoOverlap(position.clusterId());
+        if (earlier.isEmpty()) {
+            return begin(
+                    new State(store.scope(), position.clusterId(), position.revision(), owner, Map.of()), overwrite);
+        }
+        return load(store.update(state -> {
+            state.requireUnfinished();
+            return state.ownedBy(owner, store.scope());
+        }));
+    }
+
+    /** Reads v3 again, after it turned out to be different from what this run knew. */
+    Claim reload() {
+        return load(store.update(state -> {
+            requireOwner(state);
+            return state;
+        }));
+    }
+
+    void check() {
+        requireOwner(store.require().state());
+    }
+
+    private void requireOwner(State state) {
+        state.requireUnfinished();
+        if (!state.owner().equals(owner)) {
+            throw replaced();
+        }
+    }
+
+    private MigrationException replaced() {
+        return new MigrationException(
+                "another copy to " + store.scope().prefix() + " has taken over; run only one at a time");
+    }
+
+    private Claim begin(State empty, boolean overwrite) {
+        Inventory found = store.retry().get(() -> Inventory.scan(client.kv(), empty));
+        if (!overwrite && !found.entries().isEmpty()) {
+            throw new MigrationException("v3 already has keys below "
+                    + store.scope().prefix() + " (" + found.entries().size() + ", first "
+                    + found.entries().firstKey()
+                    + "); choose another --to-prefix, or add --overwrite to replace those that v2 has too");
+        }
+        Stored first = store.commit(new Stored(empty, 0, 0), empty.at(0, found.checksums()), List.of(), List.of())
+                .orElseThrow(this::replaced);
+        return new Claim(first, found.entries());
+    }
+
+    private Claim load(Stored stored) {
+        State state = stored.state();
+        Inventory found = store.retry().get(() -> Inventory.scan(client.kv(), state));
+        if (!store.retry().get(() -> found.matches(state, client.leases()))) {
+            check();
+            throw new MigrationException(
+                    "another program has changed keys below " + store.scope().prefix()
+                            + " in v3, and the copy does not undo that. If the applications use v3 now, you no longer need the copy. --verify names the differences. "
+                            + state.howToStartOver());
+        }
+        return new Claim(
+                new Stored(state.at(0, found.checksums()), stored.created(), stored.revision()), found.entries());
+    }
+}

@@ -1,0 +1,78 @@
+package dev.pinwheel.etcd.migrate;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/**
+ * Which keys a migration covers, and their names in v3.
+ *
+ * @param from the v2 directory, as etcd writes it
+ * @param prefix replaces {@code from} and the slash after it in v3
+ * @param hidden the hidden nodes to copy too
+ * @param copiesTtl whether to copy keys with a time to live
+ */
+record Scope(String from, String prefix, List<String> hidden, boolean copiesTtl) {
+
+    Scope {
+        if (!prefix.endsWith("/") || overlap(prefix, StateStore.PREFIX)) {
+            throw new IllegalArgumentException("the prefix is \"" + prefix
+                    + "\"; give one that ends with a slash and does not overlap " + StateStore.PREFIX);
+        }
+        for (String path : hidden) {
+            if (!path.startsWith(below(from)) || !path.startsWith("/_", path.lastIndexOf('/'))) {
+                throw new IllegalArgumentException("the hidden path is \"" + path
+                        + "\"; give one whose last name begins with an underscore, such as " + below(from) + "_x");
+            }
+        }
+        hidden = List.copyOf(new TreeSet<>(hidden));
+    }
+
+    /** Returns the paths to read and watch. No key is visible from two of them. */
+    List<String> roots() {
+        return Stream.concat(Stream.of(from), hidden.stream()).toList();
+    }
+
+    String v3Key(String path) {
+        return prefix + path.substring(below(from).length());
+    }
+
+    /** Returns a scope with the keys of both. A scope never shrinks, because that would delete keys from v3. */
+    Scope plus(Scope other) {
+        return new Scope(
+                from,
+                prefix,
+                Stream.concat(hidden.stream(), other.hidden.stream()).toList(),
+                copiesTtl || other.copiesTtl);
+    }
+
+    /** Returns a path as etcd writes it. */
+    static String clean(String path) {
+        List<String> names =
+                Stream.of(path.split("/", -1)).filter(name -> !name.isEmpty()).toList();
+        if (path.isBlank() || names.contains(".") || names.contains("..")) {
+            throw new IllegalArgumentException(
+                    "the path is \"" + path + "\"; give one such as /app, or / for all keys");
+        }
+        return "/" + String.join("/", names);
+    }
+
+    /** Returns how the paths in a directory begin. */
+    static String below(String directory) {
+        return directory.equals("/") ? directory : directory + "/";
+    }
+
+    /** Returns the directories above a path, without "/". */
+    static List<String> parents(String path) {
+        List<String> parents = new ArrayList<>();
+        for (int end = path.indexOf('/', 1); end > 0; end = path.indexOf('/', end + 1)) {
+            parents.add(path.substring(0, end));
+        }
+        return parents;
+    }
+
+    static boolean overlap(String prefix, String other) {
+        return prefix.startsWith(other) || other.startsWith(prefix);
+    }
+}

@@ -1,0 +1,79 @@
+package dev.pinwheel.etcd.migrate;
+
+import dev.pinwheel.etcd.EtcdException;
+import dev.pinwheel.etcd.RefusedException;
+import dev.pinwheel.etcd.v3.EtcdClient;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/**
+ * The leases of copied keys. Keys with a similar time to live share one. Thread-safe.
+ *
+ * <p>A watch does not see the refresh of a v2 key, so the leases stay alive while the copy runs. They are renewed here,
+ * because the client revokes the leases that it keeps alive when it closes.
+ */
+final class SharedLeases {
+    private static final long MIN_SECONDS = 10;
+    private static final long MAX_SECONDS = 9_000_000_000L; // The limit of etcd.
+    private static final Duration RENEWAL = Duration.ofSeconds(2);
+
+    private final EtcdClient client;
+    private final Map<Long, Long> idsBySeconds = new ConcurrentHashMap<>();
+    private final AtomicBoolean isLost = new AtomicBoolean();
+
+    SharedLeases(EtcdClient client) {
+        this.client = client;
+    }
+
+    /** Rounds up by at most an eighth, so that there are few leases however many keys there are. */
+    static long seconds(Duration ttl) {
+        long seconds = Math.max(MIN_SECONDS, ttl.toSeconds());
+        long step = Long.highestOneBit(seconds) / 8;
+        return Math.min(MAX_SECONDS, (seconds + step - 1) / step * step);
+    }
+
+    long idFor(Duration ttl) {
+        long seconds = seconds(ttl);
+        Long id = idsBySeconds.get(seconds);
+        if (id == null) {
+            id = client.leases().grantOnce(Duration.ofSeconds(seconds));
+            idsBySeconds.put(seconds, id);
+        }
+        return id;
+    }
+
+    /** Returns whether a lease was lost since the last call. */
+    boolean takeLoss() {
+        return isLost.getAndSet(false);
+    }
+
+    /** Renews the leases until the latch opens. */
+    void keepAlive(CountDownLatch end) throws InterruptedException {
+        while (!end.await(RENEWAL.toMillis(), TimeUnit.MILLISECONDS)) {
+            renew();
+        }
+    }
+
+    void renew() {
+        for (long id : idsBySeconds.values()) {
+            try {
+                client.withDeadline(RENEWAL).leases().renew(id);
+            } catch (EtcdException failed) {
+                // After other failures, the next round tries again.
+                if (isGone(failed)) {
+                    idsBySeconds.values().remove(id);
+                    isLost.set(true);
+                }
+            }
+        }
+    }
+
+    static boolean isGone(EtcdException failed) {
+        return failed instanceof RefusedException refused
+                && refused.reason() == RefusedException.Reason.LEASE_NOT_FOUND;
+    }
+}

@@ -1,0 +1,133 @@
+package dev.pinwheel.etcd.migrate;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.pinwheel.etcd.WatchPosition;
+import dev.pinwheel.etcd.v2.EtcdV2Client;
+import dev.pinwheel.etcd.v2.RawRequest;
+import dev.pinwheel.etcd.v2.keys.ErrorCode;
+import dev.pinwheel.etcd.v2.keys.GetOptions;
+import dev.pinwheel.etcd.v2.keys.KeysException;
+import dev.pinwheel.etcd.v2.keys.KeysResponse;
+import dev.pinwheel.etcd.v2.keys.Node;
+import dev.pinwheel.etcd.v2.keys.WatchOptions;
+import dev.pinwheel.etcd.v2.keys.Watcher;
+import java.net.URLEncoder;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/** Reads the v2 side. All reads go through the quorum, because a member that is behind would bring old values back. */
+record Source(EtcdV2Client client, Scope scope, Retry retry) {
+
+    /**
+     * The nodes of a scope, with each root as it was at one index.
+     *
+     * @param nodes keys and directories, by path
+     * @param indexes the index of each root
+     */
+    record Snapshot(NavigableMap<String, Node> nodes, Map<String, Long> indexes, Ttls ttls) {
+
+        List<Node> keys() {
+            return nodes.values().stream().filter(node -> !node.dir()).toList();
+        }
+
+        long lastIndex() {
+            return indexes.values().stream().max(Long::compare).orElseThrow();
+        }
+    }
+
+    /** Returns false if etcd may have replaced bytes: it sends U+FFFD for those that are not UTF-8. */
+    static boolean isReadable(Node node) {
+        return node.key().indexOf('\uFFFD') < 0 && node.value().indexOf('\uFFFD') < 0;
+    }
+
+    /** Returns the id of the cluster and its current index. */
+    WatchPosition position() {
+        // Only the raw response has the id of the cluster if the key is missing.
+        String path = URLEncoder.encode(missingKey(), UTF_8).replace("+", "%20").replace("%2F", "/");
+        String cluster = retry.get(() -> client.call(RawRequest.get("/v2/keys" + path)))
+                .headers()
+                .first("X-Etcd-Cluster-Id")
+                .orElse("");
+        return position(cluster, index());
+    }
+
+    static WatchPosition position(String cluster, long index) {
+        return new WatchPosition(WatchPosition.ApiVersion.V2, cluster, index);
+    }
+
+    long index() {
+        return read(missingKey(), GetOptions.quorum()).index();
+    }
+
+    /** Returns a path that is cheap to read, and that the user may read. */
+    private String missingKey() {
+        return Scope.below(scope.from()) + "_pinwheel-probe";
+    }
+
+    void requireDirectory() {
+        if (read(scope.from(), GetOptions.quorum()).node().filter(Node::dir).isEmpty()) {
+            throw new MigrationException("v2 has no directory " + scope.from() + "; check --from and --endpoints");
+        }
+    }
+
+    /** Reads all nodes, and checks that they are from the cluster of the state, and not older than it. */
+    Snapshot snapshot(State state) {
+        Snapshot snapshot = new Snapshot(new TreeMap<>(), new TreeMap<>(), new Ttls());
+        Deque<Node> open = new ArrayDeque<>();
+        for (String root : scope.roots()) {
+            Read read = read(root, GetOptions.recursive().withQuorum());
+            state.requireSource(
+                    position(read.cluster().orElseGet(() -> position().clusterId()), read.index()));
+            snapshot.indexes().put(root, read.index());
+            read.node().filter(node -> node.dir() || !root.equals(scope.from())).ifPresent(open::add);
+            while (!open.isEmpty()) {
+                Node node = open.remove();
+                snapshot.nodes().put(node.key(), node);
+                snapshot.ttls().learn(node);
+                open.addAll(node.nodes());
+            }
+            Scope.parents(root).stream()
+                    .filter(parent -> !snapshot.nodes().containsKey(parent))
+                    .forEach(parent -> readIfPermitted(parent).ifPresent(snapshot.ttls()::learn));
+        }
+        return snapshot;
+    }
+
+    Watcher watch(String root, WatchPosition after) {
+        return retry.get(
+                () -> client.keys().watcher(root, WatchOptions.from(after).withRecursive()));
+    }
+
+    private Optional<Node> readIfPermitted(String path) {
+        try {
+            return read(path, GetOptions.quorum()).node();
+        } catch (KeysException refused) {
+            if (refused.code() != ErrorCode.UNAUTHORIZED) {
+                throw refused;
+            }
+            return Optional.empty();
+        }
+    }
+
+    private record Read(Optional<Node> node, long index, Optional<String> cluster) {}
+
+    private Read read(String path, GetOptions options) {
+        return retry.get(() -> {
+            try {
+                KeysResponse response = client.keys().get(path, options);
+                return new Read(response.nodeIfSent(), response.index(), Optional.of(response.clusterId()));
+            } catch (KeysException refused) {
+                if (!refused.isKeyNotFound() && refused.code() != ErrorCode.NOT_A_DIRECTORY) {
+                    throw refused;
+                }
+                return new Read(Optional.empty(), refused.index(), Optional.empty());
+            }
+        });
+    }
+}

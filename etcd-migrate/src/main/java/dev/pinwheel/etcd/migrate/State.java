@@ -1,0 +1,103 @@
+package dev.pinwheel.etcd.migrate;
+
+import dev.pinwheel.etcd.Bytes;
+import dev.pinwheel.etcd.WatchPosition;
+import dev.pinwheel.etcd.v3.kv.KeyValue;
+import java.nio.ByteBuffer;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * What a copy stores with each of its transactions. Every later version must read this format: see docs/v2.md.
+ *
+ * @param cluster the id of the v2 cluster
+ * @param index the highest v2 index from which v3 may have data
+ * @param owner the id of the one run that may write, or {@link #FINISHED}
+ * @param checksums the sums of the hashes of the v3 keys: one for each lease of the copy, and one under 0 for the rest
+ */
+record State(Scope scope, String cluster, long index, String owner, Map<Long, Long> checksums) {
+    /** The owner after the deletion of the source has begun. */
+    static final String FINISHED = "finished";
+
+    State {
+        checksums = Map.copyOf(checksums);
+    }
+
+    static State parse(KeyValue stored) {
+        return Fields.parse(stored, fields -> {
+            Scope scope = new Scope(
+                    fields.one("from"),
+                    fields.one("prefix"),
+                    fields.all("hidden"),
+                    Boolean.parseBoolean(fields.one("ttl")));
+            Map<Long, Long> checksums = new HashMap<>();
+            fields.numbers("checksum").forEach((lease, sum) -> checksums.put(Long.parseLong(lease), sum));
+            return new State(
+                    scope, fields.one("cluster"), Long.parseLong(fields.one("index")), fields.one("owner"), checksums);
+        });
+    }
+
+    Fields fields() {
+        Fields fields = new Fields().add("from", scope.from()).add("prefix", scope.prefix());
+        scope.hidden().forEach(path -> fields.add("hidden", path));
+        fields.add("ttl", scope.copiesTtl())
+                .add("cluster", cluster)
+                .add("index", index)
+                .add("owner", owner);
+        new TreeMap<>(checksums).forEach((lease, sum) -> fields.add("checksum", lease + ":" + sum));
+        return fields;
+    }
+
+    /** Returns the part that one v3 key has in a checksum. */
+    static long hash(Bytes key, Bytes value, long lease) {
+        try {
+            MessageDigest digest = MessageDigest.getInstance("SHA-256");
+            digest.update(
+                    ByteBuffer.allocate(12).putLong(lease).putInt(key.length()).array());
+            digest.update(key.toByteArray());
+            return ByteBuffer.wrap(digest.digest(value.toByteArray())).getLong();
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("every JDK has SHA-256", e);
+        }
+    }
+
+    State ownedBy(String newOwner, Scope more) {
+        return new State(scope.plus(more), cluster, index, newOwner, checksums);
+    }
+
+    State at(long newIndex, Map<Long, Long> newChecksums) {
+        return new State(scope, cluster, Math.max(index, newIndex), owner, newChecksums);
+    }
+
+    boolean isFinished() {
+        return owner.equals(FINISHED);
+    }
+
+    void requireUnfinished() {
+        if (isFinished()) {
+            throw new MigrationException(
+                    "the migration of " + scope.from()
+                            + " is finished: --delete-source has run, so a copy would delete the keys from v3 too. Use v3 as it is");
+        }
+    }
+
+    /** Checks a position that was read after this state. */
+    void requireSource(WatchPosition now) {
+        if (!now.clusterId().equals(cluster)) {
+            throw new MigrationException("the keys were copied from cluster " + cluster
+                    + ", but the v2 endpoints belong to " + now.clusterId() + "; check --endpoints");
+        }
+        if (now.revision() < index) {
+            throw new MigrationException("v2 is at index " + now.revision() + ", but was at " + index
+                    + " before: it was restored from a backup, and v3 has newer data. " + howToStartOver());
+        }
+    }
+
+    String howToStartOver() {
+        return "If v2 has the right data, delete the v3 key " + StateStore.stateKey(scope)
+                + " and copy with --overwrite";
+    }
+}

@@ -1,0 +1,160 @@
+package dev.pinwheel.etcd.migrate;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.pinwheel.etcd.v2.EtcdV2Client;
+import dev.pinwheel.etcd.v3.EtcdClient;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/**
+ * A running copy of a v2 directory to the v3 API. It follows the changes until it is closed, and waits while a cluster
+ * fails. Thread-safe.
+ *
+ * <pre>{@code
+ * MigrationPlan plan = V2Migration.from(v2Client, "/app").to(v3Client);
+ * try (V2Migration copy = plan.start()) {
+ *     stopWriters();
+ *     copy.awaitCaughtUp(Duration.ofMinutes(1));
+ *     Comparison comparison = copy.verify();
+ * }
+ * }</pre>
+ *
+ * <p>The copy stores its state in v3, below {@code pinwheel/migrate-v2/}. It ends with a {@link MigrationException}
+ * rather than undo what another program has written to v3.
+ */
+public final class V2Migration implements AutoCloseable {
+    private final MigrationPlan plan;
+    private final Copy copy;
+    private final SharedLeases leases;
+    private final CompletableFuture<Boolean> failure = new CompletableFuture<>();
+    private final CountDownLatch ended = new CountDownLatch(1);
+    private final List<Thread> threads =
+            List.of(daemon("copy", this::runCopy), daemon("leases", this::keepLeasesAlive));
+
+    /** The v2 side of a migration. */
+    public interface From {
+        /** Returns the plan to copy to this client's cluster, which may be the same one. */
+        MigrationPlan to(EtcdClient v3);
+    }
+
+    private V2Migration(MigrationPlan plan, Copy copy, SharedLeases leases) {
+        this.plan = plan;
+        this.copy = copy;
+        this.leases = leases;
+    }
+
+    /**
+     * Begins the plan of a migration. The caller closes both clients afterwards.
+     *
+     * @param v2 its {@code bodyLimit} and {@code responseTimeout} must allow for the whole tree in one response
+     * @param directory such as "/app", or "/" for all keys
+     */
+    public static From from(EtcdV2Client v2, String directory) {
+        requireNonNull(v2, "v2");
+        String from = Scope.clean(requireNonNull(directory, "directory"));
+        return v3 -> new MigrationPlan(
+                v2, requireNonNull(v3, "v3"), new Scope(from, Scope.below(from), List.of(), false), false);
+    }
+
+    static V2Migration start(MigrationPlan plan, Copy copy, SharedLeases leases) {
+        V2Migration migration = new V2Migration(plan, copy, leases);
+        migration.threads.forEach(Thread::start);
+        return migration;
+    }
+
+    /** Returns how far the copy has come, also after it has ended. */
+    public Progress progress() {
+        return copy.progress();
+    }
+
+    /**
+     * Waits until the copy has written all changes from before this call. For that it reads the whole tree again.
+     *
+     * @throws MigrationException if the time has passed, or the copy has ended
+     */
+    public void awaitCaughtUp(Duration timeout) {
+        if (!await(CompletableFuture.anyOf(failure, copy.catchUp()), timeout)) {
+            Progress now = progress();
+            throw new MigrationException("the copy goes on, but has not caught up within " + timeout.toMillis()
+                    + " ms: " + now.problem().orElse(now.toString()));
+        }
+    }
+
+    /**
+     * Waits for this time while the copy runs.
+     *
+     * @throws MigrationException as soon as the copy has ended, with the reason
+     */
+    public void followFor(Duration time) {
+        await(failure, time);
+    }
+
+    /** Compares both sides, as {@link MigrationPlan#verify()} does. */
+    public Comparison verify() {
+        return plan.verify();
+    }
+
+    /** Stops the copy. Its keys and its state stay in v3. Closing twice does nothing. */
+    @Override
+    public void close() {
+        failure.completeExceptionally(new MigrationException("the copy is closed; start another"));
+        boolean wasInterrupted = false;
+        for (Thread thread : threads) {
+            while (thread.isAlive()) {
+                thread.interrupt();
+                try {
+                    thread.join();
+                } catch (InterruptedException e) {
+                    wasInterrupted = true;
+                }
+            }
+        }
+        if (wasInterrupted) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    static Thread daemon(String job, Runnable task) {
+        Thread thread = new Thread(task, "pinwheel-migrate-" + job);
+        thread.setDaemon(true);
+        return thread;
+    }
+
+    private void runCopy() {
+        try {
+            copy.run();
+        } catch (RuntimeException | Error e) {
+            failure.completeExceptionally(e);
+        } finally {
+            ended.countDown();
+        }
+    }
+
+    private void keepLeasesAlive() {
+        try {
+            leases.keepAlive(ended);
+        } catch (InterruptedException | RuntimeException | Error e) {
+            failure.completeExceptionally(e);
+        }
+    }
+
+    private static boolean await(Future<?> future, Duration timeout) {
+        try {
+            future.get(TimeUnit.NANOSECONDS.convert(timeout), TimeUnit.NANOSECONDS);
+            return true;
+        } catch (TimeoutException e) {
+            return false;
+        } catch (ExecutionException e) {
+            throw MigrationException.of(e);
+        } catch (InterruptedException e) {
+            throw MigrationException.interrupted(e);
+        }
+    }
+}

@@ -1,0 +1,42 @@
+package dev.pinwheel.etcd.migrate;
+
+import dev.pinwheel.etcd.v2.keys.Node;
+import dev.pinwheel.etcd.v3.kv.KeyValue;
+import java.util.Comparator;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * The stored record of the last comparison that found the keys of v2 in v3. Every later version must read it.
+ *
+ * @param indexes the v2 index at which each root was compared
+ * @param expiring the directories that had a TTL. Removing one changes no index, so its keys would look compared
+ */
+record Verified(Map<String, Long> indexes, Set<String> expiring) {
+
+    static Verified parse(KeyValue stored) {
+        return Fields.parse(
+                stored, fields -> new Verified(fields.numbers("compared"), Set.copyOf(fields.all("expiring"))));
+    }
+
+    Fields fields() {
+        Fields fields = new Fields();
+        new TreeMap<>(indexes).forEach((root, index) -> fields.add("compared", root + ":" + index));
+        new TreeSet<>(expiring).forEach(directory -> fields.add("expiring", directory));
+        return fields;
+    }
+
+    /** Returns whether a node is still as it was compared. */
+    boolean covers(Node node) {
+        String root = indexes.keySet().stream()
+                .filter(path -> (node.key() + "/").startsWith(Scope.below(path)))
+                .max(Comparator.comparingInt(String::length))
+                .orElse("");
+        boolean wasVisible = node.key().indexOf("/_", root.equals("/") ? 0 : root.length()) < 0;
+        return wasVisible
+                && node.modifiedIndex() <= indexes.getOrDefault(root, -1L)
+                && Scope.parents(node.key()).stream().noneMatch(expiring::contains);
+    }
+}

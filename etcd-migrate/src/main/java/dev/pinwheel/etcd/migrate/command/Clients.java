@@ -1,0 +1,85 @@
+package dev.pinwheel.etcd.migrate.command;
+
+import dev.pinwheel.etcd.ClientBuilder;
+import dev.pinwheel.etcd.Tls;
+import dev.pinwheel.etcd.v2.EtcdV2Client;
+import dev.pinwheel.etcd.v3.EtcdClient;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+
+/** Builds the clients of both sides. The options of a side begin with "--" or "--to-". */
+record Clients(Arguments arguments) {
+    private static final String V2 = "--";
+    private static final String V3 = "--to-";
+
+    /** The v2 API has no pages, so one response has the whole tree. */
+    private static final int BODY_LIMIT = 1 << 30;
+
+    EtcdV2Client v2() {
+        EtcdV2Client.Builder builder = EtcdV2Client.builder();
+        connection(builder, V2, V2);
+        credentials(builder, V2);
+        return builder.build();
+    }
+
+    EtcdClient v3() {
+        EtcdClient.Builder builder = EtcdClient.builder().deadline(timeout().multipliedBy(2));
+        String cluster = arguments.has("--to-endpoints") ? V3 : V2;
+        connection(builder, cluster, hasTls(V3) ? V3 : cluster);
+        credentials(builder, V3); // Even in one cluster, each API has its own users.
+        return builder.build();
+    }
+
+    private void connection(ClientBuilder<?, ?> builder, String side, String tlsSide) {
+        builder.endpoints(arguments.get(side + "endpoints").split(",", -1))
+                .transport("apache")
+                .responseTimeout(timeout())
+                .bodyLimit(BODY_LIMIT);
+        if (hasTls(tlsSide)) {
+            Tls tls = Tls.trusting(file(tlsSide + "cacert"));
+            builder.tls(
+                    hasCertificate(tlsSide)
+                            ? tls.withClientCertificate(file(tlsSide + "cert"), file(tlsSide + "key"))
+                            : tls);
+        }
+    }
+
+    private void credentials(ClientBuilder<?, ?> builder, String side) {
+        String option = side + "password-file";
+        if (arguments.has(side + "user") || arguments.has(option)) {
+            String user = arguments.get(side + "user");
+            Arguments.require(
+                    !user.contains(":"),
+                    side + "user has a colon; give only the name, and the password with " + option);
+            try {
+                builder.credentials(
+                        user, Files.readString(file(option)).lines().findFirst().orElse(""));
+            } catch (IOException e) {
+                throw new IllegalArgumentException(
+                        "the file of " + option + " cannot be read; give a text file whose first line is the password",
+                        e);
+            }
+        }
+    }
+
+    private boolean hasTls(String side) {
+        return arguments.has(side + "cacert") || hasCertificate(side);
+    }
+
+    private boolean hasCertificate(String side) {
+        return arguments.has(side + "cert") || arguments.has(side + "key");
+    }
+
+    private Path file(String option) {
+        return Path.of(arguments.get(option));
+    }
+
+    private Duration timeout() {
+        String seconds = arguments.has("--timeout") ? arguments.get("--timeout") : "30";
+        Arguments.require(
+                seconds.matches("[1-9][0-9]{0,3}"), "--timeout is \"" + seconds + "\"; give seconds from 1 to 9999");
+        return Duration.ofSeconds(Long.parseLong(seconds));
+    }
+}

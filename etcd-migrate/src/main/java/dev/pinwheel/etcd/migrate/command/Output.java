@@ -1,0 +1,164 @@
+package dev.pinwheel.etcd.migrate.command;
+
+import dev.pinwheel.etcd.migrate.Comparison;
+import dev.pinwheel.etcd.migrate.Deletion;
+import dev.pinwheel.etcd.migrate.Progress;
+import java.io.PrintStream;
+import java.io.StringWriter;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.ObjectWriteContext;
+import tools.jackson.core.json.JsonFactory;
+
+/** Prints progress and results, for people or as JSON. It prints names of keys, and never their values. */
+final class Output {
+    private static final int FIRST_NAMES = 10;
+    private static final long SECOND = Duration.ofSeconds(1).toNanos();
+    private static final JsonFactory JSON = new JsonFactory();
+
+    private record Names(String field, String heading, List<String> all) {}
+
+    private final PrintStream out;
+    private final PrintStream err;
+    private final boolean isJson;
+    private final long start = System.nanoTime();
+    private long lastTime = start;
+    private long lastKeys;
+    private String lastLine = "";
+
+    Output(PrintStream out, PrintStream err, boolean isJson) {
+        this.out = out;
+        this.err = err;
+        this.isJson = isJson;
+    }
+
+    void progress(Progress now) {
+        String phase = now.problem().isPresent() ? "waiting" : now.isFollowing() ? "following" : "copying";
+        long rate = rate(now.keysCopied() + now.keysDeleted());
+        String problem = now.problem().map(text -> "\n" + text).orElse("");
+        print(
+                "progress",
+                phase + ": " + now + ", " + rate + " keys/s" + problem,
+                json -> counts(json.writeStringProperty("phase", phase), now, rate));
+    }
+
+    void summary(Progress last) {
+        long rate = Math.round((last.keysCopied() + last.keysDeleted()) / Math.max(seconds(), 0.1));
+        print(
+                "summary",
+                "stopped after " + seconds() + " s: " + last + ", " + rate + " keys/s",
+                json -> counts(json, last, rate));
+    }
+
+    void comparison(Comparison result) {
+        print(
+                "comparison",
+                result.toString(),
+                json -> json.writeBooleanProperty("equal", result.isEqual())
+                        .writeNumberProperty("keysCompared", result.keysCompared()),
+                new Names("missing", "missing in v3", result.missing()),
+                new Names("different", "different in v3", result.different()),
+                new Names("extra", "only in v3", result.extra()),
+                new Names("unreadable", "not copied, because v2 cannot send binary data", result.unreadable()),
+                new Names("withTtl", "note: left out because of a TTL", result.withTtl()),
+                new Names(
+                        "emptyDirectories",
+                        "note: empty directories, which v3 does not have",
+                        result.emptyDirectories()),
+                new Names("hiddenNotFound", "note: hidden paths that v2 does not have", result.hiddenNotFound()));
+    }
+
+    void deleting(long keys) {
+        if (System.nanoTime() - lastTime >= SECOND) {
+            long rate = rate(keys);
+            print(
+                    "progress",
+                    "deleting: " + keys + " keys deleted, " + rate + " keys/s",
+                    json -> json.writeStringProperty("phase", "deleting")
+                            .writeNumberProperty("keysDeleted", keys)
+                            .writeNumberProperty("keysPerSecond", rate));
+        }
+    }
+
+    void deletion(Deletion result) {
+        print(
+                "deletion",
+                result.toString(),
+                json -> json.writeBooleanProperty("complete", result.isComplete())
+                        .writeNumberProperty("keysDeleted", result.keysDeleted()),
+                new Names("withHiddenKeys", "directories with hidden keys", result.withHiddenKeys()),
+                new Names("withTtl", "with a TTL", result.withTtl()),
+                new Names("writtenLater", "written after --verify", result.writtenLater()),
+                new Names("unreadable", "with binary data or too long a name", result.unreadable()));
+    }
+
+    void error(String message) {
+        message.lines().map(Output::printable).forEach(err::println);
+        if (isJson) {
+            print("error", message, json -> json.writeStringProperty("message", message));
+        }
+    }
+
+    private static void counts(JsonGenerator json, Progress now, long rate) {
+        json.writeNumberProperty("keysCopied", now.keysCopied())
+                .writeNumberProperty("keysDeleted", now.keysDeleted())
+                .writeNumberProperty("keysLeftOut", now.keysLeftOut())
+                .writeNumberProperty("changesBehind", now.changesBehind())
+                .writeNumberProperty("keysPerSecond", rate)
+                .writeNumberProperty("snapshots", now.snapshots());
+        now.problem().ifPresent(problem -> json.writeStringProperty("problem", problem));
+    }
+
+    private void print(String event, String line, Consumer<JsonGenerator> fields, Names... lists) {
+        if (isJson) {
+            StringWriter text = new StringWriter();
+            try (JsonGenerator json = JSON.createGenerator(ObjectWriteContext.empty(), text)) {
+                json.writeStartObject().writeStringProperty("event", event).writeNumberProperty("seconds", seconds());
+                fields.accept(json);
+                for (Names names : lists) {
+                    json.writeArrayPropertyStart(names.field());
+                    names.all().forEach(json::writeString);
+                    json.writeEndArray();
+                }
+                json.writeEndObject();
+            }
+            out.println(text);
+        } else if (!line.equals(lastLine)) {
+            lastLine = line;
+            out.println(line);
+            Stream.of(lists).filter(names -> !names.all().isEmpty()).forEach(this::printFirst);
+        }
+    }
+
+    private void printFirst(Names names) {
+        out.println(names.heading() + ": " + names.all().size());
+        names.all().stream().limit(FIRST_NAMES).forEach(name -> out.println("  " + printable(name)));
+        if (names.all().size() > FIRST_NAMES) {
+            out.println("  ... --json names all");
+        }
+    }
+
+    /** Keeps a key's name from controlling the terminal. */
+    private static String printable(String text) {
+        return text.codePoints()
+                .mapToObj(c -> Character.isISOControl(c) ? "\\x%02x".formatted(c) : Character.toString(c))
+                .collect(Collectors.joining());
+    }
+
+    /** Returns the keys per second since the last call. */
+    private long rate(long keys) {
+        long now = System.nanoTime();
+        long rate = (keys - lastKeys) * SECOND / Math.max(1, now - lastTime);
+        lastKeys = keys;
+        lastTime = now;
+        return rate;
+    }
+
+    private double seconds() {
+        return Math.round(10.0 * (System.nanoTime() - start) / SECOND) / 10.0;
+    }
+}

@@ -1,0 +1,5 @@
+/** The command {@code migrate-v2}. */
+@NullMarked
+package dev.pinwheel.etcd.migrate.command;
+
+import org.jspecify.annotations.NullMarked;

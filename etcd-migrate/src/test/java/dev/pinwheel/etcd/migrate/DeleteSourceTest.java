@@ -1,0 +1,110 @@
+package dev.pinwheel.etcd.migrate;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pinwheel.etcd.v2.keys.DeleteOptions;
+import dev.pinwheel.etcd.v2.keys.Node;
+import dev.pinwheel.etcd.v2.keys.PrevExist;
+import dev.pinwheel.etcd.v2.keys.SetOptions;
+import org.junit.jupiter.api.Test;
+
+class DeleteSourceTest extends WithCluster {
+
+    @Test
+    void differences_areNamed_andAllowNoDeletion() {
+        set("changed=1", "gone=1");
+        assertRefused(plan::deleteSource, "copy first");
+        follow(plan).close();
+        set("changed=2", "new=1");
+        keys.delete("/app/gone");
+
+        Comparison comparison = plan.verify();
+
+        assertThat(comparison.missing()).containsExactly("/app/new");
+        assertThat(comparison.different()).containsExactly("/app/changed");
+        assertThat(comparison.extra()).containsExactly("/app/gone");
+        assertRefused(plan::deleteSource, "run --verify first");
+    }
+
+    @Test
+    void keysThatWereNotCompared_stayAndAreNamed() {
+        keys.set("/app/session", "1", SetOptions.ttl(HOUR));
+        keys.set("/app/tmp", "", SetOptions.dir().withTtl(HOUR));
+        set("d/e/a=1", "late=1", "h/i/_x=1", "_copied/a=1", "_named/a=1", "tmp/a=1", "binary=\uFFFD");
+        copyAndVerify(plan.hidden("/app/_copied"));
+        kv.put("/app/d/e/a", "the application uses v3");
+        set("late=2");
+        keys.set("/app/tmp", "", SetOptions.dir().withPrevExist(PrevExist.YES));
+
+        Deletion deletion = plan.hidden("/app/_named").deleteSource();
+
+        assertThat(deletion.keysDeleted()).isEqualTo(2);
+        assertThat(deletion.withHiddenKeys()).containsExactly("/app/h/i");
+        assertThat(deletion.withTtl()).containsExactly("/app/session");
+        assertThat(deletion.writtenLater()).containsExactly("/app/_named/a", "/app/late", "/app/tmp/a");
+        assertThat(deletion.unreadable()).containsExactly("/app/binary");
+        assertThat(keys.get("/app/h/i/_x").node().value()).isEqualTo("1");
+    }
+
+    @Test
+    void hiddenDirectoryThatWasLeft_canFollow() {
+        set("a=1", "_x/b=2");
+        copyAndVerify(plan);
+        assertThat(plan.deleteSource().withHiddenKeys()).containsExactly("/app");
+
+        MigrationPlan rest = V2Migration.from(v2, "/app/_x").to(v3);
+        copyAndVerify(rest);
+        rest.deleteSource();
+
+        assertThat(plan.deleteSource().isComplete()).isTrue();
+        assertThat(inV3()).containsExactly("_x/b=2", "a=1");
+    }
+
+    @Test
+    void writesDuringTheDeletion_stay() {
+        set("a=1");
+        keys.makeDir("/app/d");
+        copyAndVerify(plan);
+
+        Deletion deletion = beforeDeleting(path -> {
+                    if (!path.equals("/app")) {
+                        keys.delete(path, DeleteOptions.dir());
+                        keys.set(path, "late");
+                    }
+                })
+                .deleteSource();
+
+        assertThat(deletion.writtenLater()).containsExactly("/app/a", "/app/d");
+        assertThat(keys.get("/app").node().nodes()).map(Node::value).containsExactly("late", "late");
+    }
+
+    @Test
+    void deletionThatCrashed_blocksCopies_andCanBeRepeated() {
+        set("a=1", "b=1");
+        copyAndVerify(plan);
+        MigrationPlan crashing =
+                beforeDeleting(path -> assertThat(path).as("crash").isEqualTo("/app/a"));
+        assertRefused(crashing::deleteSource, "crash");
+
+        assertRefused(() -> follow(plan), "is finished");
+        assertThat(plan.deleteSource()).hasToString("1 keys deleted from v2, 0 paths left");
+        assertThat(keys.get("/").node().nodes()).isEmpty();
+    }
+
+    @Test
+    void comparison_isVoidAfterV3WasEmptied() {
+        set("a=1");
+        copyAndVerify(plan);
+
+        kv.delete("/app/a");
+        assertRefused(plan::deleteSource, "v3 has lost all keys");
+        kv.delete(STATE);
+        follow(plan);
+        assertRefused(plan::deleteSource, "run --verify first");
+    }
+
+    private void copyAndVerify(MigrationPlan chosen) {
+        follow(chosen).close();
+        chosen.verify();
+    }
+}

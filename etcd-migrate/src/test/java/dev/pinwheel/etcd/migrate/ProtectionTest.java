@@ -1,0 +1,125 @@
+package dev.pinwheel.etcd.migrate;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pinwheel.etcd.v2.keys.DeleteOptions;
+import dev.pinwheel.etcd.v3.kv.Get;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A copy never wipes v3 or rolls it back. */
+class ProtectionTest extends WithCluster {
+
+    @BeforeEach
+    void fill() {
+        set("a=1", "b=1");
+    }
+
+    @Test
+    void existingKeys_needOverwrite_andAreNeverDeleted() {
+        kv.put("/app/a", "old");
+        kv.put("/app/own", "old");
+
+        assertRefused(() -> follow(plan), "--overwrite");
+        assertThat(kv.get(Get.prefix("pinwheel/")).count()).isZero();
+        follow(plan.overwrite()).close();
+        follow(plan);
+
+        assertThat(inV3()).containsExactly("a=1", "b=1", "own=old");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"change", "add", "delete"})
+    void restart_afterWriteToV3_isRefusedDespiteOverwrite(String write) {
+        V2Migration copy = follow(plan);
+        switch (write) {
+            case "change" -> kv.put("/app/a", "new");
+            case "add" -> kv.put("/app/c", "new");
+            default -> kv.delete("/app/a");
+        }
+        set("b=2"); // The copy's last write is then newer than the application's.
+        copy.awaitCaughtUp(LIMIT);
+        copy.close();
+        List<String> before = inV3();
+
+        assertRefused(() -> follow(plan.overwrite()), "another program has changed keys");
+        assertThat(inV3()).isEqualTo(before).contains("b=2");
+    }
+
+    @Test
+    void keyWrittenOnBothSides_endsTheCopy() {
+        V2Migration copy = follow(plan);
+        kv.put("/app/a", "new");
+        set("a=late");
+
+        assertRefused(() -> copy.followFor(LIMIT), "another program has changed keys");
+        assertThat(inV3()).contains("a=new");
+    }
+
+    @Test
+    void secondCopy_endsTheFirst() {
+        V2Migration first = follow(plan);
+        follow(plan);
+        set("a=2");
+
+        assertRefused(() -> first.followFor(LIMIT), "has taken over");
+        awaitInV3("a=2", "b=1");
+    }
+
+    @Test
+    void deleteSource_endsTheCopyForGood() {
+        V2Migration copy = follow(plan);
+        plan.verify();
+        assertThat(plan.deleteSource().isComplete()).isTrue();
+
+        assertRefused(() -> copy.followFor(LIMIT), "is finished");
+        set("a=late");
+        assertRefused(() -> follow(plan.overwrite()), "is finished");
+        assertThat(inV3()).containsExactly("a=1", "b=1");
+    }
+
+    @Test
+    void sourceDeletedByHand_leavesV3() {
+        V2Migration copy = follow(plan);
+        keys.delete("/app", DeleteOptions.recursive());
+
+        assertRefused(() -> copy.followFor(LIMIT), "deleted or emptied");
+        assertRefused(() -> follow(plan), "v2 has no directory /app");
+        keys.makeDir("/app");
+        assertRefused(() -> follow(plan), "deleted or emptied");
+        assertThat(inV3()).containsExactly("a=1", "b=1");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "cluster=\\w+, cluster=abc, check --endpoints",
+        "index=\\d+, index=9999, restored from a backup",
+        "from=/app, from=/other, has the copy of /other",
+        "format=1, format=2, later version",
+        "index=, x=, index is missing"
+    })
+    void stateThatDoesNotFit_stopsEveryStep(String pattern, String replacement, String reason) {
+        follow(plan).close();
+        plan.verify();
+        kv.put(STATE, kv.get(STATE).orElseThrow().value().replaceFirst(pattern, replacement));
+
+        assertRefused(() -> follow(plan), reason);
+        assertRefused(plan::verify, reason);
+        assertRefused(plan::deleteSource, reason);
+    }
+
+    @Test
+    void overlappingMigration_isRefused() {
+        keys.set("/apple/a", "1");
+        follow(plan);
+        MigrationPlan apple = V2Migration.from(v2, "/apple").to(v3);
+
+        assertRefused(() -> follow(plan.toPrefix("x/")), "some of the same keys");
+        assertRefused(() -> follow(apple.toPrefix("/app/le/")), "some of the same keys");
+        assertThat(follow(apple).progress().keysCopied()).isOne();
+    }
+}

@@ -1,0 +1,26 @@
+package dev.pinwheel.etcd.tests.migrate;
+
+import dev.pinwheel.etcd.ClientBuilder;
+import dev.pinwheel.etcd.tests.RealEtcd;
+import dev.pinwheel.etcd.v2.EtcdV2Client;
+import dev.pinwheel.etcd.v3.EtcdClient;
+import java.time.Duration;
+
+/** Clients that wait long enough for a large tree on a busy machine. */
+final class Clients {
+    private Clients() {}
+
+    static EtcdV2Client v2(RealEtcd etcd) {
+        return patient(EtcdV2Client.builder()).endpoints(etcd.endpoints()).build();
+    }
+
+    static EtcdClient v3(RealEtcd etcd) {
+        return patient(EtcdClient.builder()).endpoints(etcd.endpoints()).build();
+    }
+
+    static <B extends ClientBuilder<B, ?>> B patient(B builder) {
+        return builder.transport("apache")
+                .responseTimeout(Duration.ofSeconds(30))
+                .deadline(Duration.ofMinutes(1));
+    }
+}

@@ -1,0 +1,82 @@
+package dev.pinwheel.etcd.tests.migrate;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.awaitility.Awaitility;
+
+/** A process whose output goes to a file. */
+record Program(Process process, Path log) implements AutoCloseable {
+    static final Duration LIMIT = Duration.ofMinutes(5);
+
+    static Program start(Path dir, List<String> command) throws IOException {
+        Path log = Files.createTempFile(dir, "output", ".log");
+        return new Program(
+                new ProcessBuilder(command)
+                        .redirectErrorStream(true)
+                        .redirectOutput(log.toFile())
+                        .start(),
+                log);
+    }
+
+    /** Starts the jar of {@code bin/migrate-v2}, which Maven builds in the phase package. */
+    static Program migrate(Path dir, List<String> options, String... more) throws IOException {
+        try (Stream<Path> files = Files.list(Path.of("../etcd-migrate/target"))) {
+            String jar = files.map(Path::toString)
+                    .filter(file -> file.endsWith("-all.jar"))
+                    .findFirst()
+                    .orElseThrow(
+                            () -> new IllegalStateException("etcd-migrate has no jar; run mvn verify, not mvn test"));
+            List<String> command =
+                    new ArrayList<>(List.of(System.getProperty("java.home") + "/bin/java", "-Xmx128m", "-jar", jar));
+            command.addAll(options);
+            command.addAll(List.of(more));
+            return start(dir, command);
+        }
+    }
+
+    String output() throws IOException {
+        return new String(Files.readAllBytes(log), UTF_8);
+    }
+
+    void awaitOutput(String pattern) throws IOException {
+        Awaitility.await().atMost(LIMIT).until(() -> !process.isAlive() || output().matches("(?s).*" + pattern + ".*"));
+        assertThat(output()).containsPattern(pattern);
+    }
+
+    /** Waits for the end, checks the exit status, and returns the output. */
+    String expect(int status) throws IOException, InterruptedException {
+        try {
+            assertThat(process.waitFor()).as(output()).isEqualTo(status);
+            return output();
+        } finally {
+            close();
+        }
+    }
+
+    /** Stops a copy as an operator does, once it has caught up. */
+    String stopWhenCaughtUp() throws IOException, InterruptedException {
+        try {
+            awaitCaughtUp();
+        } finally {
+            process.destroy();
+        }
+        return expect(0);
+    }
+
+    void awaitCaughtUp() throws IOException {
+        awaitOutput("following: [^\n]* 0 changes behind, 0 keys/s\n\\z");
+    }
+
+    @Override
+    public void close() {
+        process.destroyForcibly().onExit().join();
+    }
+}
