@@ -24,6 +24,9 @@ import java.util.concurrent.atomic.AtomicReference;
 final class Copy {
     private static final Duration CHECK_INTERVAL = Duration.ofMillis(500);
     private static final Duration BATCH_TIME = Duration.ofMillis(50);
+    private static final Duration EVENT_WAIT = Duration.ofMillis(10);
+    private static final Duration LONGEST_SILENCE = Duration.ofSeconds(2);
+    private static final Duration LONGEST_PAUSE = Duration.ofSeconds(10);
 
     private final Queue<CompletableFuture<Boolean>> requests = new ConcurrentLinkedQueue<>();
     private final AtomicReference<Progress> progress = new AtomicReference<>(Progress.START);
@@ -33,6 +36,8 @@ final class Copy {
     private final Ownership ownership;
     private final SharedLeases leases;
     private Target target;
+    private long nextSnapshot = System.nanoTime();
+    private volatile long lastCheck;
 
     /** Takes the ownership of the prefix, or throws why that is not safe. */
     Copy(Source first, EtcdClient v3, boolean overwrite, SharedLeases leases) {
@@ -47,7 +52,10 @@ final class Copy {
     }
 
     Progress progress() {
-        return requireNonNull(progress.get());
+        Progress now = requireNonNull(progress.get());
+        // A call to a silent cluster fails only after its timeout. Meanwhile "0 changes behind" would be wrong.
+        boolean isOld = System.nanoTime() - lastCheck > LONGEST_SILENCE.toNanos();
+        return isOld ? now.behind(now.isFollowing(), Math.max(1, now.changesBehind())) : now;
     }
 
     /** Returns a future that completes when v3 has a snapshot that was read after this call. */
@@ -77,14 +85,18 @@ final class Copy {
     /** Copies a snapshot, and adds the watchers that continue after it. */
     private Rules copySnapshot(List<Watcher> watchers) {
         progress.updateAndGet(now -> now.behind(false, Math.max(1, now.changesBehind())));
+        while (requests.isEmpty() && System.nanoTime() - nextSnapshot < 0) {
+            Retry.pause(EVENT_WAIT);
+        }
         List<CompletableFuture<Boolean>> waiting = List.copyOf(requests);
-        Source.Snapshot snapshot = source.snapshot(target.state());
+        Source.Snapshot snapshot = readSnapshot();
         ownership.check();
         Rules rules = new Rules(source.scope(), snapshot.ttls(), target, ttl -> retry.get(() -> leases.idFor(ttl)));
         rules.apply(snapshot, remaining -> progress.updateAndGet(now -> now.behind(false, remaining)));
         long leftOut =
                 snapshot.keys().stream().filter(key -> !rules.isCopied(key)).count();
         long behind = source.index() - snapshot.lastIndex();
+        lastCheck = System.nanoTime();
         progress.updateAndGet(now -> now.afterSnapshot(leftOut).behind(true, behind));
         waiting.forEach(request -> request.complete(true));
         requests.removeIf(CompletableFuture::isDone);
@@ -92,6 +104,15 @@ final class Copy {
                 .forEach((root, index) -> watchers.add(
                         source.watch(root, Source.position(target.state().cluster(), index))));
         return rules;
+    }
+
+    /** A read of the whole tree delays the applications' writes, so the next one waits four times as long. */
+    private Source.Snapshot readSnapshot() {
+        long start = System.nanoTime();
+        Source.Snapshot snapshot = source.snapshot(target.state());
+        long end = System.nanoTime();
+        nextSnapshot = end + Math.min(4 * (end - start), LONGEST_PAUSE.toNanos());
+        return snapshot;
     }
 
     /** Applies changes until a new snapshot is needed. */
@@ -117,15 +138,16 @@ final class Copy {
                     .min()
                     .orElse(goal);
             progress.updateAndGet(now -> now.behind(true, goal - reached));
+            lastCheck = end;
         }
     }
 
     /** Returns false if a new snapshot is needed. */
     private boolean applyBatch(Rules rules, Watcher watcher, Set<Watcher> busy) {
-        Duration wait = BATCH_TIME.dividedBy(source.scope().roots().size());
         long end = System.nanoTime() + BATCH_TIME.toNanos();
         try {
-            while (System.nanoTime() - end < 0 && watcher.next(wait).orElse(null) instanceof WatchEvent.Change change) {
+            while (System.nanoTime() - end < 0
+                    && watcher.next(EVENT_WAIT).orElse(null) instanceof WatchEvent.Change change) {
                 busy.add(watcher);
                 if (!rules.apply(change)) {
                     return false;

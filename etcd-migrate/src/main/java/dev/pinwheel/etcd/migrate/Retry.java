@@ -37,11 +37,15 @@ record Retry(Duration timeout, Consumer<Optional<String>> problems) {
                 }
                 problems.accept(Optional.ofNullable(failed.getMessage()));
             }
-            try {
-                Thread.sleep(PAUSE.toMillis());
-            } catch (InterruptedException e) {
-                throw MigrationException.interrupted(e);
-            }
+            pause(PAUSE);
+        }
+    }
+
+    static void pause(Duration time) {
+        try {
+            Thread.sleep(time.toMillis());
+        } catch (InterruptedException e) {
+            throw MigrationException.interrupted(e);
         }
     }
 

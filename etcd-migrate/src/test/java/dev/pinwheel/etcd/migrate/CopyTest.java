@@ -43,7 +43,7 @@ class CopyTest extends WithCluster {
         set("changed=2");
         keys.delete("/app/gone", DeleteOptions.recursive());
 
-        assertThat(follow(plan).progress()).hasToString("1 keys copied, 1 deleted, 0 left out, 0 changes behind");
+        assertThat(follow(plan).progress()).asString().startsWith("1 keys copied, 1 deleted, 0 left out");
         assertThat(inV3()).containsExactly("changed=2", "same=1");
     }
 

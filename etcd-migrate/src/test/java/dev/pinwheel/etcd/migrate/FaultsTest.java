@@ -96,6 +96,8 @@ class FaultsTest extends WithCluster {
     void outage_isReported_andOutlasted() {
         set("a=1");
         V2Migration copy = follow(plan);
+        etcd.members().get(0).pause();
+        eventually(() -> assertThat(copy.progress().changesBehind()).isPositive());
         etcd.members().get(0).kill();
 
         eventually(() -> assertThat(copy.progress().problem()).isPresent());

@@ -19,6 +19,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.logging.Level;
+import java.util.logging.Logger;
 
 /** The command {@code migrate-v2}. */
 public final class MigrateCommand {
@@ -27,10 +29,13 @@ public final class MigrateCommand {
     private static final int WRONG_ARGUMENTS = 2;
     private static final int FAILED = 3;
 
+    private static final Logger CLIENT_LOG = Logger.getLogger("dev.pinwheel.etcd");
+
     private MigrateCommand() {}
 
     /** Runs the command. A signal is the normal end of a copy: it prints its summary, and the status is 0. */
     public static void main(String[] args) {
+        CLIENT_LOG.setLevel(Level.WARNING); // Each failover would print a whole transaction.
         Thread main = Thread.currentThread();
         CompletableFuture<Integer> status = new CompletableFuture<>();
         Runnable stop = () -> {

@@ -39,7 +39,7 @@ final class Output {
     void progress(Progress now) {
         String phase = now.problem().isPresent() ? "waiting" : now.isFollowing() ? "following" : "copying";
         long rate = rate(now.keysCopied() + now.keysDeleted());
-        String problem = now.problem().map(text -> "\n" + text).orElse("");
+        String problem = now.problem().map(text -> "\n" + shorten(text)).orElse("");
         print(
                 "progress",
                 phase + ": " + now + ", " + rate + " keys/s" + problem,
@@ -70,6 +70,9 @@ final class Output {
                         "note: empty directories, which v3 does not have",
                         result.emptyDirectories()),
                 new Names("hiddenNotFound", "note: hidden paths that v2 does not have", result.hiddenNotFound()));
+        if (!isJson) {
+            out.println("note: etcd does not list hidden keys (_name); only those of --hidden were compared");
+        }
     }
 
     void deleting(long keys) {
@@ -97,7 +100,7 @@ final class Output {
     }
 
     void error(String message) {
-        message.lines().map(Output::printable).forEach(err::println);
+        err.println(shorten(message));
         if (isJson) {
             print("error", message, json -> json.writeStringProperty("message", message));
         }
@@ -140,6 +143,13 @@ final class Output {
         if (names.all().size() > FIRST_NAMES) {
             out.println("  ... --json names all");
         }
+    }
+
+    /** The client's messages list all keys of a transaction, so this cuts the middle out of long lines. */
+    private static String shorten(String message) {
+        return message.lines()
+                .map(line -> printable(line).replaceFirst("^(.{200}).{5,}(.{400})$", "$1 ... $2"))
+                .collect(Collectors.joining("\n"));
     }
 
     /** Keeps a key's name from controlling the terminal. */

@@ -92,6 +92,7 @@ class MigrationOnRealEtcdTest {
                 EtcdClient v3 = Clients.patient(EtcdClient.builder())
                         .endpoints(target.endpoints())
                         .tls(tls(b))
+                        .credentials("root", "root")
                         .build()) {
             v2.keys().set("/team/app/a", "secret value");
             v2.auth().roles().add("guest");
