@@ -14,8 +14,8 @@ import java.util.Optional;
  * });
  * }</pre>
  *
- * <p>A call is one observation, however many requests and attempts it needs. Watches, renewals of leases, probes and
- * the client's other work in the background are not observed.
+ * <p>A call is one observation, however many requests and attempts it needs. Only a scan has one for each page.
+ * Watches, renewals of leases, probes and the client's other work in the background are not observed.
  *
  * <p>The methods run on the threads of the call, so they must be thread-safe and fast, and must not block. If one
  * throws an exception, the call goes on, and the client logs the first such exception.

@@ -130,7 +130,7 @@ public interface ClientBuilder<B extends ClientBuilder<B, C>, C extends ClusterC
      *
      * <p>An endpoint that fails two probes in a row while another one responds becomes suspect. New calls try it last,
      * and reads that wait for it move to the next endpoint. Writes keep waiting, because the server may have received
-     * them. An endpoint with open watches is probed every second. A client with one endpoint sends no probes, and
+     * them. An endpoint with open watches is probed every second. A client with one endpoint sends no such probes, and
      * neither does one that does nothing.
      *
      * @param wait zero for no such probes
@@ -143,7 +143,8 @@ public interface ClientBuilder<B extends ClientBuilder<B, C>, C extends ClusterC
      * endpoint serves watches or reads without a quorum. The default is 2 s.
      *
      * <p>If the check fails while another endpoint is healthy, reads and watches move there. Each check costs the
-     * cluster one quorum read.
+     * cluster one quorum read. The same check finds the begin and the end of an outage: see
+     * {@link ClientListener#unavailable}.
      *
      * @param interval zero for no such probes
      * @throws IllegalArgumentException if the interval is negative
@@ -182,9 +183,8 @@ public interface ClientBuilder<B extends ClientBuilder<B, C>, C extends ClusterC
     B listener(ClientListener listener);
 
     /** Adds an observer of all calls. Observers start in the order in which they were added, and end in reverse. */
-    @SuppressWarnings("unchecked")
     default B observer(CallObserver observer) {
-        return (B) this;
+        throw new UnsupportedOperationException("this builder does not support observers");
     }
 
     /**

@@ -19,7 +19,8 @@ public interface ClientListener {
 
     /**
      * Called once when no endpoint has served this client's requests for five seconds: the members do not respond, or
-     * have no quorum. A client that sends nothing does not notice an outage.
+     * have no quorum. A client that sends nothing does not notice an outage. During one, it probes the endpoints every
+     * few seconds.
      *
      * @param since how long requests have failed
      * @param reason the last failure of each endpoint, in one line for people
@@ -36,7 +37,9 @@ public interface ClientListener {
     /** Called when a lease that the client kept alive has ended without being closed. Its keys are gone. */
     default void leaseLost(long id, Duration ttl, String reason) {}
 
-    /** Called when the key of a registration is gone. The client writes it again as soon as it can. */
+    /**
+     * Called when a registration has lost its lease, and so its key. The client writes the key again as soon as it can.
+     */
     default void registrationLost(String key, String reason) {}
 
     /** Called when the client has written a key again after {@link #registrationLost}. */

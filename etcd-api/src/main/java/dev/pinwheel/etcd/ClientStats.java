@@ -31,8 +31,8 @@ public interface ClientStats {
     int watches();
 
     /**
-     * Returns the longest time for which an open watch has not been current: the cluster has not confirmed it, or its
-     * consumer has not taken an event. Up to five seconds are normal. Zero without watches.
+     * Returns the longest time for which an open watch has not been current: it has had no connection to a working
+     * cluster, or an event has waited for its consumer. Zero if all watches are current.
      */
     Duration oldestWatch();
 

@@ -10,6 +10,7 @@ import dev.pinwheel.etcd.spi.Transport;
 import dev.pinwheel.etcd.spi.TransportConfig;
 import dev.pinwheel.etcd.spi.TransportFactory;
 import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * The checked configuration of one client.
@@ -34,5 +35,19 @@ record ClientConfig(
 
     Engine newEngine(Transport over, Protocol protocol) {
         return new Engine(over, protocol, settings, rings, new Timer(threads));
+    }
+
+    /**
+     * The threads look for classes as the one that builds the client: an application's callbacks run on some of them.
+     */
+    static ThreadFactory daemons(String prefix) {
+        ClassLoader loader = Thread.currentThread().getContextClassLoader();
+        AtomicInteger count = new AtomicInteger();
+        return task -> {
+            Thread thread = new Thread(task, prefix + "-" + count.incrementAndGet());
+            thread.setDaemon(true);
+            thread.setContextClassLoader(loader);
+            return thread;
+        };
     }
 }

@@ -58,17 +58,18 @@ final class FutureV2Client implements AsyncEtcdV2Client {
 
     @Override
     public CompletableFuture<Versions> version() {
-        return calls.start(parts.stats().version());
+        return calls.observeFuture("version", parts.stats().version());
     }
 
     @Override
     public CompletableFuture<RawResponse> call(RawRequest request) {
-        return calls.start(RawCalls.of(request));
+        return calls.observeFuture("raw", RawCalls.of(request));
     }
 
     @Override
     public CompletableFuture<List<URI>> sync() {
-        return calls.start(parts.cluster().sync());
+        return calls.observeFuture(
+                "Cluster/Sync", "sync", on -> on.start(parts.cluster().sync()));
     }
 
     @Override

@@ -2,6 +2,7 @@ package dev.pinwheel.etcd.internal.client;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.pinwheel.etcd.CallObserver;
 import dev.pinwheel.etcd.ClientBuilder;
 import dev.pinwheel.etcd.ClientListener;
 import dev.pinwheel.etcd.ClusterClient;
@@ -25,14 +26,13 @@ import dev.pinwheel.etcd.spi.TransportConfig;
 import dev.pinwheel.etcd.spi.TransportFactory;
 import java.net.URI;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -64,7 +64,8 @@ abstract class SharedClientBuilder<B extends ClientBuilder<B, C>, C extends Clus
     private Optional<Executor> callbackExecutor = Optional.empty();
     private EndpointSelection selection = EndpointSelection.RANDOM;
     private MemberEndpoints memberEndpoints = MemberEndpoints.advertised();
-    private ClientListener listener = new ClientListener() {};
+    private final List<ClientListener> listeners = new ArrayList<>();
+    private final List<CallObserver> observers = new ArrayList<>();
     private Consumer<TransportConfig.Builder> transportOptions = options -> {};
     private RandomGenerator random = () -> ThreadLocalRandom.current().nextLong(); // Safe for many threads.
 
@@ -126,7 +127,13 @@ abstract class SharedClientBuilder<B extends ClientBuilder<B, C>, C extends Clus
 
     @Override
     public B listener(ClientListener told) {
-        listener = requireNonNull(told, "listener");
+        listeners.add(requireNonNull(told, "listener"));
+        return self();
+    }
+
+    @Override
+    public B observer(CallObserver observer) {
+        observers.add(requireNonNull(observer, "observer"));
         return self();
     }
 
@@ -255,7 +262,7 @@ abstract class SharedClientBuilder<B extends ClientBuilder<B, C>, C extends Clus
 
         TransportConfig.Builder options = TransportConfig.builder()
                 .connectTimeout(FirstResponse.connectTimeout(responseTimeout))
-                .threads(daemons("etcd-" + factory.name()));
+                .threads(ClientConfig.daemons("etcd-" + factory.name()));
         if (tls != null) {
             options.tls(tls);
         }
@@ -271,28 +278,15 @@ abstract class SharedClientBuilder<B extends ClientBuilder<B, C>, C extends Clus
                 factory.capabilities().contains(Capability.CALLER_RUNS),
                 probes,
                 random,
-                callbackExecutor.orElseGet(() -> new CallbackThreads(daemons("etcd-callback"))),
-                listener);
+                callbackExecutor.orElseGet(() -> new CallbackThreads(ClientConfig.daemons("etcd-callback"))),
+                List.copyOf(listeners),
+                List.copyOf(observers));
         return new ClientConfig(
                 new Rings(ring),
                 factory,
                 ofTransport,
                 settings,
                 new ClusterSettings(selection, memberEndpoints, ring.endpoints(), tls != null, isHttpAllowed, random),
-                daemons("etcd-timer"));
-    }
-
-    /**
-     * The threads look for classes as the one that builds the client: an application's callbacks run on some of them.
-     */
-    private static ThreadFactory daemons(String prefix) {
-        ClassLoader loader = Thread.currentThread().getContextClassLoader();
-        AtomicInteger count = new AtomicInteger();
-        return task -> {
-            Thread thread = new Thread(task, prefix + "-" + count.incrementAndGet());
-            thread.setDaemon(true);
-            thread.setContextClassLoader(loader);
-            return thread;
-        };
+                ClientConfig.daemons("etcd-timer"));
     }
 }

@@ -1,5 +1,6 @@
 package dev.pinwheel.etcd.internal.client;
 
+import dev.pinwheel.etcd.ClientStats;
 import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.v2.RawCalls;
 import dev.pinwheel.etcd.internal.v2.auth.BlockingAuth;
@@ -62,12 +63,12 @@ final class V2Client extends SharedClient implements EtcdV2Client {
 
     @Override
     public Versions version() {
-        return calls().await(parts.stats().version());
+        return calls().observe("version", parts.stats().version());
     }
 
     @Override
     public RawResponse call(RawRequest request) {
-        return calls().await(RawCalls.of(request));
+        return calls().observe("raw", RawCalls.of(request));
     }
 
     @Override
@@ -79,5 +80,10 @@ final class V2Client extends SharedClient implements EtcdV2Client {
     public EtcdV2Client withDeadline(Duration deadline) {
         // Connections and threads belong to the client that was built, so closing a view does nothing.
         return new V2Client(parts, within(parts.calls(), deadline), () -> {});
+    }
+
+    @Override
+    public ClientStats clientStats() {
+        return parts.clientStats();
     }
 }

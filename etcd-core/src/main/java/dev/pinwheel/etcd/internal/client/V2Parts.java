@@ -1,8 +1,10 @@
 package dev.pinwheel.etcd.internal.client;
 
+import dev.pinwheel.etcd.ClientStats;
 import dev.pinwheel.etcd.internal.cluster.Cluster;
 import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.engine.Engine;
+import dev.pinwheel.etcd.internal.engine.Stats;
 import dev.pinwheel.etcd.internal.failover.CallKind;
 import dev.pinwheel.etcd.internal.v2.Redirects;
 import dev.pinwheel.etcd.internal.v2.V2Protocol;
@@ -52,5 +54,9 @@ record V2Parts(
     void close() {
         watches.close(); // Before the engine, so that the watches report the right reason.
         calls.engine().close();
+    }
+
+    ClientStats clientStats() {
+        return Stats.of(calls.engine(), watches.lags(), 0, 0, 0);
     }
 }

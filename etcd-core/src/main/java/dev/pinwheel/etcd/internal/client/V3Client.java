@@ -1,5 +1,6 @@
 package dev.pinwheel.etcd.internal.client;
 
+import dev.pinwheel.etcd.ClientStats;
 import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.v3.admin.BlockingAuth;
 import dev.pinwheel.etcd.internal.v3.admin.BlockingMaintenance;
@@ -97,5 +98,10 @@ final class V3Client extends SharedClient implements EtcdClient {
             throw new IllegalArgumentException("the prefix is empty; give one such as \"team-a/\"");
         }
         return new V3Client(parts, calls(), namespace + prefix, () -> {});
+    }
+
+    @Override
+    public ClientStats clientStats() {
+        return parts.clientStats();
     }
 }

@@ -1,8 +1,10 @@
 package dev.pinwheel.etcd.internal.client;
 
+import dev.pinwheel.etcd.ClientStats;
 import dev.pinwheel.etcd.internal.cluster.Cluster;
 import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.engine.Engine;
+import dev.pinwheel.etcd.internal.engine.Stats;
 import dev.pinwheel.etcd.internal.engine.UnclosedResources;
 import dev.pinwheel.etcd.internal.v3.GrpcStreams;
 import dev.pinwheel.etcd.internal.v3.V3Protocol;
@@ -13,6 +15,7 @@ import dev.pinwheel.etcd.internal.v3.lease.KeptLeases;
 import dev.pinwheel.etcd.internal.v3.lease.LeaseServices;
 import dev.pinwheel.etcd.internal.v3.lease.LossNotices;
 import dev.pinwheel.etcd.internal.v3.lock.LockServices;
+import dev.pinwheel.etcd.internal.v3.lock.OpenLocks;
 import dev.pinwheel.etcd.internal.v3.once.ExactlyOnce;
 import dev.pinwheel.etcd.internal.v3.watch.Watches;
 import dev.pinwheel.etcd.spi.Transport;
@@ -49,7 +52,7 @@ record V3Parts(
                 streamTransport,
                 streams,
                 leases,
-                new LockServices(leases, watches),
+                new LockServices(leases, watches, new OpenLocks(engine.events())),
                 new KvServices(kept, watches, once, guards, new Turns()),
                 once);
     }
@@ -60,6 +63,7 @@ record V3Parts(
      * @param last limits the time for the writes and leases
      */
     void close(Calls last) {
+        calls.engine().events().closing();
         leases.notices().close(); // The application knows that it closes the client.
         Calls together = last.asOne();
         once.close(together);
@@ -67,5 +71,10 @@ record V3Parts(
         kv.watches().close(); // Before the engine, so that the watches report the right reason.
         calls.engine().close();
         streamTransport.close();
+    }
+
+    ClientStats clientStats() {
+        OpenLocks open = locks.open();
+        return Stats.of(calls.engine(), kv.watches().lags(), leases.leases().count(), open.held(), open.waiting());
     }
 }

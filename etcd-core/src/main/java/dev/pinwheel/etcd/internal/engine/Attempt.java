@@ -244,9 +244,7 @@ abstract class Attempt implements ResponseListener {
 
     /** Tells the log and the listener why the attempt has failed (F17). */
     void report(String reason) {
-        if (options.purpose() != CallOptions.Purpose.PROBE) {
-            engine.events().attemptFailed(request, endpoint, timeout.elapsed(), reason);
-        }
+        options.reportFailure(request, endpoint, timeout.elapsed(), reason);
     }
 
     /** Returns the value of the Authorization header that this attempt has sent. */

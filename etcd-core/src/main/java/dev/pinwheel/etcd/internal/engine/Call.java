@@ -1,5 +1,6 @@
 package dev.pinwheel.etcd.internal.engine;
 
+import dev.pinwheel.etcd.EndpointFailure;
 import dev.pinwheel.etcd.Outcome;
 import dev.pinwheel.etcd.internal.engine.Recovery.Next;
 import dev.pinwheel.etcd.internal.failover.EndpointRing;
@@ -104,7 +105,7 @@ public final class Call {
         } else if (result instanceof FailedAttempt failed) {
             attemptFailed(failover.failed(failed.failure(), failed.isSilent()), attempt, failed);
         } else if (result instanceof InvalidResponse invalid) {
-            attempt.report("answered with " + invalid.fault());
+            report(attempt, new EndpointFailure.Invalid(failover.endpoint(), "answered with " + invalid.fault()));
             goOn(recovery().afterInvalidResponse(failover, invalid));
         } else if (result instanceof RefusedToken refused) {
             recovery()
@@ -114,6 +115,7 @@ public final class Call {
     }
 
     private void responded(FailoverCall failover, Response response) {
+        options.reportResponse(request, failover.endpoint());
         if (!failover.failures().isEmpty()) {
             engine.events().failedOver(request, failover.endpoint(), sinceStart(), failover.failures());
         }
@@ -129,13 +131,18 @@ public final class Call {
         }
         EarlyEnd why = earlyEnd.get();
         if (why == null || (why.reason() == Reason.DEADLINE && !why.wasWaiting())) {
-            attempt.report(how.failure().description());
+            report(attempt, how.failure());
         }
         if (why == null) {
             goOn(recovery().afterFailure(failed));
         } else {
             finishEarly(failed, why);
         }
+    }
+
+    private void report(Attempt attempt, EndpointFailure failure) {
+        attempt.report(failure.description());
+        options.observed().forEach(call -> call.attemptFailed(failure));
     }
 
     private void goOn(Next next) {

@@ -60,6 +60,14 @@ public final class CallLimit {
         return new QueuedPermit();
     }
 
+    int free() {
+        return free.get();
+    }
+
+    int waiting() {
+        return waiting;
+    }
+
     private boolean takeFree() {
         int left = free.get();
         while (left > 0 && !free.compareAndSet(left, left - 1)) {

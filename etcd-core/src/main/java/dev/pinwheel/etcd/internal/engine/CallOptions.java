@@ -4,6 +4,7 @@ import dev.pinwheel.etcd.internal.failover.EndpointRing;
 import dev.pinwheel.etcd.internal.failover.Rings;
 import java.net.URI;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 
@@ -15,6 +16,7 @@ import java.util.concurrent.Executor;
  * @param deadline of all calls together
  * @param callbacks reads the responses, and completes the futures
  * @param caller the thread that waits for the operation, if it also runs the exchanges
+ * @param observed the application's calls that the requests serve: several for joined puts, none without observers
  */
 public record CallOptions(
         Engine engine,
@@ -23,7 +25,8 @@ public record CallOptions(
         Duration responseTimeout,
         Optional<Deadline> deadline,
         Executor callbacks,
-        Optional<Caller> caller) {
+        Optional<Caller> caller,
+        List<ObservedCall> observed) {
 
     /** Decides which services of the engine a call gets. */
     public enum Purpose {
@@ -48,7 +51,8 @@ public record CallOptions(
                 engine.settings().responseTimeout(),
                 Optional.empty(),
                 engine::runCallback,
-                Optional.empty());
+                Optional.empty(),
+                List.of());
     }
 
     /** Returns a copy for one endpoint, without credentials. Its calls never change the client's ring. */
@@ -57,21 +61,25 @@ public record CallOptions(
     }
 
     CallOptions to(Purpose other, Rings endpoints) {
-        return new CallOptions(engine, other, endpoints, responseTimeout, deadline, callbacks, caller);
+        return new CallOptions(engine, other, endpoints, responseTimeout, deadline, callbacks, caller, observed);
     }
 
     /** Returns a copy with another deadline. */
     public CallOptions until(Optional<Deadline> other) {
-        return new CallOptions(engine, purpose, rings, responseTimeout, other, callbacks, caller);
+        return new CallOptions(engine, purpose, rings, responseTimeout, other, callbacks, caller, observed);
     }
 
     CallOptions withoutResponseTimeout() {
-        return new CallOptions(engine, purpose, rings, Duration.ZERO, deadline, callbacks, caller);
+        return new CallOptions(engine, purpose, rings, Duration.ZERO, deadline, callbacks, caller, observed);
     }
 
     /** Returns a copy with other threads for the futures and the exchanges. */
     public CallOptions on(Executor forFutures, Optional<Caller> forExchanges) {
-        return new CallOptions(engine, purpose, rings, responseTimeout, deadline, forFutures, forExchanges);
+        return new CallOptions(engine, purpose, rings, responseTimeout, deadline, forFutures, forExchanges, observed);
+    }
+
+    CallOptions observedAs(List<ObservedCall> calls) {
+        return new CallOptions(engine, purpose, rings, responseTimeout, deadline, callbacks, caller, calls);
     }
 
     /** Whether a thread waits for the operation, and was interrupted. */
@@ -98,5 +106,25 @@ public record CallOptions(
     /** Whether the engine makes the call for itself. */
     boolean isInternal() {
         return purpose == Purpose.LOGIN || purpose == Purpose.PROBE;
+    }
+
+    /** Tells the log, the listeners and the {@link Availability} why an attempt has failed (F17). */
+    void reportFailure(Request request, URI endpoint, Duration took, String reason) {
+        if (purpose != Purpose.PROBE) {
+            engine.events().attemptFailed(request, endpoint, took, reason);
+        }
+        if (purpose == Purpose.CLUSTER || purpose == Purpose.LOGIN) {
+            engine.shared().availability().failed(engine, endpoint, reason);
+        }
+    }
+
+    /** Tells the observers and the {@link Availability} that an endpoint has answered. */
+    void reportResponse(Request request, URI endpoint) {
+        if (!observed.isEmpty()) {
+            observed.forEach(call -> call.answered(endpoint));
+        }
+        if (purpose == Purpose.CLUSTER) {
+            engine.shared().availability().answered(request);
+        }
     }
 }

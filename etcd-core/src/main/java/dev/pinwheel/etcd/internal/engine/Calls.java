@@ -12,6 +12,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -37,6 +39,58 @@ public record Calls(CallOptions options, Supplier<Optional<Deadline>> deadlines,
         Caller caller = new Caller(options.callbacks());
         Optional<Caller> forExchanges = engine().settings().callerRuns() ? Optional.of(caller) : Optional.empty();
         return caller.await(with(options.on(caller, forExchanges)).start(operation));
+    }
+
+    /**
+     * Runs a blocking call of the application as one observation (O1). Other work is not observed.
+     *
+     * @param name one of a fixed set, such as "KV/Put"
+     * @param subject describes the call by its {@code toString}, without values and secrets
+     * @param work makes its requests with the view that it gets
+     */
+    public <T> T observe(String name, Object subject, Function<Calls, T> work) {
+        Observers observers = engine().shared().observers();
+        if (observers.isEmpty()) {
+            return work.apply(this);
+        }
+        ObservedCall call = new ObservedCall(observers, name, subject);
+        T result = call.run(work, this);
+        call.end(result, null);
+        return result;
+    }
+
+    /** Waits for a call of the application that is one request. */
+    public <T> T observe(String name, ApiCall<T> call) {
+        return observe(name, call.request(), on -> on.await(call));
+    }
+
+    /** Runs a blocking call of the application that has no result. */
+    public void observeAction(String name, Object subject, Consumer<Calls> work) {
+        observe(name, subject, on -> {
+            work.accept(on);
+            return true;
+        });
+    }
+
+    /** Starts a call of the application as one observation, which ends before the future does. */
+    public <T> CompletableFuture<T> observeFuture(
+            String name, Object subject, Function<Calls, CompletableFuture<T>> work) {
+        Observers observers = engine().shared().observers();
+        if (observers.isEmpty()) {
+            return work.apply(this);
+        }
+        ObservedCall call = new ObservedCall(observers, name, subject);
+        return new ObservedFuture<>(call.run(work, this), call);
+    }
+
+    /** Starts a call of the application that is one request. */
+    public <T> CompletableFuture<T> observeFuture(String name, ApiCall<T> call) {
+        return observeFuture(name, call.request(), on -> on.start(call));
+    }
+
+    /** Returns a view whose attempts belong to these calls of the application. */
+    public Calls observedAs(List<ObservedCall> calls) {
+        return with(options.observedAs(calls));
     }
 
     /** Starts work of the client itself, as {@link #onEngine} does. If the client is closed, the future fails. */

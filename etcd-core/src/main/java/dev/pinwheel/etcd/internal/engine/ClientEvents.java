@@ -1,43 +1,133 @@
 package dev.pinwheel.etcd.internal.engine;
 
+import dev.pinwheel.etcd.Bytes;
 import dev.pinwheel.etcd.ClientListener;
 import dev.pinwheel.etcd.EndpointEvent;
 import dev.pinwheel.etcd.EndpointFailure;
+import dev.pinwheel.etcd.GapReason;
 import dev.pinwheel.etcd.MemberAddress;
 import dev.pinwheel.etcd.internal.failover.RingChange;
 import dev.pinwheel.etcd.spi.ServerText;
+import dev.pinwheel.etcd.spi.TransportException;
 import java.lang.System.Logger.Level;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
-/** Reports what happens to the endpoints, to the log and to the user's listener. Thread-safe. */
+/** Reports the events of a client to the log and to the user's listeners. Thread-safe. */
 public final class ClientEvents {
     private static final System.Logger LOG = System.getLogger("dev.pinwheel.etcd");
 
-    private final ListenerCalls listener;
-    private final Map<URI, Long> suspectSince = new ConcurrentHashMap<>();
+    // How many events may wait for a listener. A flood of failed attempts leaves room for the changes of state.
+    private static final int MOST_ATTEMPTS = 10_000;
+    private static final int MOST_EVENTS = 100_000;
 
-    /** Calls the listener on the executor. */
-    public ClientEvents(ClientListener listener, Executor executor) {
-        this.listener = new ListenerCalls(listener, executor);
+    private final List<ListenerCalls> listeners;
+    private final Map<URI, Suspicion> suspects = new ConcurrentHashMap<>();
+    private final Set<URI> unreachable = ConcurrentHashMap.newKeySet();
+    private final Set<URI> suspectedInOutage = ConcurrentHashMap.newKeySet();
+    private volatile boolean isOutage;
+    private volatile boolean isClosing;
+
+    /** Calls the listeners on the executor. */
+    public ClientEvents(List<ClientListener> listeners, Executor executor) {
+        this.listeners = listeners.stream()
+                .map(listener -> new ListenerCalls(listener, executor))
+                .toList();
+    }
+
+    /** Stops the reports of losses: leases and locks end with their client. */
+    public void closing() {
+        isClosing = true;
+    }
+
+    void unavailable(Duration since, String reason) {
+        suspectedInOutage.clear();
+        isOutage = true;
+        warn(
+                "etcd is not available: no endpoint has served a request for " + since.toSeconds()
+                        + " s. Calls fail; watches wait. " + reason,
+                to -> to.unavailable(since, reason));
+    }
+
+    void available(Duration after) {
+        isOutage = false;
+        LOG.log(Level.INFO, "etcd is available again after " + after.toSeconds() + " s");
+        tell(to -> to.available(after));
+    }
+
+    /** Reports that a lease has ended which the client kept alive. */
+    public void leaseLost(long id, Duration ttl, String reason) {
+        warn(
+                "lease " + Long.toHexString(id) + " (" + ttl.toSeconds() + " s) was lost, and its keys with it: "
+                        + reason,
+                to -> to.leaseLost(id, ttl, reason));
+    }
+
+    /** Reports that a registration has lost its lease. */
+    public void registrationLost(Bytes key, String reason) {
+        warn(
+                key + " is no longer registered, and is written again as soon as possible: " + reason,
+                to -> to.registrationLost(new String(key.toByteArray(), StandardCharsets.UTF_8), reason));
+    }
+
+    /** Reports that the key of a lost registration exists again. */
+    public void registrationRestored(Bytes key) {
+        LOG.log(Level.INFO, key + " is registered again");
+        tell(to -> to.registrationRestored(new String(key.toByteArray(), StandardCharsets.UTF_8)));
+    }
+
+    /** Reports the loss of a lock or a leadership. {@code what} names it in the log. */
+    public void lockLost(String name, String what, String reason) {
+        warn(what + " was lost, and another process may hold it: " + reason, to -> to.lockLost(name, reason));
+    }
+
+    /**
+     * Reports that a watch may have missed changes.
+     *
+     * @param cause a {@link GapReason}, or a constant of its copy in {@code etcd-v2-names}
+     */
+    @SuppressWarnings("EnumOrdinal") // The copy has the same order, but other names.
+    public void watchGap(String range, Enum<?> cause, boolean goesOn) {
+        GapReason reason = GapReason.values()[cause.ordinal()];
+        String why = switch (reason) {
+            case HISTORY_CLEARED -> "the cluster no longer has them";
+            case OTHER_CLUSTER -> "the endpoints belong to another cluster now";
+            case WENT_BACK -> "the cluster was restored from a backup";
+        };
+        warn(
+                "the watch of " + range + " may have missed changes, because " + why
+                        + (goesOn ? "; it goes on with a snapshot" : "; it ends with a WatchGapException"),
+                to -> to.watchGap(range, reason));
     }
 
     /** Reports that an attempt has failed. */
     void attemptFailed(Request request, URI endpoint, Duration took, String reason) {
         LOG.log(Level.DEBUG, () -> request + " failed at " + endpoint + " after " + inWords(took) + ": " + reason);
         Event event = new Event(endpoint, request.toString(), took, reason);
-        listener.add(to -> to.attemptFailed(event));
+        listeners.forEach(listener -> listener.add(to -> to.attemptFailed(event), MOST_ATTEMPTS));
     }
 
     /** Reports that a call was answered by an endpoint after others had failed. */
     void failedOver(Request request, URI answered, Duration took, List<EndpointFailure> before) {
+        unreachable.remove(answered);
+        for (EndpointFailure failure : before) {
+            // A member that refuses connections delays no call, so it does not become suspect.
+            if (failure instanceof EndpointFailure.NotSent notSent
+                    && notSent.error().kind() == TransportException.Kind.CONNECT_FAILED
+                    && unreachable.add(failure.endpoint())) {
+                LOG.log(Level.INFO, () -> "calls go to " + answered + " instead of " + describe(List.of(failure)));
+            }
+        }
         Event event = new Event(answered, request.toString(), took, describe(before));
-        listener.add(to -> to.failedOver(event));
+        listeners.forEach(listener -> listener.add(to -> to.failedOver(event), MOST_ATTEMPTS));
     }
 
     /** Reports what a call has changed in the ring. */
@@ -47,7 +137,7 @@ public final class ClientEvents {
         }
         if (change.movesStart() && !failures.isEmpty()) {
             LOG.log(
-                    Level.INFO,
+                    Level.DEBUG,
                     () -> "calls start at " + change.after().first() + " now, because " + request + " failed at "
                             + describe(failures));
         }
@@ -63,41 +153,44 @@ public final class ClientEvents {
 
     /** Reports that an endpoint is suspect, unless that is known. */
     public void suspected(URI endpoint, String call, Duration waited, String reason) {
-        if (suspectSince.putIfAbsent(endpoint, System.nanoTime()) == null) {
-            LOG.log(Level.INFO, () -> endpoint + " is suspect and is tried last from now on: " + reason);
+        // Without a quorum, a member can answer reads and ignore writes, and so become suspect again and again.
+        Level level = isOutage && !suspectedInOutage.add(endpoint) ? Level.DEBUG : Level.INFO;
+        if (suspects.putIfAbsent(endpoint, new Suspicion(System.nanoTime(), level)) == null) {
+            LOG.log(level, () -> endpoint + " is suspect and is tried last from now on: " + reason);
             Event event = new Event(endpoint, call, waited, reason);
-            listener.add(to -> to.endpointSuspected(event));
+            tell(to -> to.endpointSuspected(event));
         }
     }
 
     /** Reports that an endpoint is no longer suspect, unless that is known. */
     public void recovered(URI endpoint, String call) {
-        Long since = suspectSince.remove(endpoint);
-        if (since != null) {
-            Duration suspect = Duration.ofNanos(System.nanoTime() - since);
-            LOG.log(Level.INFO, () -> endpoint + " has recovered after " + inWords(suspect));
+        Suspicion ended = suspects.remove(endpoint);
+        if (ended != null) {
+            Duration suspect = Duration.ofNanos(System.nanoTime() - ended.since());
+            LOG.log(ended.level(), () -> endpoint + " has recovered after " + inWords(suspect));
             Event event = new Event(endpoint, call, suspect, "it answered " + call);
-            listener.add(to -> to.endpointRecovered(event));
+            tell(to -> to.endpointRecovered(event));
         }
     }
 
     /** Reports that the client has other endpoints. */
     public void endpointsChanged(List<URI> endpoints) {
-        suspectSince.keySet().retainAll(endpoints);
+        suspects.keySet().retainAll(endpoints);
+        unreachable.retainAll(endpoints);
         LOG.log(Level.INFO, () -> "the endpoints are " + endpoints + " now");
-        listener.add(to -> to.endpointsChanged(endpoints));
+        tell(to -> to.endpointsChanged(endpoints));
     }
 
     /** Reports that a round of automatic syncs has failed. */
     public void syncFailed(RuntimeException failure) {
         LOG.log(Level.DEBUG, "a sync failed", failure);
-        listener.add(to -> to.syncFailed(failure));
+        tell(to -> to.syncFailed(failure));
     }
 
     /** Reports that a sync has left out a member. */
     public void memberSkipped(MemberAddress member, String reason) {
         LOG.log(Level.DEBUG, () -> "the sync left out " + ServerText.printable(member.toString()) + ": " + reason);
-        listener.add(to -> to.memberSkipped(member, reason));
+        tell(to -> to.memberSkipped(member, reason));
     }
 
     /** Reports a resource that the application has not closed. */
@@ -106,7 +199,7 @@ public final class ClientEvents {
                 Level.WARNING,
                 what + " was not closed, so the client closes it; the stack trace shows where it was opened",
                 openedHere);
-        listener.add(to -> to.notClosed(what, openedHere));
+        tell(to -> to.notClosed(what, openedHere));
     }
 
     /** Reports that a mirror is no longer updated. Its methods throw the reason, but its listeners are not called. */
@@ -117,7 +210,18 @@ public final class ClientEvents {
     /** Reports an exception of one of the application's callbacks. */
     public void callbackFailed(Throwable failure) {
         LOG.log(Level.WARNING, "a callback threw an exception", failure);
-        listener.add(to -> to.callbackFailed(failure));
+        tell(to -> to.callbackFailed(failure));
+    }
+
+    private void warn(String line, Consumer<ClientListener> event) {
+        if (!isClosing) {
+            LOG.log(Level.WARNING, line);
+            tell(event);
+        }
+    }
+
+    private void tell(Consumer<ClientListener> event) {
+        listeners.forEach(listener -> listener.add(event, MOST_EVENTS));
     }
 
     private static String describe(List<EndpointFailure> failures) {
@@ -129,6 +233,8 @@ public final class ClientEvents {
     private static String inWords(Duration time) {
         return time.toMillis() + " ms";
     }
+
+    private record Suspicion(long since, Level level) {}
 
     private record Event(URI endpoint, String call, Duration duration, String reason) implements EndpointEvent {}
 }

@@ -28,6 +28,8 @@ public final class Engine implements AutoCloseable {
             FirstResponse first,
             Pauses pauses,
             ClientEvents events,
+            Observers observers,
+            Availability availability,
             AtomicBoolean isClosed) {}
 
     /** An engine that closes its transport, its timer and the client's own threads for callbacks. */
@@ -44,7 +46,9 @@ public final class Engine implements AutoCloseable {
                         new CallLimit(settings.mostCalls()),
                         new FirstResponse(),
                         new Pauses(timer),
-                        new ClientEvents(settings.listener(), settings.callbacks()),
+                        new ClientEvents(settings.listeners(), settings.callbacks()),
+                        new Observers(settings.observers()),
+                        new Availability(),
                         new AtomicBoolean()));
     }
 

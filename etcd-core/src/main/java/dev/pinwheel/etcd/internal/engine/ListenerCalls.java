@@ -11,7 +11,6 @@ import java.util.function.Consumer;
 /** Calls a user's listener on an executor, one event after the other. Drops events when too many wait. Thread-safe. */
 final class ListenerCalls {
     private static final System.Logger LOG = System.getLogger("dev.pinwheel.etcd");
-    private static final int MOST_WAITING = 10_000;
 
     private final ClientListener listener;
     private final Executor executor;
@@ -24,8 +23,8 @@ final class ListenerCalls {
         this.executor = executor;
     }
 
-    void add(Consumer<ClientListener> event) {
-        if (waiting.get() >= MOST_WAITING) {
+    void add(Consumer<ClientListener> event, int mostWaiting) {
+        if (waiting.get() >= mostWaiting) {
             if (!drops) {
                 drops = true;
                 LOG.log(System.Logger.Level.WARNING, "the ClientListener is too slow, so events are dropped");

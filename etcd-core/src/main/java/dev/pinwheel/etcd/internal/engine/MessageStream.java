@@ -163,6 +163,7 @@ public final class MessageStream {
                 return;
             }
             timeout().stop(); // The body may pause for hours.
+            options.reportResponse(request, endpoint);
             monitored = options.engine().monitor().streamOpened(endpoint, () -> abort(Abort.SUSPECT));
             if (hasEnded()) {
                 monitored.end();

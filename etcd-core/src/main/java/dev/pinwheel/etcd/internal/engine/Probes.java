@@ -16,6 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * Asks given endpoints whether they work, without credentials. What they answer never changes the ring, and the
@@ -88,6 +89,27 @@ public record Probes(Engine engine) {
                 findHealthy(endpoints.subList(1, endpoints.size()), then);
             }
         });
+    }
+
+    /** Probes all endpoints at once. The cluster is healthy if one of them is, and unhealthy if all have failed. */
+    void checkCluster(List<URI> endpoints, Consumer<Probe.Result> then) {
+        if (engine.settings().probes().quorumInterval().isZero()) {
+            then.accept(Probe.Result.INCONCLUSIVE);
+            return;
+        }
+        Set<Probe.Result> results = ConcurrentHashMap.newKeySet();
+        AtomicInteger left = new AtomicInteger(endpoints.size());
+        for (URI endpoint : endpoints) {
+            send(endpoint, Probe.QUORUM, result -> {
+                results.add(result);
+                if (left.decrementAndGet() == 0) {
+                    then.accept(Stream.of(Probe.Result.HEALTHY, Probe.Result.INCONCLUSIVE)
+                            .filter(results::contains)
+                            .findFirst()
+                            .orElse(Probe.Result.UNHEALTHY));
+                }
+            });
+        }
     }
 
     /** Returns the first endpoint that responds, even if it is cut off from the cluster; empty if none does. */

@@ -69,6 +69,9 @@ public interface Protocol {
     /** Returns whether only a member that reaches a quorum answers a liveness probe well. */
     boolean livenessNeedsQuorum();
 
+    /** Returns whether a response to this request proves that the cluster has a quorum. */
+    boolean needsQuorum(Request request);
+
     /** Returns what a response to a quorum probe says about the health of the member. */
     EndpointHealth health(Response response);
 

@@ -1,9 +1,11 @@
 package dev.pinwheel.etcd.internal.engine;
 
+import dev.pinwheel.etcd.CallObserver;
 import dev.pinwheel.etcd.ClientListener;
 import dev.pinwheel.etcd.Credentials;
 import dev.pinwheel.etcd.internal.failover.ProbeSettings;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.random.RandomGenerator;
@@ -20,7 +22,7 @@ import javax.net.ssl.SSLContext;
  * @param isMonotonic whether a read must not return an older state than an earlier one (F16)
  * @param tls the context of https connections, unless it is that of the platform (E11)
  * @param callerRuns whether the transport can run an exchange on a thread that waits for it (T2.8)
- * @param callbacks completes the futures of the application, and calls its listener (E13)
+ * @param callbacks completes the futures of the application, and calls its listeners (E13)
  */
 public record Settings(
         Duration responseTimeout,
@@ -33,4 +35,5 @@ public record Settings(
         ProbeSettings probes,
         RandomGenerator random,
         Executor callbacks,
-        ClientListener listener) {}
+        List<ClientListener> listeners,
+        List<CallObserver> observers) {}

@@ -126,6 +126,11 @@ public record V2Protocol(JsonFactory json, MembersOperations ofMembers, Redirect
     }
 
     @Override
+    public boolean needsQuorum(Request request) {
+        return request.kind().isWrite() || request.query().contains("quorum=true");
+    }
+
+    @Override
     public boolean livenessNeedsQuorum() {
         return false;
     }

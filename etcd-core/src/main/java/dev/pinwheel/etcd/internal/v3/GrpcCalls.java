@@ -1,6 +1,7 @@
 package dev.pinwheel.etcd.internal.v3;
 
 import dev.pinwheel.etcd.internal.engine.ApiCall;
+import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.engine.Request;
 import dev.pinwheel.etcd.internal.engine.RequestBody;
 import dev.pinwheel.etcd.internal.engine.Response;
@@ -14,6 +15,7 @@ import java.util.List;
 /** Makes the calls of the v3 API: one gRPC message is sent, and one comes back. */
 public final class GrpcCalls {
     private static final int PREFIX_LENGTH = 5;
+    private static final String PACKAGE = "/etcdserverpb.";
 
     private GrpcCalls() {}
 
@@ -34,8 +36,13 @@ public final class GrpcCalls {
     public static <T> ApiCall<T> of(
             String method, byte[] message, CallKind kind, Object subject, MessageReader<T> reader) {
         RequestBody body = new RequestBody("application/grpc", message);
-        Request request = new Request("POST", "/etcdserverpb." + method, "", body, kind, subject);
+        Request request = new Request("POST", PACKAGE + method, "", body, kind, subject);
         return new ApiCall<>(request, (sent, response) -> read(sent, response, reader));
+    }
+
+    /** Waits for a call of the application, which observers see under the name of its gRPC method. */
+    public static <T> T observe(Calls calls, ApiCall<T> call) {
+        return calls.observe(call.request().path().substring(PACKAGE.length()), call);
     }
 
     /** Says whether a server has refused a request for this reason, which can go on. */
@@ -52,7 +59,7 @@ public final class GrpcCalls {
      * @param subject what messages call the stream, by its {@code toString}
      */
     public static Request stream(String method, Object subject) {
-        return new Request("POST", "/etcdserverpb." + method, "", null, CallKind.READ, subject);
+        return new Request("POST", PACKAGE + method, "", null, CallKind.READ, subject);
     }
 
     private static <T> T read(Request request, Response response, MessageReader<T> reader)

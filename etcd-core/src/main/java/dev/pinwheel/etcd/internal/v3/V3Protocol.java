@@ -211,6 +211,12 @@ public final class V3Protocol implements Protocol {
     }
 
     @Override
+    public boolean needsQuorum(Request request) {
+        return !request.kind().isLocal()
+                && (request.kind().isWrite() || request.path().contains(".KV/"));
+    }
+
+    @Override
     public boolean livenessNeedsQuorum() {
         return true;
     }

@@ -128,8 +128,10 @@ final class EndpointEventsTest {
 
             assertThat(log.lines)
                     .anyMatch(line -> line.startsWith("FINE PUT /v2/keys/foo failed at http://a:2379 after"))
-                    .contains("INFO calls start at http://b:2379 now, because PUT /v2/keys/foo failed at"
-                            + " http://a:2379: cannot connect: scripted")
+                    .contains(
+                            "INFO calls go to http://b:2379 instead of http://a:2379: cannot connect: scripted",
+                            "FINE calls start at http://b:2379 now, because PUT /v2/keys/foo failed at"
+                                    + " http://a:2379: cannot connect: scripted")
                     .noneMatch(line -> line.contains("the-password") || line.contains("the-value"));
         } finally {
             logger.removeHandler(log);

@@ -6,7 +6,6 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.pinwheel.etcd.ClientListener;
 import dev.pinwheel.etcd.internal.client.ScriptedTransport.Reaction;
 import dev.pinwheel.etcd.internal.engine.AttemptResult;
 import dev.pinwheel.etcd.internal.engine.Engine;
@@ -193,7 +192,8 @@ class PollProbesTest {
                 new ProbeSettings(livenessAfter, quorumInterval),
                 new Random(),
                 Runnable::run,
-                new ClientListener() {});
+                List.of(),
+                List.of());
         JsonFactory json = new JsonFactory();
         Protocol protocol =
                 new V2Protocol(json, new MembersOperations(json), new Redirects(RedirectPolicy.always(), rings));

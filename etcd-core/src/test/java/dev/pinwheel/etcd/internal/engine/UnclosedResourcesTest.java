@@ -17,8 +17,8 @@ class UnclosedResourcesTest {
     @Test
     void unreachableResource_isClosedAndReported() {
         try (Timer timer = new Timer(Thread::new)) {
-            UnclosedResources unclosed =
-                    new UnclosedResources(timer, Runnable::run, new ClientEvents(new Listener(), Runnable::run));
+            UnclosedResources unclosed = new UnclosedResources(
+                    timer, Runnable::run, new ClientEvents(List.of(new Listener()), Runnable::run));
             Object kept = new Object();
             try {
                 unclosed.track(kept, "the kept one", () -> reports.add("closed the kept one"));

@@ -10,17 +10,17 @@ public record BlockingAuth(Calls calls, AuthOperations operations) implements Au
 
     @Override
     public boolean isEnabled() {
-        return calls.await(operations.isEnabled());
+        return calls.observe("auth.isEnabled", operations.isEnabled());
     }
 
     @Override
     public void enable() {
-        calls.await(operations.enable());
+        calls.observe("auth.enable", operations.enable());
     }
 
     @Override
     public void disable() {
-        calls.await(operations.disable());
+        calls.observe("auth.disable", operations.disable());
     }
 
     @Override

@@ -11,31 +11,31 @@ record BlockingRoles(Calls calls, RolesOperations operations) implements RolesAp
 
     @Override
     public List<Role> list() {
-        return calls.await(operations.list());
+        return calls.observe("roles.list", operations.list());
     }
 
     @Override
     public Role get(String name) {
-        return calls.await(operations.get(name));
+        return calls.observe("roles.get", operations.get(name));
     }
 
     @Override
     public Role add(String name, Permissions permissions) {
-        return calls.await(operations.add(name, permissions));
+        return calls.observe("roles.add", operations.add(name, permissions));
     }
 
     @Override
     public void remove(String name) {
-        calls.await(operations.remove(name));
+        calls.observe("roles.remove", operations.remove(name));
     }
 
     @Override
     public Role grant(String name, Permissions permissions) {
-        return calls.await(operations.grant(name, permissions));
+        return calls.observe("roles.grant", operations.grant(name, permissions));
     }
 
     @Override
     public Role revoke(String name, Permissions permissions) {
-        return calls.await(operations.revoke(name, permissions));
+        return calls.observe("roles.revoke", operations.revoke(name, permissions));
     }
 }

@@ -10,36 +10,37 @@ record BlockingUsers(Calls calls, UsersOperations operations) implements UsersAp
 
     @Override
     public List<User> list() {
-        return calls.await(operations.list());
+        return calls.observe("users.list", operations.list());
     }
 
     @Override
     public User get(String name) {
-        return calls.await(operations.get(name));
+        return calls.observe("users.get", operations.get(name));
     }
 
     @Override
     public User add(String name, String password, String... roles) {
-        return calls.await(operations.add(name, password, roles));
+        return calls.observe("users.add", "user " + name, on -> on.await(operations.add(name, password, roles)));
     }
 
     @Override
     public void remove(String name) {
-        calls.await(operations.remove(name));
+        calls.observe("users.remove", operations.remove(name));
     }
 
     @Override
     public User grant(String name, String... roles) {
-        return calls.await(operations.grant(name, roles));
+        return calls.observe("users.grant", operations.grant(name, roles));
     }
 
     @Override
     public User revoke(String name, String... roles) {
-        return calls.await(operations.revoke(name, roles));
+        return calls.observe("users.revoke", operations.revoke(name, roles));
     }
 
     @Override
     public User changePassword(String name, String password) {
-        return calls.await(operations.changePassword(name, password));
+        return calls.observe(
+                "users.changePassword", "user " + name, on -> on.await(operations.changePassword(name, password)));
     }
 }

@@ -11,17 +11,17 @@ public record FutureAuth(Calls calls, AuthOperations operations) implements Asyn
 
     @Override
     public CompletableFuture<Boolean> isEnabled() {
-        return calls.start(operations.isEnabled());
+        return calls.observeFuture("auth.isEnabled", operations.isEnabled());
     }
 
     @Override
     public CompletableFuture<Void> enable() {
-        return calls.start(operations.enable());
+        return calls.observeFuture("auth.enable", operations.enable());
     }
 
     @Override
     public CompletableFuture<Void> disable() {
-        return calls.start(operations.disable());
+        return calls.observeFuture("auth.disable", operations.disable());
     }
 
     @Override

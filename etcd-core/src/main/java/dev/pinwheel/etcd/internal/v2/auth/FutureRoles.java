@@ -12,31 +12,31 @@ record FutureRoles(Calls calls, RolesOperations operations) implements AsyncRole
 
     @Override
     public CompletableFuture<List<Role>> list() {
-        return calls.start(operations.list());
+        return calls.observeFuture("roles.list", operations.list());
     }
 
     @Override
     public CompletableFuture<Role> get(String name) {
-        return calls.start(operations.get(name));
+        return calls.observeFuture("roles.get", operations.get(name));
     }
 
     @Override
     public CompletableFuture<Role> add(String name, Permissions permissions) {
-        return calls.start(operations.add(name, permissions));
+        return calls.observeFuture("roles.add", operations.add(name, permissions));
     }
 
     @Override
     public CompletableFuture<Void> remove(String name) {
-        return calls.start(operations.remove(name));
+        return calls.observeFuture("roles.remove", operations.remove(name));
     }
 
     @Override
     public CompletableFuture<Role> grant(String name, Permissions permissions) {
-        return calls.start(operations.grant(name, permissions));
+        return calls.observeFuture("roles.grant", operations.grant(name, permissions));
     }
 
     @Override
     public CompletableFuture<Role> revoke(String name, Permissions permissions) {
-        return calls.start(operations.revoke(name, permissions));
+        return calls.observeFuture("roles.revoke", operations.revoke(name, permissions));
     }
 }

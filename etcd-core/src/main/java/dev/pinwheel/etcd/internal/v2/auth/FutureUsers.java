@@ -11,36 +11,37 @@ record FutureUsers(Calls calls, UsersOperations operations) implements AsyncUser
 
     @Override
     public CompletableFuture<List<User>> list() {
-        return calls.start(operations.list());
+        return calls.observeFuture("users.list", operations.list());
     }
 
     @Override
     public CompletableFuture<User> get(String name) {
-        return calls.start(operations.get(name));
+        return calls.observeFuture("users.get", operations.get(name));
     }
 
     @Override
     public CompletableFuture<User> add(String name, String password, String... roles) {
-        return calls.start(operations.add(name, password, roles));
+        return calls.observeFuture("users.add", "user " + name, on -> on.start(operations.add(name, password, roles)));
     }
 
     @Override
     public CompletableFuture<Void> remove(String name) {
-        return calls.start(operations.remove(name));
+        return calls.observeFuture("users.remove", operations.remove(name));
     }
 
     @Override
     public CompletableFuture<User> grant(String name, String... roles) {
-        return calls.start(operations.grant(name, roles));
+        return calls.observeFuture("users.grant", operations.grant(name, roles));
     }
 
     @Override
     public CompletableFuture<User> revoke(String name, String... roles) {
-        return calls.start(operations.revoke(name, roles));
+        return calls.observeFuture("users.revoke", operations.revoke(name, roles));
     }
 
     @Override
     public CompletableFuture<User> changePassword(String name, String password) {
-        return calls.start(operations.changePassword(name, password));
+        return calls.observeFuture(
+                "users.changePassword", "user " + name, on -> on.start(operations.changePassword(name, password)));
     }
 }

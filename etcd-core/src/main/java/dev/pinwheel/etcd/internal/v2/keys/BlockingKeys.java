@@ -16,27 +16,27 @@ public record BlockingKeys(Calls calls, KeysOperations operations, OpenWatches w
 
     @Override
     public KeysResponse get(String key, GetOptions options) {
-        return calls.await(operations.get(key, options));
+        return calls.observe("keys.get", operations.get(key, options));
     }
 
     @Override
     public KeysResponse set(String key, String value, SetOptions options) {
-        return calls.await(operations.set(key, value, options));
+        return calls.observe("keys.set", operations.set(key, value, options));
     }
 
     @Override
     public KeysResponse delete(String key, DeleteOptions options) {
-        return calls.await(operations.delete(key, options));
+        return calls.observe("keys.delete", operations.delete(key, options));
     }
 
     @Override
     public KeysResponse createInOrder(String dir, String value, CreateInOrderOptions options) {
-        return calls.await(operations.createInOrder(dir, value, options));
+        return calls.observe("keys.createInOrder", operations.createInOrder(dir, value, options));
     }
 
     @Override
     public KeysResponse removeTtl(String key) {
-        return calls.await(operations.removeTtl(key));
+        return calls.observe("keys.removeTtl", "remove the TTL of " + key, on -> on.await(operations.removeTtl(key)));
     }
 
     @Override

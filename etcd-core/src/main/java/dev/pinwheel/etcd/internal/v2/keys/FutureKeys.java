@@ -18,27 +18,28 @@ public record FutureKeys(Calls calls, KeysOperations operations, OpenWatches wat
 
     @Override
     public CompletableFuture<KeysResponse> get(String key, GetOptions options) {
-        return calls.start(operations.get(key, options));
+        return calls.observeFuture("keys.get", operations.get(key, options));
     }
 
     @Override
     public CompletableFuture<KeysResponse> set(String key, String value, SetOptions options) {
-        return calls.start(operations.set(key, value, options));
+        return calls.observeFuture("keys.set", operations.set(key, value, options));
     }
 
     @Override
     public CompletableFuture<KeysResponse> delete(String key, DeleteOptions options) {
-        return calls.start(operations.delete(key, options));
+        return calls.observeFuture("keys.delete", operations.delete(key, options));
     }
 
     @Override
     public CompletableFuture<KeysResponse> createInOrder(String dir, String value, CreateInOrderOptions options) {
-        return calls.start(operations.createInOrder(dir, value, options));
+        return calls.observeFuture("keys.createInOrder", operations.createInOrder(dir, value, options));
     }
 
     @Override
     public CompletableFuture<KeysResponse> removeTtl(String key) {
-        return calls.start(operations.removeTtl(key));
+        return calls.observeFuture(
+                "keys.removeTtl", "remove the TTL of " + key, on -> on.start(operations.removeTtl(key)));
     }
 
     @Override

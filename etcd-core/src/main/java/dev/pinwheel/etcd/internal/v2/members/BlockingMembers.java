@@ -10,26 +10,26 @@ public record BlockingMembers(Calls calls, MembersOperations operations) impleme
 
     @Override
     public List<Member> list() {
-        return calls.await(operations.list());
+        return calls.observe("members.list", operations.list());
     }
 
     @Override
     public Member leader() {
-        return calls.await(operations.leader());
+        return calls.observe("members.leader", operations.leader());
     }
 
     @Override
     public Member add(String... peerUrls) {
-        return calls.await(operations.add(peerUrls));
+        return calls.observe("members.add", operations.add(peerUrls));
     }
 
     @Override
     public void update(String id, String... peerUrls) {
-        calls.await(operations.update(id, peerUrls));
+        calls.observe("members.update", operations.update(id, peerUrls));
     }
 
     @Override
     public void remove(String id) {
-        calls.await(operations.remove(id));
+        calls.observe("members.remove", operations.remove(id));
     }
 }

@@ -11,26 +11,26 @@ public record FutureMembers(Calls calls, MembersOperations operations) implement
 
     @Override
     public CompletableFuture<List<Member>> list() {
-        return calls.start(operations.list());
+        return calls.observeFuture("members.list", operations.list());
     }
 
     @Override
     public CompletableFuture<Member> leader() {
-        return calls.start(operations.leader());
+        return calls.observeFuture("members.leader", operations.leader());
     }
 
     @Override
     public CompletableFuture<Member> add(String... peerUrls) {
-        return calls.start(operations.add(peerUrls));
+        return calls.observeFuture("members.add", operations.add(peerUrls));
     }
 
     @Override
     public CompletableFuture<Void> update(String id, String... peerUrls) {
-        return calls.start(operations.update(id, peerUrls));
+        return calls.observeFuture("members.update", operations.update(id, peerUrls));
     }
 
     @Override
     public CompletableFuture<Void> remove(String id) {
-        return calls.start(operations.remove(id));
+        return calls.observeFuture("members.remove", operations.remove(id));
     }
 }

@@ -13,17 +13,18 @@ public record BlockingStats(Calls calls, StatsOperations operations) implements 
 
     @Override
     public SelfStats self() {
-        return calls.await(operations.self());
+        return calls.observe("stats.self", operations.self());
     }
 
     @Override
     public LeaderStats leader() {
-        return calls.await(LeaderSearch.of(operations.leader()));
+        return calls.observe(
+                "stats.leader", "the leader's statistics", on -> on.await(LeaderSearch.of(operations.leader())));
     }
 
     @Override
     public StoreStats store() {
-        return calls.await(operations.store());
+        return calls.observe("stats.store", operations.store());
     }
 
     @Override

@@ -14,17 +14,18 @@ public record FutureStats(Calls calls, StatsOperations operations) implements As
 
     @Override
     public CompletableFuture<SelfStats> self() {
-        return calls.start(operations.self());
+        return calls.observeFuture("stats.self", operations.self());
     }
 
     @Override
     public CompletableFuture<LeaderStats> leader() {
-        return calls.start(LeaderSearch.of(operations.leader()));
+        return calls.observeFuture(
+                "stats.leader", "the leader's statistics", on -> on.start(LeaderSearch.of(operations.leader())));
     }
 
     @Override
     public CompletableFuture<StoreStats> store() {
-        return calls.start(operations.store());
+        return calls.observeFuture("stats.store", operations.store());
     }
 
     @Override

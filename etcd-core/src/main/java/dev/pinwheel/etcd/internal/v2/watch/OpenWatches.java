@@ -15,6 +15,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Flow;
 import java.util.random.RandomGenerator;
+import java.util.stream.LongStream;
 
 /** Opens the watches of a client, and ends them when the client is closed. Thread-safe. */
 public final class OpenWatches implements AutoCloseable {
@@ -48,6 +49,11 @@ public final class OpenWatches implements AutoCloseable {
     public Flow.Publisher<WatchEvent> publisher(WatchedKey key, WatchOptions options, Calls calls) {
         return new EventPublisher<>(
                 calls.callbacks(), listener -> new PollingWatch(this, key, options, calls.onEngine(), listener));
+    }
+
+    /** Returns how many nanoseconds each open watch is behind. */
+    public LongStream lags() {
+        return open.stream().mapToLong(PollingWatch::lag);
     }
 
     /** Adds a watch that begins. Ends it at once if the client is closed. */

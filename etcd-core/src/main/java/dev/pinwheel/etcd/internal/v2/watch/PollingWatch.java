@@ -6,6 +6,7 @@ import dev.pinwheel.etcd.WatchPosition;
 import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.engine.Futures;
 import dev.pinwheel.etcd.internal.engine.Steps;
+import dev.pinwheel.etcd.internal.engine.WatchLag;
 import dev.pinwheel.etcd.internal.stream.EventSource;
 import dev.pinwheel.etcd.internal.stream.SerialExecutor;
 import dev.pinwheel.etcd.v2.keys.OnGap;
@@ -29,6 +30,7 @@ final class PollingWatch implements EventSource {
     private final Calls calls;
     private final Listener<WatchEvent> listener;
     private final SerialExecutor serial = new SerialExecutor(Runnable::run);
+    private final WatchLag lag = new WatchLag();
 
     private volatile WatchPosition position;
     private volatile CompletableFuture<?> firstRead = CompletableFuture.completedFuture("not needed");
@@ -89,6 +91,7 @@ final class PollingWatch implements EventSource {
 
     private void begin(Optional<ReadEnd.Found> first) {
         inOrder(() -> {
+            lag.behind();
             watches.add(this);
             hasBegun = true;
             first.ifPresent(found -> {
@@ -155,9 +158,13 @@ final class PollingWatch implements EventSource {
     private void advance(Function<PollingState, PollingStep> transition) {
         PollingStep step = transition.apply(state);
         state = step.state();
-        if (!(state.phase() instanceof Phase.Waiting)) {
+        if (state.phase() instanceof Phase.Waiting) {
+            lag.caughtUp();
+        } else {
+            lag.behind();
             exchange.end();
         }
+        reportGap(step);
         if (step.event().isPresent()) {
             wanted--;
             WatchEvent event = step.event().get();
@@ -166,6 +173,19 @@ final class PollingWatch implements EventSource {
             position = state.position();
         }
         act();
+    }
+
+    private void reportGap(PollingStep step) {
+        if (step.event().orElse(null) instanceof WatchEvent.Gap gap) {
+            watches.engine().events().watchGap(key.toString(), gap.reason(), true);
+        } else if (state.phase() instanceof Phase.Ended ended && ended.end() instanceof WatchEnd.Gap gap) {
+            watches.engine().events().watchGap(key.toString(), gap.reason(), false);
+        }
+    }
+
+    /** Returns the nanoseconds without an open poll. The watch opens none while its listener is busy. */
+    long lag() {
+        return lag.nanos();
     }
 
     private void end(Supplier<RuntimeException> reason) {

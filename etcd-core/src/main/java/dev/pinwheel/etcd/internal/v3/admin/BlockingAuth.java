@@ -2,6 +2,7 @@ package dev.pinwheel.etcd.internal.v3.admin;
 
 import dev.pinwheel.etcd.RefusedException;
 import dev.pinwheel.etcd.internal.engine.Calls;
+import dev.pinwheel.etcd.internal.v3.GrpcCalls;
 import dev.pinwheel.etcd.v3.admin.Auth;
 import java.util.Optional;
 
@@ -10,7 +11,10 @@ public record BlockingAuth(Calls calls) implements Auth {
 
     @Override
     public boolean isEnabled() {
-        Calls together = calls.asOne();
+        return calls.observe("Auth/AuthStatus", "ask whether authentication is enabled", on -> isEnabled(on.asOne()));
+    }
+
+    private static boolean isEnabled(Calls together) {
         try {
             Optional<Boolean> status = together.await(AuthOperations.status());
             return status.isPresent() ? status.get() : together.await(AuthOperations.loginWithoutName());
@@ -25,12 +29,12 @@ public record BlockingAuth(Calls calls) implements Auth {
 
     @Override
     public void enable() {
-        calls.await(AuthOperations.change("AuthEnable", "enable authentication"));
+        GrpcCalls.observe(calls, AuthOperations.change("AuthEnable", "enable authentication"));
     }
 
     @Override
     public void disable() {
-        calls.await(AuthOperations.change("AuthDisable", "disable authentication"));
+        GrpcCalls.observe(calls, AuthOperations.change("AuthDisable", "disable authentication"));
     }
 
     @Override

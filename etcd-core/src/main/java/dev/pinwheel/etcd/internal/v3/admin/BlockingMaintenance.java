@@ -2,8 +2,10 @@ package dev.pinwheel.etcd.internal.v3.admin;
 
 import dev.pinwheel.etcd.MemberAddress;
 import dev.pinwheel.etcd.internal.cluster.Cluster;
+import dev.pinwheel.etcd.internal.engine.ApiCall;
 import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.failover.Endpoints;
+import dev.pinwheel.etcd.internal.v3.GrpcCalls;
 import dev.pinwheel.etcd.v3.admin.Maintenance;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -17,32 +19,40 @@ public record BlockingMaintenance(Calls calls, Cluster cluster) implements Maint
 
     @Override
     public Status status(URI endpoint) {
-        return at(endpoint, calls.asOne()).await(MaintenanceOperations.status(endpoint));
+        return callAt(endpoint, calls, "Maintenance/Status", MaintenanceOperations.status(endpoint));
     }
 
     @Override
     public KvHash hashKv(URI endpoint, long revision) {
-        return at(endpoint, calls.forLongOperations().asOne()).await(MaintenanceOperations.hashKv(endpoint, revision));
+        return callAt(
+                endpoint,
+                calls.forLongOperations(),
+                "Maintenance/HashKV",
+                MaintenanceOperations.hashKv(endpoint, revision));
     }
 
     @Override
     public List<Alarm> alarms() {
-        return calls.await(MaintenanceOperations.alarms());
+        return GrpcCalls.observe(calls, MaintenanceOperations.alarms());
     }
 
     @Override
     public void disarm(Alarm alarm) {
-        calls.await(MaintenanceOperations.disarm(alarm));
+        GrpcCalls.observe(calls, MaintenanceOperations.disarm(alarm));
     }
 
     @Override
     public void compact(long revision) {
-        calls.forLongOperations().await(MaintenanceOperations.compact(revision));
+        calls.forLongOperations().observe("Maintenance/Compact", MaintenanceOperations.compact(revision));
     }
 
     @Override
     public void defragment(URI endpoint) {
-        at(endpoint, calls.forLongOperations().asOne()).await(MaintenanceOperations.defragment(endpoint));
+        callAt(
+                endpoint,
+                calls.forLongOperations(),
+                "Maintenance/Defragment",
+                MaintenanceOperations.defragment(endpoint));
     }
 
     @Override
@@ -53,12 +63,20 @@ public record BlockingMaintenance(Calls calls, Cluster cluster) implements Maint
     @Override
     public void snapshot(Path file, Consumer<SnapshotProgress> listener) {
         SnapshotDownload download = new SnapshotDownload(calls.forLongOperations(), listener);
+        calls.observeAction("Maintenance/Snapshot", "the snapshot", on -> save(download, file));
+    }
+
+    private static void save(SnapshotDownload download, Path file) {
         try (PartialFile partial = PartialFile.of(file)) {
             download.writeTo(partial);
             partial.complete();
         } catch (IOException failed) {
             throw new UncheckedIOException("the snapshot cannot be saved to " + file + ": " + failed, failed);
         }
+    }
+
+    private <T> T callAt(URI endpoint, Calls view, String name, ApiCall<T> call) {
+        return view.observe(name, call.request(), on -> at(endpoint, on.asOne()).await(call));
     }
 
     /** Calls on one endpoint, with credentials only if it belongs to the cluster (F10). */

@@ -7,6 +7,7 @@ import dev.pinwheel.etcd.NoLeaderException;
 import dev.pinwheel.etcd.internal.cluster.Cluster;
 import dev.pinwheel.etcd.internal.engine.ApiCall;
 import dev.pinwheel.etcd.internal.engine.Calls;
+import dev.pinwheel.etcd.internal.v3.GrpcCalls;
 import dev.pinwheel.etcd.v2.members.Member;
 import dev.pinwheel.etcd.v3.admin.Members;
 import java.net.URI;
@@ -18,12 +19,12 @@ public record BlockingMembers(Calls calls, Cluster cluster) implements Members {
 
     @Override
     public List<Member> list() {
-        return calls.await(MembersOperations.list());
+        return GrpcCalls.observe(calls, MembersOperations.list());
     }
 
     @Override
     public Member leader() {
-        return leader(calls.asOne());
+        return calls.observe("Cluster/Leader", "find the leader", on -> leader(on.asOne()));
     }
 
     private static Member leader(Calls together) {
@@ -40,34 +41,37 @@ public record BlockingMembers(Calls calls, Cluster cluster) implements Members {
 
     @Override
     public Member add(String... peerUrls) {
-        return calls.await(MembersOperations.add(false, peerUrls));
+        return GrpcCalls.observe(calls, MembersOperations.add(false, peerUrls));
     }
 
     @Override
     public Member addLearner(String... peerUrls) {
-        return calls.await(MembersOperations.add(true, peerUrls));
+        return GrpcCalls.observe(calls, MembersOperations.add(true, peerUrls));
     }
 
     @Override
     public void promote(String id) {
-        calls.await(MembersOperations.promote(id));
+        GrpcCalls.observe(calls, MembersOperations.promote(id));
     }
 
     @Override
     public void update(String id, String... peerUrls) {
-        calls.await(MembersOperations.update(id, peerUrls));
+        GrpcCalls.observe(calls, MembersOperations.update(id, peerUrls));
     }
 
     @Override
     public void remove(String id) {
-        calls.await(MembersOperations.remove(id));
+        GrpcCalls.observe(calls, MembersOperations.remove(id));
     }
 
     /** Only the leader accepts this call. If no endpoint is the leader, the cluster knows where it is. */
     @Override
     public void moveLeader(String id) {
         ApiCall<byte[]> move = MembersOperations.moveLeader(id);
-        Calls together = calls.asOne();
+        calls.observeAction("Maintenance/MoveLeader", move.request(), on -> moveLeader(move, on.asOne()));
+    }
+
+    private void moveLeader(ApiCall<byte[]> move, Calls together) {
         try {
             together.await(move);
         } catch (ClusterException failed) {

@@ -17,43 +17,51 @@ record BlockingRoles(Calls calls) implements Auth.Roles {
 
     @Override
     public List<String> list() {
-        return calls.await(names("RoleList", "list roles"));
+        return GrpcCalls.observe(calls, names("RoleList", "list roles"));
     }
 
     @Override
     public Auth.Role get(String name) {
         return new Auth.Role(
                 name,
-                calls.await(GrpcCalls.of(
-                        "Auth/RoleGet",
-                        AuthMessages.texts(name),
-                        CallKind.READ,
-                        "get " + role(name),
-                        AuthMessages::permissions)));
+                GrpcCalls.observe(
+                        calls,
+                        GrpcCalls.of(
+                                "Auth/RoleGet",
+                                AuthMessages.texts(name),
+                                CallKind.READ,
+                                "get " + role(name),
+                                AuthMessages::permissions)));
     }
 
     @Override
     public void add(String name) {
-        calls.await(change("RoleAdd", "add " + role(name), name));
+        GrpcCalls.observe(calls, change("RoleAdd", "add " + role(name), name));
     }
 
     @Override
     public void remove(String name) {
-        calls.await(change("RoleDelete", "remove " + role(name), name));
+        GrpcCalls.observe(calls, change("RoleDelete", "remove " + role(name), name));
     }
 
     @Override
     public void grant(String name, PermissionType type, KeyRange keys) {
-        calls.await(change(
-                "RoleGrantPermission",
-                "grant " + type + " of " + keys + " to " + role(name),
-                AuthMessages.grant(name, type, keys)));
+        GrpcCalls.observe(
+                calls,
+                change(
+                        "RoleGrantPermission",
+                        "grant " + type + " of " + keys + " to " + role(name),
+                        AuthMessages.grant(name, type, keys)));
     }
 
     @Override
     public void revoke(String name, KeyRange keys) {
-        calls.await(change(
-                "RoleRevokePermission", "revoke " + keys + " from " + role(name), AuthMessages.revoke(name, keys)));
+        GrpcCalls.observe(
+                calls,
+                change(
+                        "RoleRevokePermission",
+                        "revoke " + keys + " from " + role(name),
+                        AuthMessages.revoke(name, keys)));
     }
 
     private static String role(String name) {

@@ -32,7 +32,7 @@ public record BlockingKv(Calls calls, KvView view) implements Kv {
 
     @Override
     public Get.Result get(Get get) {
-        return calls.await(view.operations().get(get));
+        return calls.observe("KV/Range", view.operations().get(get));
     }
 
     @Override
@@ -52,25 +52,28 @@ public record BlockingKv(Calls calls, KvView view) implements Kv {
 
     @Override
     public Put.Result put(Put put) {
-        return calls.await(view.put(put));
+        return calls.observe("KV/Put", put, on -> on.await(view.put(put)));
     }
 
     @Override
     public void putAll(Iterable<Put> puts) {
-        new Batches(puts).forEachRemaining(batch -> putBatch(batch.thenBranch()));
+        calls.observeAction(
+                "KV/PutAll",
+                "put many keys",
+                on -> new Batches(puts).forEachRemaining(batch -> putBatch(on, batch.thenBranch())));
     }
 
     /** Divides the batch if the servers accept less than usual. */
-    private void putBatch(List<Operation> batch) {
+    private void putBatch(Calls on, List<Operation> batch) {
         try {
-            commit(Txn.when().then(batch.toArray(Operation[]::new)));
+            on.await(view.commit(Txn.when().then(batch.toArray(Operation[]::new))));
         } catch (RefusedException refused) {
             if (refused.reason() != Reason.TOO_LARGE || batch.size() == 1) {
                 throw refused;
             }
             int middle = batch.size() / 2;
-            putBatch(batch.subList(0, middle));
-            putBatch(batch.subList(middle, batch.size()));
+            putBatch(on, batch.subList(0, middle));
+            putBatch(on, batch.subList(middle, batch.size()));
         }
     }
 
@@ -81,7 +84,7 @@ public record BlockingKv(Calls calls, KvView view) implements Kv {
 
     @Override
     public boolean putIfAbsent(Put put) {
-        return calls.await(view.putIfAbsent(put));
+        return calls.observe("KV/Txn", put, on -> on.await(view.putIfAbsent(put)));
     }
 
     @Override
@@ -101,7 +104,7 @@ public record BlockingKv(Calls calls, KvView view) implements Kv {
 
     @Override
     public Delete.Result delete(Delete delete) {
-        return calls.await(view.delete(delete));
+        return calls.observe("KV/DeleteRange", delete, on -> on.await(view.delete(delete)));
     }
 
     @Override
@@ -116,12 +119,12 @@ public record BlockingKv(Calls calls, KvView view) implements Kv {
 
     @Override
     public <T> Transacted<T> transactWithPosition(Function<Transaction, T> work) {
-        return new Transactions(calls.asOne(), view).run(work);
+        return calls.observe("KV/Transact", "transact", on -> new Transactions(on.asOne(), view).run(work));
     }
 
     @Override
     public Txn.Result commit(Txn txn) {
-        return calls.await(view.commit(txn));
+        return calls.observe("KV/Txn", txn, on -> on.await(view.commit(txn)));
     }
 
     @Override
@@ -150,6 +153,6 @@ public record BlockingKv(Calls calls, KvView view) implements Kv {
     }
 
     private boolean write(ConditionalWrite write) {
-        return calls.await(view.tryWrite(write));
+        return calls.observe("KV/Txn", write.txn(), on -> on.await(view.tryWrite(write)));
     }
 }

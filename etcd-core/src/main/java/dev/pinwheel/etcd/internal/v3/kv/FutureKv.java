@@ -28,12 +28,13 @@ public record FutureKv(Calls calls, KvView view) implements AsyncKv {
 
     @Override
     public CompletableFuture<Optional<KeyValue>> get(String key) {
-        return calls.start(view.operations().get(Get.key(key)).map(Get.Result::first));
+        return calls.observeFuture(
+                "KV/Range", view.operations().get(Get.key(key)).map(Get.Result::first));
     }
 
     @Override
     public CompletableFuture<Get.Result> get(Get get) {
-        return calls.start(view.operations().get(get));
+        return calls.observeFuture("KV/Range", view.operations().get(get));
     }
 
     @Override
@@ -55,7 +56,7 @@ public record FutureKv(Calls calls, KvView view) implements AsyncKv {
 
     @Override
     public CompletableFuture<Put.Result> put(Put put) {
-        return startWrite(() -> view.put(put));
+        return startWrite("KV/Put", put, () -> view.put(put));
     }
 
     @Override
@@ -65,7 +66,7 @@ public record FutureKv(Calls calls, KvView view) implements AsyncKv {
 
     @Override
     public CompletableFuture<Boolean> putIfAbsent(Put put) {
-        return startWrite(() -> view.putIfAbsent(put));
+        return startWrite("KV/Txn", put, () -> view.putIfAbsent(put));
     }
 
     @Override
@@ -80,12 +81,13 @@ public record FutureKv(Calls calls, KvView view) implements AsyncKv {
 
     @Override
     public CompletableFuture<Boolean> delete(String key) {
-        return startWrite(() -> view.delete(Delete.key(key)).map(result -> result.deleted() > 0));
+        Delete delete = Delete.key(key);
+        return startWrite("KV/DeleteRange", delete, () -> view.delete(delete).map(result -> result.deleted() > 0));
     }
 
     @Override
     public CompletableFuture<Delete.Result> delete(Delete delete) {
-        return startWrite(() -> view.delete(delete));
+        return startWrite("KV/DeleteRange", delete, () -> view.delete(delete));
     }
 
     @Override
@@ -95,7 +97,7 @@ public record FutureKv(Calls calls, KvView view) implements AsyncKv {
 
     @Override
     public CompletableFuture<Txn.Result> commit(Txn txn) {
-        return startWrite(() -> view.commit(txn));
+        return startWrite("KV/Txn", txn, () -> view.commit(txn));
     }
 
     @Override
@@ -119,15 +121,17 @@ public record FutureKv(Calls calls, KvView view) implements AsyncKv {
     }
 
     private CompletableFuture<Boolean> write(ConditionalWrite write) {
-        return startWrite(() -> view.tryWrite(write));
+        return startWrite("KV/Txn", write.txn(), () -> view.tryWrite(write));
     }
 
     /** Starts a write. If the client knows already that its lock or its lease is lost, the future fails. */
-    private <T> CompletableFuture<T> startWrite(Supplier<Steps<T>> write) {
-        try {
-            return calls.start(write.get());
-        } catch (LockLostException | RefusedException lost) {
-            return CompletableFuture.failedFuture(lost);
-        }
+    private <T> CompletableFuture<T> startWrite(String name, Object subject, Supplier<Steps<T>> write) {
+        return calls.observeFuture(name, subject, on -> {
+            try {
+                return on.start(write.get());
+            } catch (LockLostException | RefusedException lost) {
+                return CompletableFuture.failedFuture(lost);
+            }
+        });
     }
 }

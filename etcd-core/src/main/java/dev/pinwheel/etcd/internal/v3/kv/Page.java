@@ -18,6 +18,9 @@ import java.util.Optional;
  * @param next reads the next page; empty after the last one
  */
 record Page(List<KeyValue> entries, WatchPosition position, Optional<Request> next) {
+    // Observers see each page: the application may read slowly, or never reach the end of a scan.
+    static final String FIRST = "KV/Scan";
+    static final String LATER = "KV/ScanPage";
 
     /**
      * Reads a page.

@@ -23,7 +23,11 @@ final class PagedScan implements Scan {
     PagedScan(Calls calls, KvOperations operations, Page.Request request) {
         this.calls = calls;
         this.operations = operations;
-        this.first = calls.await(request.steps(operations));
+        this.first = read(Page.FIRST, request);
+    }
+
+    private Page read(String name, Page.Request request) {
+        return calls.observe(name, request.rest(), on -> on.await(request.steps(operations)));
     }
 
     @Override
@@ -49,7 +53,7 @@ final class PagedScan implements Scan {
         @Override
         public boolean hasNext() {
             while (!page.hasNext() && next.isPresent()) {
-                Page read = calls.await(next.get().steps(operations));
+                Page read = read(Page.LATER, next.get());
                 page = read.entries().iterator();
                 next = read.next();
             }

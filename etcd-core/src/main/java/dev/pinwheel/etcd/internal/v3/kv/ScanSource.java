@@ -75,9 +75,11 @@ final class ScanSource implements Source {
     }
 
     private void read(Page.Request request) {
+        String name = isBegun ? Page.LATER : Page.FIRST;
         isBegun = true;
         try {
-            CompletableFuture<Page> started = calls.start(request.steps(operations));
+            CompletableFuture<Page> started =
+                    calls.observeFuture(name, request.rest(), on -> on.start(request.steps(operations)));
             reading = Optional.of(started);
             Futures.whenDone(started, (read, failure) -> steps.execute(() -> pageEnded(read, failure)));
         } catch (IllegalStateException closed) {

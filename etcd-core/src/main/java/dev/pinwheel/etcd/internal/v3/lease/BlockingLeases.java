@@ -15,12 +15,15 @@ public record BlockingLeases(LeaseServices services, Calls calls, String namespa
 
     @Override
     public Registration register(Put put, Duration ttl) {
-        return calls.await(HeldRegistration.register(services, KeptKey.of(services, calls, namespace, put, ttl)));
+        return calls.observe(
+                "Lease/Register",
+                put,
+                on -> on.await(HeldRegistration.register(services, KeptKey.of(services, on, namespace, put, ttl))));
     }
 
     @Override
     public Lease grant(Duration ttl) {
-        return calls.await(HeldLease.grant(services, calls, ttl));
+        return calls.observe("Lease/Grant", "grant a lease", on -> on.await(HeldLease.grant(services, on, ttl)));
     }
 
     @Override
@@ -31,8 +34,11 @@ public record BlockingLeases(LeaseServices services, Calls calls, String namespa
 
     @Override
     public long grantOnce(Duration ttl) {
-        return calls.await(BackgroundWork.of(
-                "the grant of a lease", () -> services.leases().grantOnce(calls, ttl), Outcome.NOT_APPLIED));
+        return calls.observe(
+                "Lease/Grant",
+                "grant a lease",
+                on -> on.await(BackgroundWork.of(
+                        "the grant of a lease", () -> services.leases().grantOnce(on, ttl), Outcome.NOT_APPLIED)));
     }
 
     @Override
@@ -41,30 +47,35 @@ public record BlockingLeases(LeaseServices services, Calls calls, String namespa
     }
 
     private LeaseTiming renewOnce(long id) {
-        return calls.await(BackgroundWork.bounded(
-                "the renewal of " + LeaseOperations.name(id),
-                () -> services.leases().renewOnce(calls, id)));
+        String what = "the renewal of " + LeaseOperations.name(id);
+        return calls.observe(
+                "Lease/Renew",
+                what,
+                on -> on.await(
+                        BackgroundWork.bounded(what, () -> services.leases().renewOnce(on, id))));
     }
 
     @Override
     public void revoke(long id) {
-        if (!calls.await(LeaseOperations.revoke(id))) {
-            throw LeaseOperations.missing(id);
-        }
+        calls.observeAction("Lease/Revoke", "revoke " + LeaseOperations.name(id), on -> {
+            if (!on.await(LeaseOperations.revoke(id))) {
+                throw LeaseOperations.missing(id);
+            }
+        });
     }
 
     @Override
     public TimeToLive timeToLive(long id) {
-        return calls.await(LeaseOperations.timeToLive(id, Namespace.of(namespace)));
+        return calls.observe("Lease/TimeToLive", LeaseOperations.timeToLive(id, Namespace.of(namespace)));
     }
 
     @Override
     public Times times(long id) {
-        return calls.await(LeaseOperations.times(id));
+        return calls.observe("Lease/TimeToLive", LeaseOperations.times(id));
     }
 
     @Override
     public List<Long> list() {
-        return calls.await(LeaseOperations.list());
+        return calls.observe("Lease/List", LeaseOperations.list());
     }
 }

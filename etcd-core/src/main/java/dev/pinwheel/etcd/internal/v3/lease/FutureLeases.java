@@ -13,11 +13,14 @@ public record FutureLeases(LeaseServices services, Calls calls, String namespace
 
     @Override
     public CompletableFuture<Registration> register(Put put, Duration ttl) {
-        return calls.start(HeldRegistration.register(services, KeptKey.of(services, calls, namespace, put, ttl)));
+        return calls.observeFuture(
+                "Lease/Register",
+                put,
+                on -> on.start(HeldRegistration.register(services, KeptKey.of(services, on, namespace, put, ttl))));
     }
 
     @Override
     public CompletableFuture<Lease> grant(Duration ttl) {
-        return calls.start(HeldLease.grant(services, calls, ttl));
+        return calls.observeFuture("Lease/Grant", "grant a lease", on -> on.start(HeldLease.grant(services, on, ttl)));
     }
 }

@@ -37,7 +37,12 @@ final class HeldRegistration implements Registration {
 
     @Override
     public void update(Bytes value) {
-        key.calls().await(BackgroundWork.of("the update of the " + key, () -> key.update(value), Outcome.UNKNOWN));
+        String what = "the update of the " + key;
+        key.calls()
+                .observe(
+                        "Lease/Update",
+                        what,
+                        on -> on.await(BackgroundWork.of(what, () -> key.update(value, on), Outcome.UNKNOWN)));
     }
 
     @Override

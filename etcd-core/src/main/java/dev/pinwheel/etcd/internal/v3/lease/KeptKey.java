@@ -34,6 +34,7 @@ final class KeptKey {
     private final Retries retries;
     private Bytes value;
     private boolean isWritten;
+    private boolean isLost;
     private @Nullable KeptLease lease;
     private boolean isBusy;
     private boolean isClosed;
@@ -68,7 +69,7 @@ final class KeptKey {
 
     /** Writes the key for the first time. If that fails, nothing remains. */
     CompletableFuture<Void> start() {
-        CompletableFuture<Void> first = update(value);
+        CompletableFuture<Void> first = update(value, calls);
         Futures.whenDone(first, (done, failure) -> {
             if (failure != null) {
                 discard();
@@ -78,8 +79,8 @@ final class KeptKey {
     }
 
     /** Writes a value. In an outage, tries again until the deadline for calls. */
-    CompletableFuture<Void> update(Bytes newValue) {
-        Change change = new Change(newValue, new TimedRetries(calls, services.random()), new CompletableFuture<>());
+    CompletableFuture<Void> update(Bytes newValue, Calls within) {
+        Change change = new Change(newValue, new TimedRetries(within, services.random()), new CompletableFuture<>());
         steps.execute(() -> {
             changes.add(change);
             advance();
@@ -134,15 +135,19 @@ final class KeptKey {
                     }
                     lease = granted;
                     isWritten = false;
-                    Futures.onSuccess(granted.loss(), done -> steps.execute(() -> lost(granted)));
+                    Futures.onSuccess(granted.loss(), reason -> steps.execute(() -> lost(granted, reason)));
                     advance();
                 }));
     }
 
     /** Goes on even if the loss is known: when it was noticed, a write may have been under way. */
-    private void lost(KeptLease which) {
+    private void lost(KeptLease which, String reason) {
         if (lease == which) {
             lease = null;
+            if (position != null && !isLost && !isClosed) {
+                isLost = true;
+                calls.engine().events().registrationLost(key, reason);
+            }
         }
         advance();
     }
@@ -156,8 +161,8 @@ final class KeptKey {
                 (result, failure) -> steps.execute(() -> {
                     isBusy = false;
                     if (Refusals.is(failure, Reason.LEASE_NOT_FOUND)) {
-                        services.leases().discard(with);
-                        lost(with);
+                        with.endedByEtcd();
+                        lost(with, "etcd has ended its lease");
                     } else if (failure != null) {
                         fail(failure);
                     } else {
@@ -171,6 +176,10 @@ final class KeptKey {
         value = now;
         isWritten = true;
         retries.succeeded();
+        if (isLost && lease != null) {
+            isLost = false;
+            calls.engine().events().registrationRestored(key);
+        }
         Change done = changes.peek();
         if (done != null && done.value().equals(now)) {
             changes.remove().done().complete(null);

@@ -8,7 +8,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
 
 /** A lease that the client renews until it ends or is lost. Follows its {@link LeaseTiming}. Thread-safe. */
 public final class KeptLease {
@@ -16,7 +16,7 @@ public final class KeptLease {
     private final Duration ttl;
     private final Renewals renewals;
     private final Timer timer;
-    private final Consumer<KeptLease> whenLost;
+    private final BiConsumer<KeptLease, String> whenLost;
     private final CompletableFuture<String> loss = new CompletableFuture<>();
 
     // This object's monitor guards the fields below. Nothing that can block is called while it is held.
@@ -26,7 +26,7 @@ public final class KeptLease {
     private String refusal = "";
     private boolean isOver;
 
-    KeptLease(long id, LeaseTiming timing, Renewals renewals, Timer timer, Consumer<KeptLease> whenLost) {
+    KeptLease(long id, LeaseTiming timing, Renewals renewals, Timer timer, BiConsumer<KeptLease, String> whenLost) {
         this.id = id;
         this.timing = timing;
         this.ttl = timing.granted();
@@ -116,7 +116,7 @@ public final class KeptLease {
 
     void renewed(long sentAt, Renewal answer) {
         if (!answer.isAlive()) {
-            lose("etcd has ended it");
+            endedByEtcd();
             return;
         }
         synchronized (this) {
@@ -147,6 +147,10 @@ public final class KeptLease {
         failed(sentAt);
     }
 
+    void endedByEtcd() {
+        lose("etcd has ended it");
+    }
+
     private void loseUnanswered() {
         String reason;
         synchronized (this) {
@@ -159,7 +163,7 @@ public final class KeptLease {
 
     private void lose(String reason) {
         if (end()) {
-            whenLost.accept(this);
+            whenLost.accept(this, reason);
             loss.complete(LeaseOperations.name(id) + " was lost: " + reason);
         }
     }

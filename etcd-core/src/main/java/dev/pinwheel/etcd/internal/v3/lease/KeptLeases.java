@@ -121,9 +121,15 @@ public final class KeptLeases implements KeyLeases {
     }
 
     /** What the holders of a lost lease have written must not remain. */
-    private void lost(KeptLease lease) {
+    private void lost(KeptLease lease, String reason) {
         kept.remove(lease);
         revocations.later(lease.id());
+        streams.engine().events().leaseLost(lease.id(), lease.ttl(), reason);
+    }
+
+    /** Returns how many leases the client keeps alive. */
+    public int count() {
+        return kept.size();
     }
 
     /**

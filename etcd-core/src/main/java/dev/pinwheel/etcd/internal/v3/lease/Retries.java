@@ -22,6 +22,7 @@ public final class Retries {
     private int failures;
     private long failingSince;
     private boolean isLogged;
+    private boolean isQuiet;
 
     /**
      * Work that has not failed yet.
@@ -33,12 +34,17 @@ public final class Retries {
         this.random = random;
     }
 
+    /** Keeps work with a time limit out of the log: its caller gets the failure, and may call again and again. */
+    public void logNothing() {
+        isQuiet = true;
+    }
+
     /** An attempt has failed. Returns how long to wait before the next one. */
     public Duration pauseAfter(Throwable failure) {
         long now = System.nanoTime();
         failingSince = failures == 0 ? now : failingSince;
         failures++;
-        if (!isLogged && (failure instanceof RefusedException || now - failingSince > LONG.toNanos())) {
+        if (!isLogged && !isQuiet && (failure instanceof RefusedException || now - failingSince > LONG.toNanos())) {
             isLogged = true;
             LOG.log(Level.WARNING, work + " fails, and is repeated until it succeeds: " + failure.getMessage());
         }

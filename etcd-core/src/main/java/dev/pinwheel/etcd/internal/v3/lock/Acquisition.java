@@ -65,6 +65,7 @@ final class Acquisition {
             Queues queues, LockQueue queue, Bytes value, Duration ttl, Optional<Duration> atMost) {
         Acquisition acquisition = new Acquisition(queues, queue, value, ttl);
         CompletableFuture<Optional<Holding>> result = acquisition.result;
+        queues.services().open().waitsUntil(result);
         Futures.whenDone(result, (held, failure) -> {
             if (result.isCancelled()) {
                 acquisition.steps.execute(acquisition::leave);
@@ -78,6 +79,7 @@ final class Acquisition {
     }
 
     private void limit(Duration atMost) {
+        retries.logNothing();
         timeLimit = queues.calls()
                 .engine()
                 .timer()

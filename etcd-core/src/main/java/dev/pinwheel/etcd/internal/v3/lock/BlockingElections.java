@@ -4,6 +4,7 @@ import dev.pinwheel.etcd.CallCancelledException;
 import dev.pinwheel.etcd.LockLostException;
 import dev.pinwheel.etcd.Outcome;
 import dev.pinwheel.etcd.internal.engine.Calls;
+import dev.pinwheel.etcd.internal.engine.ObservedCall;
 import dev.pinwheel.etcd.internal.v3.lease.Ttl;
 import dev.pinwheel.etcd.v3.kv.Get;
 import dev.pinwheel.etcd.v3.kv.KeyValue;
@@ -28,18 +29,26 @@ public record BlockingElections(Queues queues, Duration ttl) implements Election
 
     @Override
     public Leadership campaign(String election, String candidate) {
-        return queues.calls().await(queues.campaign(election, candidate, ttl));
+        LockQueue queue = LockQueue.election(election);
+        return queues.calls()
+                .observe(
+                        ObservedCall.CAMPAIGN,
+                        queue,
+                        on -> on.await(queues.with(on).campaign(queue, candidate, ttl)));
     }
 
     @Override
     public Optional<String> leader(String election) {
         LockQueue queue = LockQueue.election(election);
-        Get.Result oldest = queues.calls().await(queues.operations().get(queue.oldest()));
+        return queues.calls().observe("Election/Leader", queue, on -> leader(on, queue));
+    }
+
+    private Optional<String> leader(Calls on, LockQueue queue) {
+        Get.Result oldest = on.await(queues.operations().get(queue.oldest()));
         boolean isData =
                 oldest.first().filter(entry -> !queue.isContender(entry)).isPresent();
-        Get.Result found = isData
-                ? queues.calls().await(queues.operations().get(queue.oldest().limit(LockQueue.MOST_DATA)))
-                : oldest;
+        Get.Result found =
+                isData ? on.await(queues.operations().get(queue.oldest().limit(LockQueue.MOST_DATA))) : oldest;
         return found.entries().stream().filter(queue::isContender).findFirst().map(KeyValue::value);
     }
 

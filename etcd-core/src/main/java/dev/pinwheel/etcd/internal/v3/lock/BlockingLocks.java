@@ -4,6 +4,7 @@ import dev.pinwheel.etcd.CallCancelledException;
 import dev.pinwheel.etcd.LockLostException;
 import dev.pinwheel.etcd.Outcome;
 import dev.pinwheel.etcd.internal.engine.Calls;
+import dev.pinwheel.etcd.internal.engine.ObservedCall;
 import dev.pinwheel.etcd.internal.v3.lease.Ttl;
 import dev.pinwheel.etcd.v3.lock.Lock;
 import dev.pinwheel.etcd.v3.lock.Locks;
@@ -25,7 +26,12 @@ public record BlockingLocks(Queues queues, Duration ttl) implements Locks {
 
     @Override
     public Lock acquire(String name) {
-        return queues.calls().await(queues.acquire(name, ttl));
+        LockQueue queue = LockQueue.lock(name);
+        return queues.calls()
+                .observe(
+                        ObservedCall.ACQUIRE,
+                        queue,
+                        on -> on.await(queues.with(on).acquire(queue, ttl)));
     }
 
     @Override
@@ -34,16 +40,17 @@ public record BlockingLocks(Queues queues, Duration ttl) implements Locks {
             throw new IllegalArgumentException("atMost is " + atMost + "; give zero to try once, or a time to wait");
         }
         LockQueue queue = LockQueue.lock(name);
-        if (atMost.isZero() && isTaken(queue)) {
-            return Optional.empty();
-        }
-        return queues.calls().await(queues.enter(queue, "", ttl, Optional.of(atMost), held -> held.map(lock -> lock)));
+        return queues.calls().observe(ObservedCall.ACQUIRE, queue, on -> {
+            if (atMost.isZero() && isTaken(on, queue)) {
+                return Optional.empty();
+            }
+            return on.await(queues.with(on).enter(queue, "", ttl, Optional.of(atMost), held -> held.map(lock -> lock)));
+        });
     }
 
     /** A read is enough to see that others hold the lock. To enter the queue and leave it again takes three writes. */
-    private boolean isTaken(LockQueue queue) {
-        return queues.calls()
-                .await(queues.operations().get(queue.oldest()))
+    private boolean isTaken(Calls on, LockQueue queue) {
+        return on.await(queues.operations().get(queue.oldest()))
                 .first()
                 .filter(queue::isContender)
                 .isPresent();

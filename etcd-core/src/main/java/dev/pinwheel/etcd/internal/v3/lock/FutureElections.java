@@ -1,6 +1,7 @@
 package dev.pinwheel.etcd.internal.v3.lock;
 
 import dev.pinwheel.etcd.internal.engine.Calls;
+import dev.pinwheel.etcd.internal.engine.ObservedCall;
 import dev.pinwheel.etcd.internal.v3.lease.Ttl;
 import dev.pinwheel.etcd.v3.AsyncEtcdClient.AsyncElections;
 import dev.pinwheel.etcd.v3.lock.Elections.Leadership;
@@ -22,6 +23,11 @@ public record FutureElections(Queues queues, Duration ttl) implements AsyncElect
 
     @Override
     public CompletableFuture<Leadership> campaign(String election, String candidate) {
-        return queues.calls().start(queues.campaign(election, candidate, ttl));
+        LockQueue queue = LockQueue.election(election);
+        return queues.calls()
+                .observeFuture(
+                        ObservedCall.CAMPAIGN,
+                        queue,
+                        on -> on.start(queues.with(on).campaign(queue, candidate, ttl)));
     }
 }

@@ -1,6 +1,7 @@
 package dev.pinwheel.etcd.internal.v3.lock;
 
 import dev.pinwheel.etcd.internal.engine.Calls;
+import dev.pinwheel.etcd.internal.engine.ObservedCall;
 import dev.pinwheel.etcd.internal.v3.lease.Ttl;
 import dev.pinwheel.etcd.v3.AsyncEtcdClient.AsyncLocks;
 import dev.pinwheel.etcd.v3.lock.Lock;
@@ -22,6 +23,11 @@ public record FutureLocks(Queues queues, Duration ttl) implements AsyncLocks {
 
     @Override
     public CompletableFuture<Lock> acquire(String name) {
-        return queues.calls().start(queues.acquire(name, ttl));
+        LockQueue queue = LockQueue.lock(name);
+        return queues.calls()
+                .observeFuture(
+                        ObservedCall.ACQUIRE,
+                        queue,
+                        on -> on.start(queues.with(on).acquire(queue, ttl)));
     }
 }

@@ -15,7 +15,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 /** A lock as the application has it. Thread-safe. */
 final class HeldLock implements Lock, Guard {
-    private static final String KEY_MISSING = "its key was deleted";
+    static final String KEY_MISSING = "its key was deleted";
 
     private final Queues queues;
     private final Holding holding;
@@ -32,6 +32,7 @@ final class HeldLock implements Lock, Guard {
     HeldLock(Queues queues, Holding holding, Throwable openedHere) {
         this.queues = queues;
         this.holding = holding;
+        queues.services().open().add(holding);
         LeaseServices services = queues.services().lease();
         this.actions = LossActions.after(holding.loss(), services.notices());
         this.tracking =
@@ -86,12 +87,15 @@ final class HeldLock implements Lock, Guard {
 
     /** Writes the value that others can read. */
     void write(Bytes value) {
-        Txn write = holding.queue().write(holding.lease().id(), fencingToken(), value);
         String what = "the write to the " + holding.queue();
-        Steps<Txn.Result> commit = BackgroundWork.of(what, () -> queues.commit(write), Outcome.UNKNOWN);
-        if (!queues.calls().await(commit).succeeded()) {
-            throw lost(Outcome.NOT_APPLIED);
-        }
+        queues.calls().observeAction("Election/Proclaim", what, on -> {
+            Txn write = holding.queue().write(holding.lease().id(), fencingToken(), value);
+            Steps<Txn.Result> commit =
+                    BackgroundWork.of(what, () -> queues.with(on).commit(write), Outcome.UNKNOWN);
+            if (!on.await(commit).succeeded()) {
+                throw lost(Outcome.NOT_APPLIED);
+            }
+        });
     }
 
     @Override
@@ -101,7 +105,13 @@ final class HeldLock implements Lock, Guard {
         }
         tracking.closed();
         actions.close();
-        if (!queues.release(holding).join() && !isLossReported) {
+        OpenLocks open = queues.services().open();
+        boolean seemedHeld = open.remove(holding);
+        boolean wasHeld = queues.release(holding).join();
+        if (seemedHeld && !wasHeld) {
+            open.reportLoss(holding);
+        }
+        if (!wasHeld && !isLossReported) {
             throw new LockLostException(
                     "the " + holding.queue() + " was lost before it was closed, so another process may have worked at"
                             + " the same time: " + holding.loss().getNow(KEY_MISSING),

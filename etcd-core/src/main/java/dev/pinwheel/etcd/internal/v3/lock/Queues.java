@@ -26,19 +26,18 @@ record Queues(LockServices services, Calls calls, String namespace, KvOperations
         return new Queues(services, calls, namespace, KvOperations.of(namespace));
     }
 
+    Queues with(Calls other) {
+        return new Queues(services, other, namespace, operations);
+    }
+
     /** Waits until the application holds a lock. */
-    Steps<Lock> acquire(String name, Duration ttl) {
-        return enter(LockQueue.lock(name), "", ttl, Optional.empty(), Optional::orElseThrow);
+    Steps<Lock> acquire(LockQueue queue, Duration ttl) {
+        return enter(queue, "", ttl, Optional.empty(), Optional::orElseThrow);
     }
 
     /** Waits until the application is the leader. */
-    Steps<Leadership> campaign(String election, String candidate, Duration ttl) {
-        return enter(
-                LockQueue.election(election),
-                candidate,
-                ttl,
-                Optional.empty(),
-                held -> new HeldLeadership(held.orElseThrow()));
+    Steps<Leadership> campaign(LockQueue queue, String candidate, Duration ttl) {
+        return enter(queue, candidate, ttl, Optional.empty(), held -> new HeldLeadership(held.orElseThrow()));
     }
 
     /** Waits for the first place in a queue; see {@link Acquisition#start}. */
@@ -91,6 +90,7 @@ record Queues(LockServices services, Calls calls, String namespace, KvOperations
 
     /** Gives up a place in the background. */
     void discard(Holding holding) {
+        services.open().remove(holding);
         holding.keyDeletion().cancel(false);
         leases().discard(holding.lease());
     }

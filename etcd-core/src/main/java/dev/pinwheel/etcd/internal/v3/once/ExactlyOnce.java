@@ -6,6 +6,7 @@ import dev.pinwheel.etcd.internal.engine.Caller;
 import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.engine.Deadline;
 import dev.pinwheel.etcd.internal.engine.Futures;
+import dev.pinwheel.etcd.internal.engine.ObservedCall;
 import dev.pinwheel.etcd.internal.engine.Steps;
 import dev.pinwheel.etcd.internal.engine.Timer;
 import dev.pinwheel.etcd.internal.v3.kv.GuardKeys;
@@ -16,6 +17,7 @@ import dev.pinwheel.etcd.internal.v3.watch.Watches;
 import dev.pinwheel.etcd.v3.kv.Put;
 import dev.pinwheel.etcd.v3.kv.Txn;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -56,7 +58,7 @@ public final class ExactlyOnce implements OnceWrites {
         return new OnceWork(
                 this,
                 subject,
-                options -> newWrite(requests, options.deadline(), options.caller()),
+                options -> newWrite(requests, options.deadline(), options.caller(), options.observed()),
                 result -> ranges.merge(txn, result));
     }
 
@@ -73,8 +75,9 @@ public final class ExactlyOnce implements OnceWrites {
         }
     }
 
-    OnceWrite newWrite(OnceRequests requests, Optional<Deadline> deadline, Optional<Caller> caller) {
-        OnceWrite write = new OnceWrite(this, requests, deadline, caller);
+    OnceWrite newWrite(
+            OnceRequests requests, Optional<Deadline> deadline, Optional<Caller> caller, List<ObservedCall> observed) {
+        OnceWrite write = new OnceWrite(this, requests, deadline, caller, observed);
         running.add(write);
         return write;
     }

@@ -5,6 +5,7 @@ import dev.pinwheel.etcd.internal.engine.CallOptions;
 import dev.pinwheel.etcd.internal.engine.Caller;
 import dev.pinwheel.etcd.internal.engine.Deadline;
 import dev.pinwheel.etcd.internal.engine.Futures;
+import dev.pinwheel.etcd.internal.engine.ObservedCall;
 import dev.pinwheel.etcd.internal.v3.kv.Guard;
 import dev.pinwheel.etcd.internal.v3.wire.Namespace;
 import dev.pinwheel.etcd.v3.kv.Put;
@@ -85,6 +86,10 @@ final class JoinedPut implements PendingWrite, PutSelection.Candidate {
 
     Optional<Caller> caller() {
         return options.caller();
+    }
+
+    List<ObservedCall> observed() {
+        return options.observed();
     }
 
     TimeLimits limits() {

@@ -6,6 +6,7 @@ import dev.pinwheel.etcd.Bytes;
 import dev.pinwheel.etcd.internal.engine.Caller;
 import dev.pinwheel.etcd.internal.engine.Deadline;
 import dev.pinwheel.etcd.internal.engine.Futures;
+import dev.pinwheel.etcd.internal.engine.ObservedCall;
 import dev.pinwheel.etcd.internal.stream.SerialExecutor;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -77,7 +78,9 @@ final class JoinedPuts {
     private void send(List<JoinedPut> puts) {
         JoinedPut first = puts.get(0);
         Optional<Caller> caller = puts.size() == 1 ? first.caller() : Optional.empty(); // Its interrupt would hit all.
-        OnceWrite write = client.newWrite(first.requestsFor(puts), firstDeadline(puts), caller);
+        List<ObservedCall> observed = new ArrayList<>();
+        puts.forEach(put -> observed.addAll(put.observed()));
+        OnceWrite write = client.newWrite(first.requestsFor(puts), firstDeadline(puts), caller, observed);
         Transaction transaction = new Transaction(write, puts);
         underWay++;
         for (JoinedPut put : puts) {

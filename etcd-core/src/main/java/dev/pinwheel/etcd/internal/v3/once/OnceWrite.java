@@ -4,6 +4,7 @@ import dev.pinwheel.etcd.EtcdException;
 import dev.pinwheel.etcd.internal.engine.Caller;
 import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.engine.Deadline;
+import dev.pinwheel.etcd.internal.engine.ObservedCall;
 import dev.pinwheel.etcd.internal.stream.SerialExecutor;
 import dev.pinwheel.etcd.internal.v3.lease.KeptLease;
 import dev.pinwheel.etcd.internal.v3.once.Answer.Changed;
@@ -14,6 +15,7 @@ import dev.pinwheel.etcd.internal.v3.once.WriteTask.NotApplied;
 import dev.pinwheel.etcd.internal.v3.once.WriteTask.Request;
 import dev.pinwheel.etcd.v3.kv.Txn;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -26,6 +28,7 @@ final class OnceWrite implements PendingWrite {
     private final ExactlyOnce client;
     private final OnceRequests requests;
     private final Optional<Caller> caller;
+    private final List<ObservedCall> observed;
     private final TimeLimits limits;
     private final OnceFailures failures;
     private final WriteGuard guard;
@@ -42,10 +45,16 @@ final class OnceWrite implements PendingWrite {
     private boolean isStopped;
     private boolean isNotSent;
 
-    OnceWrite(ExactlyOnce client, OnceRequests requests, Optional<Deadline> deadline, Optional<Caller> caller) {
+    OnceWrite(
+            ExactlyOnce client,
+            OnceRequests requests,
+            Optional<Deadline> deadline,
+            Optional<Caller> caller,
+            List<ObservedCall> observed) {
         this.client = client;
         this.requests = requests;
         this.caller = caller;
+        this.observed = observed;
         this.limits = TimeLimits.of(deadline);
         this.failures = new OnceFailures(requests.subject(), client.guards(), deadline);
         this.guard = new WriteGuard(client.pool(), client.lease());
@@ -117,7 +126,7 @@ final class OnceWrite implements PendingWrite {
     }
 
     private Calls calls(Request request) {
-        return limits.calls(client.calls().onEngine(), request, repetitions.count());
+        return limits.calls(client.calls().onEngine().observedAs(observed), request, repetitions.count());
     }
 
     private void findLease() {

@@ -1,5 +1,6 @@
 package dev.pinwheel.etcd.internal.v3.watch;
 
+import dev.pinwheel.etcd.internal.engine.WatchLag;
 import dev.pinwheel.etcd.internal.stream.Source;
 import dev.pinwheel.etcd.v3.kv.KeyValue;
 import dev.pinwheel.etcd.v3.watch.WatchEvent;
@@ -19,8 +20,11 @@ final class Backlog {
     private static final long LARGEST_OF_ALL = 64 * MEBIBYTE;
     private static final long BYTES_BESIDE_TEXT = 200;
 
+    private record Waiting(WatchEvent event, long since) {}
+
     private final Source.Listener<WatchEvent> listener;
-    private final Queue<WatchEvent> events = new ArrayDeque<>();
+    private final Queue<Waiting> events = new ArrayDeque<>();
+    private final WatchLag lag = new WatchLag();
     private long wanted;
     private final AtomicLong bytes = new AtomicLong();
     private final AtomicLong bytesOfAll;
@@ -59,7 +63,13 @@ final class Backlog {
 
     void add(WatchEvent event) {
         reserve(sizeOf(event));
-        events.add(event);
+        boolean hasToWait = events.size() >= wanted; // Most events do not, and need no clock.
+        events.add(new Waiting(event, hasToWait ? System.nanoTime() : 0));
+    }
+
+    /** Returns how many nanoseconds the oldest event has waited. Any thread may ask. */
+    long lag() {
+        return lag.nanos();
     }
 
     boolean isEmpty() {
@@ -75,15 +85,20 @@ final class Backlog {
     boolean deliver() {
         while (wanted > 0 && !events.isEmpty()) {
             wanted--;
-            WatchEvent event = events.remove();
+            WatchEvent event = events.remove().event();
             release(sizeOf(event));
             listener.event(event);
+        }
+        if (events.isEmpty()) {
+            lag.caughtUp();
+        } else {
+            lag.behindSince(events.element().since());
         }
         return wanted > 0;
     }
 
     void clear() {
-        events.forEach(event -> release(sizeOf(event)));
+        events.forEach(waiting -> release(sizeOf(waiting.event())));
         events.clear();
     }
 

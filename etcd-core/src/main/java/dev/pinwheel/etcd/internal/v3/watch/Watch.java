@@ -4,6 +4,7 @@ import dev.pinwheel.etcd.WatchPosition;
 import dev.pinwheel.etcd.internal.engine.Futures;
 import dev.pinwheel.etcd.internal.engine.Steps;
 import dev.pinwheel.etcd.internal.engine.Timer;
+import dev.pinwheel.etcd.internal.engine.WatchLag;
 import dev.pinwheel.etcd.internal.stream.EventSource;
 import dev.pinwheel.etcd.internal.stream.SerialExecutor;
 import dev.pinwheel.etcd.internal.v3.GrpcStream;
@@ -30,6 +31,7 @@ final class Watch implements EventSource {
     private final Listener<WatchEvent> listener;
     private final Runnable whenMoved;
     private final Backlog backlog;
+    private final WatchLag withoutStream = new WatchLag();
     private final SerialExecutor serial = new SerialExecutor(Runnable::run);
 
     private volatile WatchPosition position;
@@ -82,10 +84,15 @@ final class Watch implements EventSource {
 
     private void begin(Runnable firstStep) {
         inOrder(() -> {
+            withoutStream.behind();
             watches.add(this);
             hasBegun = true;
             firstStep.run();
         });
+    }
+
+    long lag() {
+        return Math.max(withoutStream.nanos(), backlog.lag());
     }
 
     WatchedRange range() {
@@ -174,6 +181,7 @@ final class Watch implements EventSource {
                 (found, failure) -> ifCurrent(read, () -> {
                     current = null;
                     if (failure == null) {
+                        watches.reportGap(this, task);
                         advance(state.read(found));
                     } else {
                         readFailed(failure);
@@ -197,6 +205,7 @@ final class Watch implements EventSource {
     }
 
     private void stopCurrent() {
+        withoutStream.behind();
         Runnable stop = stopCurrent;
         current = null;
         stopCurrent = () -> {};
@@ -250,7 +259,10 @@ final class Watch implements EventSource {
     // The stream that carries the watch calls the methods below, on any thread.
 
     void created(MemberWatch by, Header header) {
-        ifCurrent(by, () -> advance(state.created(header.clusterId(), header.revision())));
+        ifCurrent(by, () -> {
+            withoutStream.caughtUp();
+            advance(state.created(header.clusterId(), header.revision()));
+        });
     }
 
     /** Returns whether the watch takes more changes. Otherwise it leaves the stream, and receives them again later. */

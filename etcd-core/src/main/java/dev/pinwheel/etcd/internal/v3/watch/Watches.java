@@ -28,6 +28,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /** Opens the watches of a client and the streams that carry them, and ends them with the client. Thread-safe. */
@@ -49,6 +50,7 @@ public final class Watches implements AutoCloseable {
     private final UnclosedResources unclosed;
     private final ClientEvents events;
     private final Set<Watch> open = ConcurrentHashMap.newKeySet();
+    private final Set<Watch> internal = ConcurrentHashMap.newKeySet(); // Not in statistics and reports.
     private final AtomicLong backlogs = new AtomicLong();
     private final AtomicLong lastId = new AtomicLong(FIRST_ID);
     private final AtomicReference<@Nullable WatchStream> current = new AtomicReference<>();
@@ -87,6 +89,7 @@ public final class Watches implements AutoCloseable {
      */
     public Source open(WatchedRange range, WatchOptions options, Source.Listener<WatchEvent> listener) {
         Watch watch = new Watch(this, range, options, listener, () -> {});
+        internal.add(watch);
         watch.start();
         return watch;
     }
@@ -127,6 +130,19 @@ public final class Watches implements AutoCloseable {
 
     void remove(Watch watch) {
         open.remove(watch);
+        internal.remove(watch);
+    }
+
+    /** Returns how many nanoseconds each watch of the application is behind. */
+    public LongStream lags() {
+        return open.stream().filter(watch -> !internal.contains(watch)).mapToLong(Watch::lag);
+    }
+
+    /** Reports a gap, if that was the reason for a read. */
+    void reportGap(Watch watch, WatchTask.Read done) {
+        if (done instanceof WatchTask.Resync gap && !internal.contains(watch)) {
+            events.watchGap(watch.range().toString(), gap.reason(), gap.withEntries());
+        }
     }
 
     Backlog newBacklog(Source.Listener<WatchEvent> listener) {

@@ -84,7 +84,7 @@ class LocalCopyTest {
                 failures.add(failure);
             }
         };
-        return new ChangeListeners(copy, executor, new ClientEvents(reports, Runnable::run));
+        return new ChangeListeners(copy, executor, new ClientEvents(List.of(reports), Runnable::run));
     }
 
     private void see(List<KeyValue> entries) {

@@ -1,0 +1,33 @@
+package dev.pinwheel.etcd.internal.engine;
+
+/** Measures how long a watch has been behind. One thread at a time may change it, and any thread may read it. */
+public final class WatchLag {
+    private static final long CURRENT = Long.MIN_VALUE;
+
+    private volatile long since = CURRENT;
+
+    /** Starts to measure, unless the watch is behind already. */
+    public void behind() {
+        if (since == CURRENT) {
+            since = System.nanoTime();
+        }
+    }
+
+    /** Measures from a value of {@link System#nanoTime()}. */
+    public void behindSince(long time) {
+        since = time;
+    }
+
+    /** Stops measuring. */
+    public void caughtUp() {
+        if (since != CURRENT) {
+            since = CURRENT;
+        }
+    }
+
+    /** Returns zero if the watch is current. */
+    public long nanos() {
+        long start = since;
+        return start == CURRENT ? 0 : System.nanoTime() - start;
+    }
+}

@@ -1,0 +1,56 @@
+package dev.pinwheel.etcd.internal.v3.lock;
+
+import dev.pinwheel.etcd.internal.engine.ClientEvents;
+import dev.pinwheel.etcd.internal.engine.Futures;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** Counts the locks and leaderships of a client, and reports each loss once. Thread-safe. */
+public final class OpenLocks {
+    private final ClientEvents events;
+    private final Set<Holding> held = ConcurrentHashMap.newKeySet();
+    private final Set<CompletableFuture<?>> waiting = ConcurrentHashMap.newKeySet();
+
+    /** Has no locks yet. */
+    public OpenLocks(ClientEvents events) {
+        this.events = events;
+    }
+
+    /** Returns how many locks the application holds. */
+    public int held() {
+        return held.size();
+    }
+
+    /** Returns how many calls wait for a lock. */
+    public int waiting() {
+        return (int)
+                waiting.stream().filter(acquisition -> !acquisition.isDone()).count();
+    }
+
+    @SuppressWarnings("CollectionUndefinedEquality") // A future equals only itself.
+    void waitsUntil(CompletableFuture<?> acquisition) {
+        waiting.add(acquisition);
+        Futures.whenDone(acquisition, (place, failure) -> waiting.remove(acquisition));
+    }
+
+    void add(Holding holding) {
+        held.add(holding);
+        Futures.onSuccess(holding.loss(), reason -> {
+            if (remove(holding)) {
+                reportLoss(holding);
+            }
+        });
+    }
+
+    /** Returns false if the loss of the lock has been reported. */
+    boolean remove(Holding holding) {
+        return held.remove(holding);
+    }
+
+    void reportLoss(Holding holding) {
+        LockQueue queue = holding.queue();
+        String what = queue.kind() == LockQueue.Kind.LOCK ? queue.toString() : "the leadership of " + queue;
+        events.lockLost(queue.name(), what, holding.loss().getNow(HeldLock.KEY_MISSING));
+    }
+}

@@ -1,0 +1,38 @@
+package dev.pinwheel.etcd.tests.operations;
+
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.logging.Handler;
+import java.util.logging.Level;
+import java.util.logging.LogRecord;
+import java.util.logging.Logger;
+
+/** Collects what clients log at the level INFO and above. */
+final class ClientLog extends Handler implements AutoCloseable {
+    private final Logger logger = Logger.getLogger("dev.pinwheel.etcd");
+    private final Level before = logger.getLevel();
+    private final List<String> lines = new CopyOnWriteArrayList<>();
+
+    ClientLog() {
+        logger.setLevel(Level.INFO);
+        logger.addHandler(this);
+    }
+
+    List<String> lines() {
+        return List.copyOf(lines);
+    }
+
+    @Override
+    public void publish(LogRecord line) {
+        lines.add(line.getLevel() + " " + line.getMessage());
+    }
+
+    @Override
+    public void flush() {}
+
+    @Override
+    public void close() {
+        logger.removeHandler(this);
+        logger.setLevel(before);
+    }
+}

@@ -1,0 +1,57 @@
+package dev.pinwheel.etcd.tests.operations;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.pinwheel.etcd.ClientListener;
+import dev.pinwheel.etcd.GapReason;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+
+/** Collects the changes of a client's state. */
+final class HeardEvents implements ClientListener {
+    private final List<String> events = new CopyOnWriteArrayList<>();
+
+    /** Waits for exactly these events since the last call. */
+    void expect(String... expected) {
+        await().atMost(Duration.ofSeconds(40))
+                .untilAsserted(() -> assertThat(events).containsExactlyInAnyOrder(expected));
+        List.of(expected).forEach(events::remove);
+    }
+
+    @Override
+    public void unavailable(Duration since, String reason) {
+        events.add("unavailable");
+    }
+
+    @Override
+    public void available(Duration after) {
+        events.add("available");
+    }
+
+    @Override
+    public void leaseLost(long id, Duration ttl, String reason) {
+        events.add("leaseLost");
+    }
+
+    @Override
+    public void registrationLost(String key, String reason) {
+        events.add("registrationLost " + key);
+    }
+
+    @Override
+    public void registrationRestored(String key) {
+        events.add("registrationRestored " + key);
+    }
+
+    @Override
+    public void lockLost(String name, String reason) {
+        events.add("lockLost " + name);
+    }
+
+    @Override
+    public void watchGap(String range, GapReason reason) {
+        events.add("watchGap " + reason);
+    }
+}
