@@ -2,9 +2,14 @@ package dev.pinwheel.etcd.spi.support;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.URL;
+import java.net.URLConnection;
+import java.util.Collections;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
+import java.util.Set;
 
 /**
  * Checks the version of an HTTP stack. The application chooses it, and may have another one than the adapter needs.
@@ -24,21 +29,37 @@ public final class StackVersions {
 
     /**
      * Returns the version of an artifact on the class path, or an empty result if that cannot be found out. Artifacts
-     * that were built with Maven contain their version.
+     * that were built with Maven contain their version. So do jars with a relocated copy of the artifact, and therefore
+     * its own jar counts first.
      *
      * @param artifact its coordinates without the version, such as "org.eclipse.jetty:jetty-client"
      * @param loader loads its classes
      */
     public static Optional<String> find(String artifact, ClassLoader loader) {
         String description = "META-INF/maven/" + artifact.replace(':', '/') + "/pom.properties";
-        try (InputStream file = loader.getResourceAsStream(description)) {
-            Properties properties = new Properties();
-            if (file != null) {
-                properties.load(file);
+        String name = artifact.substring(artifact.indexOf(':') + 1);
+        Set<String> versions = new HashSet<>();
+        try {
+            for (URL found : Collections.list(loader.getResources(description))) {
+                Optional<String> version = versionIn(found);
+                if (version.isPresent() && found.getPath().contains(name + "-" + version.get() + ".jar")) {
+                    return version;
+                }
+                version.ifPresent(versions::add);
             }
-            return Optional.ofNullable(properties.getProperty("version"));
         } catch (IOException | IllegalArgumentException unreadable) {
             return Optional.empty();
+        }
+        return versions.size() == 1 ? versions.stream().findFirst() : Optional.empty();
+    }
+
+    private static Optional<String> versionIn(URL description) throws IOException {
+        URLConnection connection = description.openConnection();
+        connection.setUseCaches(false); // The cache would keep the jar open.
+        try (InputStream file = connection.getInputStream()) {
+            Properties properties = new Properties();
+            properties.load(file);
+            return Optional.ofNullable(properties.getProperty("version"));
         }
     }
 

@@ -10,6 +10,7 @@ import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.apache.hc.client5.http.HttpRoute;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
@@ -42,6 +43,22 @@ class HttpClientVersionTest {
             assertThatIllegalStateException()
                     .isThrownBy(() -> HttpClientVersion.check(loader))
                     .withMessageStartingWith(message);
+        }
+    }
+
+    /** Testcontainers brings such a copy. */
+    @Test
+    void relocatedCopyEarlierOnThePath_isIgnored() throws Exception {
+        describe(CLIENT, "5.0.3");
+        URL copy = directory.toUri().toURL();
+        URL own = HttpRoute.class.getProtectionDomain().getCodeSource().getLocation();
+        URL renamed = Files.copy(Path.of(own.toURI()), directory.resolve("renamed.jar"))
+                .toUri()
+                .toURL();
+        try (URLClassLoader usual = new URLClassLoader(new URL[] {copy, own}, null);
+                URLClassLoader ambiguous = new URLClassLoader(new URL[] {copy, renamed}, null)) {
+            assertThat(own.getPath()).contains(StackVersions.find(CLIENT, usual).orElseThrow());
+            assertThat(StackVersions.find(CLIENT, ambiguous)).isEmpty();
         }
     }
 
