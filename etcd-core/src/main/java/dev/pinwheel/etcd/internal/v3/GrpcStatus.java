@@ -20,6 +20,7 @@ record GrpcStatus(int code, String text) {
     private static final Pattern CODE = Pattern.compile("[0-9]{1,9}");
     private static final Pattern IN_MESSAGE = Pattern.compile("rpc error: code = (\\w+) desc = (.*)", Pattern.DOTALL);
     private static final int UNKNOWN = 2;
+    private static final Optional<GrpcStatus> SUCCESS = Optional.of(new GrpcStatus(0, ""));
 
     /** The names of the codes, in their order. */
     private static final List<String> CODES = List.of(
@@ -45,7 +46,11 @@ record GrpcStatus(int code, String text) {
 
     /** Reads the status; empty if the response has none, as if its connection was broken. */
     static Optional<GrpcStatus> of(Response response) {
-        Headers headers = response.trailers().first(STATUS).isPresent() ? response.trailers() : response.headers();
+        Optional<String> inTrailers = response.trailers().first(STATUS);
+        if (inTrailers.orElse("").equals("0")) {
+            return SUCCESS;
+        }
+        Headers headers = inTrailers.isPresent() ? response.trailers() : response.headers();
         return headers.first(STATUS)
                 .filter(code -> CODE.matcher(code).matches())
                 .map(code -> {
