@@ -112,6 +112,7 @@ public abstract class FailureChapter {
      */
     @Test
     @Certifies(Rule.T5_2)
+    @OverHttp1
     void malformedChunk_failsWithProtocolOrConnectionLost(Fixture fixture) throws Exception {
         RawServer server = fixture.plain(
                 answeringAndStalling("HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\nzz\r\nabc\r\n0\r\n\r\n"));
