@@ -2,6 +2,7 @@ package dev.pinwheel.etcd.internal.client;
 
 import dev.pinwheel.etcd.ClientStats;
 import dev.pinwheel.etcd.internal.cluster.Cluster;
+import dev.pinwheel.etcd.internal.engine.CallOptions;
 import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.engine.Engine;
 import dev.pinwheel.etcd.internal.engine.Stats;
@@ -38,8 +39,8 @@ record V3Parts(
         Calls calls = new Calls(engine);
         RandomGenerator random = config.settings().random();
         Transport streamTransport = new LazyTransport(config::newTransport);
-        GrpcStreams streams =
-                new GrpcStreams(engine.over(streamTransport), config.settings().bodyLimit());
+        GrpcStreams streams = new GrpcStreams(
+                CallOptions.of(engine.over(streamTransport)), config.settings().bodyLimit());
         UnclosedResources unclosed = new UnclosedResources(engine.timer(), calls.callbacks(), engine.events());
         KeptLeases kept = new KeptLeases(streams, calls, engine.timer(), random);
         Watches watches = new Watches(streams, unclosed);

@@ -1,6 +1,5 @@
 package dev.pinwheel.etcd.internal.engine;
 
-import java.net.URI;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
@@ -14,13 +13,11 @@ public record ApiCall<T>(Request request, ResponseReader<T> reader) implements S
 
     @Override
     public CompletableFuture<T> start(CallOptions options) {
-        options.engine().requireOpen();
+        options.requireSendable(request);
         if (options.isInterrupted()) {
             return CompletableFuture.failedFuture(CallExceptions.interruptedBefore(request));
         }
-        for (URI endpoint : options.rings().current().all()) {
-            options.engine().protocol().requireReadable(endpoint, request);
-        }
+
         Call call = new Call(options, request);
         CallFuture<T> future = new CallFuture<>(() -> call.cancel("its future was cancelled"));
         options.onInterrupt(() -> call.cancel(Caller.INTERRUPTED));

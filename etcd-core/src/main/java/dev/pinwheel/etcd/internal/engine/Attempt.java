@@ -104,7 +104,7 @@ abstract class Attempt implements ResponseListener {
     public void onHeaders(ResponseHead arrived) {
         head = arrived;
         engine.shared().first().received();
-        timeout.headArrived();
+        timeout.headArrived(arrived.status());
         progressed();
     }
 
@@ -151,7 +151,7 @@ abstract class Attempt implements ResponseListener {
             sent = next.request();
             head = null;
             body = new BodyBuffer(engine.settings().bodyLimit());
-            start();
+            engine.execute(sent, this, options.caller());
         }
     }
 

@@ -43,8 +43,7 @@ final class AttemptTimeout {
 
     /** Begins to wait for the head of a response. */
     void start() {
-        hasHead = false;
-        check.cancel();
+
         Duration probeAfter =
                 options.monitor().map(EndpointMonitor::livenessProbeAfter).orElse(Duration.ZERO);
         if (isLimited()) {
@@ -64,10 +63,13 @@ final class AttemptTimeout {
         }
     }
 
-    /** The head of a response has arrived. From now on, only the pauses of its body are limited. */
-    void headArrived() {
+    /**
+     * The head of a response has arrived. Only the pauses of its body are limited, unless its status (3xx) says that
+     * the wait goes on.
+     */
+    void headArrived(int status) {
         progressed();
-        hasHead = true;
+        hasHead = status / 100 != 3;
         waiting.end();
     }
 

@@ -153,7 +153,7 @@ public final class Call {
             endPause(); // The call may have ended since its last attempt.
             Futures.onSuccess(begun.then(), then -> {
                 if (pause.getAndSet(null) != null) {
-                    goOn(then);
+                    goOn(then.get());
                 }
             });
         } else if (next instanceof Next.End end) {

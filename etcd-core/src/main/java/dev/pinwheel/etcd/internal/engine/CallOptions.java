@@ -82,6 +82,14 @@ public record CallOptions(
         return new CallOptions(engine, purpose, rings, responseTimeout, deadline, callbacks, caller, calls);
     }
 
+    /** Checks that the client is open, and that every endpoint can read the request. */
+    public void requireSendable(Request request) {
+        engine.requireOpen();
+        for (URI endpoint : rings.current().all()) {
+            engine.protocol().requireReadable(endpoint, request);
+        }
+    }
+
     /** Whether a thread waits for the operation, and was interrupted. */
     public boolean isInterrupted() {
         return callbacks instanceof Caller waiting && waiting.isInterrupted();
@@ -89,7 +97,7 @@ public record CallOptions(
 
     /** Sets how an interrupt ends the step that has just begun, if a thread waits for the operation. */
     public void onInterrupt(Runnable end) {
-        if (callbacks instanceof Caller waiting) {
+        if (callbacks instanceof Interruptible waiting) {
             waiting.onInterrupt(end);
         }
     }

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Deadlines and cancellations never pass through its queue: the thread may be inside the exchange that they have to
  * end (F12). An interrupt ends the current step and not the future, which still brings the outcome.
  */
-public final class Caller implements Executor {
+public final class Caller implements Interruptible {
 
     /** Follows "was cancelled, because ". */
     public static final String INTERRUPTED = "its thread was interrupted";
@@ -98,8 +98,8 @@ public final class Caller implements Executor {
         return isCurrent() && !isOver && !isInterrupted() && tasks.add(exchange);
     }
 
-    /** Sets how an interrupt ends the step that has just begun. */
-    void onInterrupt(Runnable end) {
+    @Override
+    public void onInterrupt(Runnable end) {
         endStep = end;
     }
 

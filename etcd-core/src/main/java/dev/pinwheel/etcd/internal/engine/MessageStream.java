@@ -56,10 +56,10 @@ public final class MessageStream {
     private volatile boolean isClosed;
 
     /** A stream that is not open yet. If the request has no body, {@link #send} sends it part by part. */
-    public MessageStream(Engine engine, URI endpoint, Request request, Listener listener) {
-        engine.requireOpen();
-        engine.protocol().requireReadable(endpoint, request);
-        this.options = CallOptions.of(engine);
+    public MessageStream(CallOptions options, URI endpoint, Request request, Listener listener) {
+        options.engine().requireOpen();
+        options.engine().protocol().requireReadable(endpoint, request);
+        this.options = options;
         this.endpoint = endpoint;
         this.request = request;
         this.listener = listener;

@@ -35,7 +35,7 @@ final class Recovery {
         record Retry(FailoverCall failover) implements Next {}
 
         /** Waits for the next decision. If the call has to end meanwhile, it ends as {@code failed}. */
-        record Pause(FailoverCall failed, CompletableFuture<Next> then) implements Next {}
+        record Pause(FailoverCall failed, CompletableFuture<Supplier<Next>> then) implements Next {}
 
         /** Gives up, and changes the ring. */
         record End(CallResult result, FailoverCall failed, UnaryOperator<EndpointRing> change) implements Next {}
@@ -95,10 +95,10 @@ final class Recovery {
     }
 
     private Next logIn(FailoverCall failover, String refused) {
-        CompletableFuture<Next> then = options.authorization()
+        CompletableFuture<Supplier<Next>> then = options.authorization()
                 .renew(refused, options)
-                .thenApply(
-                        failure -> failure.isEmpty() ? new Next.Retry(failover) : loginFailed(failover, failure.get()));
+                .thenApply(failure ->
+                        () -> failure.isEmpty() ? new Next.Retry(failover) : loginFailed(failover, failure.get()));
         return new Next.Pause(failedFor(failover, "the server wanted a login, which has not ended"), then);
     }
 
@@ -116,8 +116,8 @@ final class Recovery {
     }
 
     private Next pause(FailoverCall failed, Duration time, Supplier<Next> next) {
-        CompletableFuture<Next> then = new CompletableFuture<>();
-        options.engine().shared().pauses().after(time, () -> then.complete(next.get()));
+        CompletableFuture<Supplier<Next>> then = new CompletableFuture<>();
+        options.engine().shared().pauses().after(time, () -> then.complete(next));
         return new Next.Pause(failed, then);
     }
 

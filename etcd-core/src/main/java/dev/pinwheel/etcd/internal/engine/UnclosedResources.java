@@ -7,7 +7,6 @@ import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
@@ -90,11 +89,7 @@ public final class UnclosedResources {
     }
 
     private void close(Tracked forgotten) {
-        try {
-            callbacks.execute(forgotten.close);
-        } catch (RejectedExecutionException shutDown) {
-            // The application ends, and closing the client closes everything.
-        }
+        callbacks.execute(forgotten.close);
     }
 
     private void checkLater() {

@@ -1,7 +1,7 @@
 package dev.pinwheel.etcd.internal.v3;
 
 import dev.pinwheel.etcd.internal.engine.AttemptResult;
-import dev.pinwheel.etcd.internal.engine.Engine;
+import dev.pinwheel.etcd.internal.engine.CallOptions;
 import dev.pinwheel.etcd.internal.engine.InvalidResponse;
 import dev.pinwheel.etcd.internal.engine.MessageStream;
 import dev.pinwheel.etcd.internal.engine.RefusedToken;
@@ -65,11 +65,11 @@ public final class GrpcStream {
     private volatile boolean isClosed;
 
     /** Opens a stream. No message arrives before {@link #fetch}. */
-    GrpcStream(Engine engine, URI endpoint, Request request, GrpcMessageReader reader, Listener listener) {
-        this.rings = engine.rings();
+    GrpcStream(CallOptions options, URI endpoint, Request request, GrpcMessageReader reader, Listener listener) {
+        this.rings = options.rings();
         this.reader = reader;
         this.listener = listener;
-        this.stream = new MessageStream(engine, endpoint, request, new Parts());
+        this.stream = new MessageStream(options, endpoint, request, new Parts());
         stream.open();
     }
 

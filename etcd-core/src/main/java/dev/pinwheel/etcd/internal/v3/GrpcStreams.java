@@ -1,6 +1,7 @@
 package dev.pinwheel.etcd.internal.v3;
 
 import dev.pinwheel.etcd.EndpointHealth;
+import dev.pinwheel.etcd.internal.engine.CallOptions;
 import dev.pinwheel.etcd.internal.engine.Engine;
 import dev.pinwheel.etcd.internal.engine.Futures;
 import dev.pinwheel.etcd.internal.engine.Request;
@@ -26,7 +27,7 @@ import java.util.Optional;
  *
  * @param messageLimit the largest message to accept, in bytes
  */
-public record GrpcStreams(Engine engine, int messageLimit) {
+public record GrpcStreams(CallOptions options, int messageLimit) {
 
     /** Opens a stream at the best endpoint. */
     public GrpcStream open(Request request, GrpcStream.Listener listener) {
@@ -35,18 +36,19 @@ public record GrpcStreams(Engine engine, int messageLimit) {
 
     /** Opens a stream at an endpoint. */
     public GrpcStream open(URI endpoint, Request request, GrpcStream.Listener listener) {
-        return new GrpcStream(engine, endpoint, request, new GrpcMessageReader(messageLimit), listener);
+        return new GrpcStream(options, endpoint, request, new GrpcMessageReader(messageLimit), listener);
     }
 
     /** Opens a stream of watches at the best endpoint. Long responses arrive in parts. */
     public GrpcStream openWatches(GrpcStream.Listener listener) {
         Request request = GrpcCalls.stream("Watch/Watch", "the watches");
-        return new GrpcStream(engine, endpoints().get(0), request, GrpcMessageReader.ofWatches(messageLimit), listener);
+        return new GrpcStream(
+                options, endpoints().get(0), request, GrpcMessageReader.ofWatches(messageLimit), listener);
     }
 
     /** Returns the endpoints, the best one first. Those that do not respond are the last. */
     public List<URI> endpoints() {
-        return engine.rings().current().fromPin();
+        return options.rings().current().fromPin();
     }
 
     /**
@@ -55,15 +57,19 @@ public record GrpcStreams(Engine engine, int messageLimit) {
      * client.
      */
     public void ifUnreachable(URI endpoint, Runnable action) {
-        Futures.onSuccess(engine.probes().health(endpoint, Optional.empty()), health -> {
+        Futures.onSuccess(engine().probes().health(endpoint, Optional.empty()), health -> {
             if (health.status() == EndpointHealth.Status.UNREACHABLE) {
                 action.run();
             }
         });
     }
 
+    public Engine engine() {
+        return options.engine();
+    }
+
     /** Returns the client's timer. */
     public Timer timer() {
-        return engine.timer();
+        return engine().timer();
     }
 }

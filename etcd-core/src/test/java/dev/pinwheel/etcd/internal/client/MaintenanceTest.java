@@ -84,6 +84,22 @@ class MaintenanceTest {
         assertThat(dir.resolve("db")).isNotEmptyFile();
     }
 
+    @Test // F11
+    void snapshot_hasNoResponseTimeout() {
+        try (EtcdClient client = etcd.builder()
+                .endpoints("http://a:1")
+                .responseTimeout(ScriptedClients.SHORT)
+                .build()) {
+            client.kv().get("the first response");
+            etcd.transport().on("a", ScriptedTransport.silence());
+
+            assertThatThrownBy(() -> client.withDeadline(Duration.ofMillis(600))
+                            .maintenance()
+                            .snapshot(dir.resolve("db")))
+                    .isInstanceOf(DeadlineExceededException.class);
+        }
+    }
+
     @Test
     void refusedSnapshot_asksNoOtherMember() throws IOException {
         etcd.transport().on("a", WITHOUT_TOKEN);

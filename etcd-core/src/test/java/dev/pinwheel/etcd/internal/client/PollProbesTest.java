@@ -8,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.pinwheel.etcd.internal.client.ScriptedTransport.Reaction;
 import dev.pinwheel.etcd.internal.engine.AttemptResult;
+import dev.pinwheel.etcd.internal.engine.CallOptions;
 import dev.pinwheel.etcd.internal.engine.Engine;
 import dev.pinwheel.etcd.internal.engine.FailedAttempt;
 import dev.pinwheel.etcd.internal.engine.MessageStream;
@@ -149,7 +150,8 @@ class PollProbesTest {
 
     private Poll poll(Engine engine) {
         Poll poll = new Poll();
-        MessageStream stream = new MessageStream(engine, rings.current().first(), Request.read("/v2/keys/foo"), poll);
+        MessageStream stream =
+                new MessageStream(CallOptions.of(engine), rings.current().first(), Request.read("/v2/keys/foo"), poll);
         poll.stream = stream;
         stream.open();
         stream.fetch(Long.MAX_VALUE);

@@ -17,7 +17,9 @@ import dev.pinwheel.etcd.spi.HttpRequest;
 import dev.pinwheel.etcd.v2.EtcdV2Client;
 import dev.pinwheel.etcd.v2.RedirectPolicy;
 import java.net.URI;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -167,6 +169,22 @@ class RedirectTest {
         try (EtcdV2Client client = warm(clientOf(transport, "a").responseTimeout(ScriptedClients.SHORT))) {
             assertThatThrownBy(() -> client.keys().get("/foo"))
                     .hasMessageContaining("http://a:2379  no response head within 100 ms");
+        }
+    }
+
+    @Test // F11
+    void slowBodyOfARedirect_countsForTheResponseTimeout() {
+        transport.on(
+                "a",
+                new Reaction.Drip(
+                        Headers.of("Location", "http://b:2379/x"),
+                        Collections.nCopies(100, "."),
+                        Duration.ofMillis(20),
+                        true,
+                        307));
+        try (EtcdV2Client client = warm(clientOf(transport, "a").responseTimeout(ScriptedClients.SHORT))) {
+            assertThatThrownBy(() -> client.keys().get("/foo")).hasMessageContaining("no response head within 100 ms");
+            assertThat(transport.hosts()).doesNotContain("b");
         }
     }
 }

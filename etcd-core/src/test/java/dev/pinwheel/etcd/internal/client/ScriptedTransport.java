@@ -46,7 +46,12 @@ final class ScriptedTransport implements TransportFactory, Transport {
         record Grpc(byte[] body, Headers trailers) implements Reaction {}
 
         /** The head, then pieces of the body with a pause before each, then the end or silence. */
-        record Drip(Headers headers, List<String> pieces, Duration pause, boolean ends) implements Reaction {}
+        record Drip(Headers headers, List<String> pieces, Duration pause, boolean ends, int status)
+                implements Reaction {
+            Drip(Headers headers, List<String> pieces, Duration pause, boolean ends) {
+                this(headers, pieces, pause, ends, 200);
+            }
+        }
 
         /** The head, then the body when the test completes {@code release}, then the end or silence. */
         record Held(Headers headers, String body, CompletableFuture<Void> release, boolean ends) implements Reaction {}
@@ -225,7 +230,7 @@ final class ScriptedTransport implements TransportFactory, Transport {
         } else if (reaction instanceof Reaction.Fail fail) {
             exchange.fail(new TransportException(fail.kind(), fail.notSent(), "scripted", null));
         } else if (reaction instanceof Reaction.Drip drip) {
-            exchange.headers(new ResponseHead(200, "HTTP/1.1", drip.headers()));
+            exchange.headers(new ResponseHead(drip.status(), "HTTP/1.1", drip.headers()));
             drip(exchange, drip, 0);
         } else if (reaction instanceof Reaction.Held held) {
             exchange.headers(new ResponseHead(200, "HTTP/1.1", held.headers()));

@@ -3,6 +3,7 @@ package dev.pinwheel.etcd.internal.client;
 import static dev.pinwheel.etcd.internal.client.ScriptedTransport.grpcError;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
+import static org.awaitility.Awaitility.await;
 
 import dev.pinwheel.etcd.CallCancelledException;
 import dev.pinwheel.etcd.ClientListener;
@@ -72,7 +73,9 @@ class WaitingThreadTest {
             assertThat(Thread.interrupted()).isTrue();
             assertThat(cancelled.outcome()).isEqualTo(Outcome.UNKNOWN);
             assertThat(cancelled.wasApplied().join()).isTrue();
-            assertThat(transport.callers().size() > before).isEqualTo(callerRuns);
+            if (!isJoined) { // The thread that has ended a joined put may also send the next one.
+                assertThat(transport.callers().size() > before).isEqualTo(callerRuns);
+            }
             assertThat(client.kv().get("a").orElseThrow().version()).isEqualTo(1);
         }
     }
@@ -124,6 +127,32 @@ class WaitingThreadTest {
         };
         try (EtcdClient client = etcd.builder().callbackExecutor(full).build()) {
             assertThat(client.async().kv().exactlyOnce().put("a", "1")).succeedsWithin(Duration.ofSeconds(10));
+        }
+    }
+
+    @ParameterizedTest // F12
+    @CsvSource({"true, true", "true, false", "false, true", "false, false"})
+    void interruptBeforeThePermit_onceWriteIsNotApplied(boolean callerRuns, boolean isJoined) {
+        EtcdClient.Builder builder = etcd.builder().maxConcurrentCalls(1).responseTimeout(ScriptedClients.LONG);
+        try (EtcdClient client = (callerRuns ? builder.transport(transport) : builder).build()) {
+            Kv once = isJoined
+                    ? client.kv().exactlyOnce(OnceOption.JOIN_PUTS)
+                    : client.kv().exactlyOnce();
+            once.put("guard", "is made");
+            etcd.then(request -> ScriptedTransport.silence());
+            CompletableFuture<?> withPermit = client.async().kv().get("a");
+            CompletableFuture<CallCancelledException> thrown = new CompletableFuture<>();
+            Thread caller = new Thread(() ->
+                    thrown.complete(catchThrowableOfType(CallCancelledException.class, () -> once.put("a", "1"))));
+            caller.start();
+            await().until(() -> caller.getState() == Thread.State.WAITING);
+
+            caller.interrupt();
+
+            Outcome outcome = thrown.join().outcome();
+            withPermit.cancel(true);
+            assertThat(outcome).isEqualTo(Outcome.NOT_APPLIED);
+            assertThat(client.kv().get("a")).isEmpty();
         }
     }
 }

@@ -73,7 +73,7 @@ final class WatchExchange implements MessageStream.Listener {
     }
 
     private MessageStream open(Request request) {
-        MessageStream poll = new MessageStream(watches.engine(), endpoint.uri(), request, this);
+        MessageStream poll = new MessageStream(CallOptions.of(watches.engine()), endpoint.uri(), request, this);
         poll.open();
         return poll;
     }
@@ -87,8 +87,10 @@ final class WatchExchange implements MessageStream.Listener {
     /** Reads the key with a quorum, after a pause if others have failed. */
     void read(boolean withTree, int failures) {
         pause(failures, () -> {
-            watches.engine().requireOpen();
-            Call call = new Call(CallOptions.of(watches.engine()), key.read(withTree));
+            CallOptions options = CallOptions.of(watches.engine());
+            Request request = key.read(withTree);
+            options.requireSendable(request);
+            Call call = new Call(options, request);
             current = call;
             cancel = () -> call.cancel("its watch goes on without it");
             call.start(result -> ifCurrent(call, () -> advance.accept(state -> state.after(key.ofRead(result)))));

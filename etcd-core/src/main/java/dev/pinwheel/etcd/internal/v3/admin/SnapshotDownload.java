@@ -55,7 +55,7 @@ final class SnapshotDownload {
     /** A download that has not begun. Its deadline, if it has one, runs from now on. */
     SnapshotDownload(Calls calls, Consumer<SnapshotProgress> listener) {
         // On the connections of calls, because it would delay watches and leases on theirs.
-        this.streams = new GrpcStreams(calls.engine(), LARGEST_MESSAGE);
+        this.streams = new GrpcStreams(calls.options(), LARGEST_MESSAGE);
         this.deadline = calls.newDeadline();
         this.listener = listener;
     }

@@ -1,6 +1,7 @@
 package dev.pinwheel.etcd.internal.v3.once;
 
 import dev.pinwheel.etcd.internal.engine.Futures;
+import dev.pinwheel.etcd.internal.engine.Interruptible;
 import dev.pinwheel.etcd.internal.engine.Timer;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -11,10 +12,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * What a write is doing: one thing at a time. Once it is stopped, its result is dropped. Only for the write's steps.
  */
-final class CurrentWork {
+final class CurrentWork implements Interruptible {
     private final Executor steps;
     private @Nullable Object current;
     private Runnable cancel = () -> {};
+    private @Nullable Runnable interrupt; // Null unless the work is a copy of the write.
+    private @Nullable CompletableFuture<Void> interruptedEnd;
 
     CurrentWork(Executor steps) {
         this.steps = steps;
@@ -43,14 +46,54 @@ final class CurrentWork {
     private void end(Object work, Runnable then) {
         steps.execute(() -> {
             if (work.equals(current)) {
-                current = null;
+                forget();
                 then.run();
             }
         });
     }
 
-    void stop() {
+    @Override
+    public void execute(Runnable callback) {
+        callback.run();
+    }
+
+    @Override
+    public void onInterrupt(Runnable end) {
+        interrupt = end;
+    }
+
+    /**
+     * Ends a copy of the write, but keeps its result, which says whether it was sent. Returns false if there is none.
+     */
+    boolean interrupt() {
+        if (interrupt == null) {
+            return false;
+        }
+        interruptedEnd = new CompletableFuture<>();
+        interrupt.run();
+        return true;
+    }
+
+    /** Runs an action now, or after the result of a copy that was interrupted. */
+    void afterInterrupt(Runnable action) {
+        if (interruptedEnd == null) {
+            action.run();
+        } else {
+            Futures.onSuccess(interruptedEnd, ended -> steps.execute(action));
+        }
+    }
+
+    private void forget() {
         current = null;
+        interrupt = null;
+        if (interruptedEnd != null) {
+            interruptedEnd.complete(null);
+            interruptedEnd = null;
+        }
+    }
+
+    void stop() {
+        forget();
         cancel.run();
     }
 }

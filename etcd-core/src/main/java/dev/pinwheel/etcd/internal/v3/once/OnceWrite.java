@@ -117,8 +117,8 @@ final class OnceWrite implements PendingWrite {
         return switch (request) {
             case MAKE_GUARD -> calls.start(requests.make(guard.name(), guard.leaseId()));
             case WRITE ->
-                calls.start(options ->
-                        requests.write(guard.name(), state.guard()).start(options.on(Runnable::run, caller)));
+                calls.start(
+                        options -> requests.write(guard.name(), state.guard()).start(options.on(work, caller)));
             case FENCE -> calls.start(requests.fence(guard.name(), state.guard()));
             case DELETE_GUARD -> calls.start(requests.delete(guard.name(), state.guard()));
             case READ_HISTORY -> GuardHistory.read(calls, client.watches(), guard.name(), state.guard());
@@ -246,6 +246,9 @@ final class OnceWrite implements PendingWrite {
         steps.execute(() -> {
             failures.cancelled(why);
             isStopped = true;
+            if (why.equals(Caller.INTERRUPTED) && work.interrupt()) {
+                return;
+            }
             if (state.task() instanceof Request request && (!state.isOpen() || request == Request.WRITE)) {
                 if (request == Request.WRITE && work.isRunning()) {
                     state = state.after(Plain.UNANSWERED);
@@ -258,18 +261,20 @@ final class OnceWrite implements PendingWrite {
 
     /** Passes on what has failed so far, if it is not known yet whether the write was applied. */
     void ifOpen(Consumer<OnceFailures> action) {
-        steps.execute(() -> {
+        steps.execute(() -> work.afterInterrupt(() -> {
             if (!settled().isDone()) {
                 action.accept(failures);
             }
-        });
+        }));
     }
 
     /** Ends the write without its outcome, because the client is closed. */
     void clientClosed() {
-        ifOpen(known -> result.stillOpen(client.callbacks()));
         steps.execute(() -> {
             work.stop();
+            if (!settled().isDone()) {
+                result.stillOpen(client.callbacks());
+            }
             broken(new IllegalStateException("the client is closed"));
         });
     }
