@@ -39,6 +39,7 @@
     <module>etcd-micrometer</module>
     <module>etcd-migrate</module>
     <module>etcd-v2-names</module>
+    <module>etcd-spring-boot-starter</module>
     <module>etcd-examples</module>
     <module>etcd-tests</module>
   </modules>
@@ -68,6 +69,7 @@
     <palantir.version>2.103.0</palantir.version>
     <protobuf.version>4.36.2</protobuf.version>
     <slf4j.version>2.0.20</slf4j.version>
+    <spring-boot.version>3.5.16</spring-boot.version>
 
     <!-- The oldest supported HTTP stacks. The modules etcd-transport-* run their tests on them with -Dstacks=oldest. -->
     <httpclient5.oldest>5.5</httpclient5.oldest>
@@ -108,6 +110,11 @@
       <dependency>
         <groupId>dev.pinwheel.etcd</groupId>
         <artifactId>etcd-migrate</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.pinwheel.etcd</groupId>
+        <artifactId>etcd-spring-boot-starter</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -15,6 +15,9 @@ public final class Example {
                 etcd.kv().put("greeting", "hello");
                 System.out.println("v3: " + etcd.kv().get("greeting").orElseThrow().value());
             }
+            if (Boolean.getBoolean("v3.only")) {
+                return;
+            }
             try (EtcdV2Client etcd = EtcdV2Client.builder().endpoints(endpoint).build()) {
                 etcd.keys().set("/greeting", "hello");
                 System.out.println("v2: " + etcd.keys().get("/greeting").node().value());

@@ -25,6 +25,24 @@
       <artifactId>etcd-micrometer</artifactId>
       <scope>test</scope>
     </dependency>
+    <!-- For PublicApiTest. Without Boot's logging, which would change that of all tests. -->
+    <dependency>
+      <groupId>dev.pinwheel.etcd</groupId>
+      <artifactId>etcd-spring-boot-starter</artifactId>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-autoconfigure</artifactId>
+      <version>${spring-boot.version}</version>
+      <scope>test</scope>
+    </dependency>
     <!-- For the tests that run on all transports for the v3 API. -->
     <dependency>
       <groupId>dev.pinwheel.etcd</groupId>

@@ -30,8 +30,8 @@
 
   <dependencies>
     <dependency>
-      <groupId>org.springframework.boot</groupId>
-      <artifactId>spring-boot-starter</artifactId>
+      <groupId>dev.pinwheel.etcd</groupId>
+      <artifactId>etcd-spring-boot-starter</artifactId>
     </dependency>
     <dependency>
       <groupId>dev.pinwheel.etcd</groupId>

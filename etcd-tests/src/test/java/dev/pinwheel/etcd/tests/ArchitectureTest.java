@@ -108,6 +108,9 @@ class ArchitectureTest {
                                 .and()
                                 // OkHttp 4 and 5 have their version in different places.
                                 .doNotHaveSimpleName("OkHttpVersion")
+                                .and()
+                                // Creates copies of beans, as Spring does.
+                                .doNotHaveSimpleName("AffectedBeans")
                                 .should()
                                 .callMethodWhere(
                                         target(owner(belongToAnyOf(Method.class, Constructor.class, Field.class))))

@@ -16,6 +16,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.tools.JavaCompiler;
 import javax.tools.ToolProvider;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -23,6 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Every Java code block of the documentation compiles, if the variables exist that it uses. */
 class CodeBlocksTest {
+    private static final Path SPRING_BOOT = Path.of("../docs/spring-boot.md");
     private static final Pattern BLOCK = Pattern.compile("```java\n(.*?)```", Pattern.DOTALL);
     private static final Pattern LAST_COLUMN = Pattern.compile("`([^`]+)` \\|\n");
 
@@ -88,7 +90,9 @@ class CodeBlocksTest {
         try (Stream<Path> docs = Files.list(Path.of("../docs"))) {
             return Stream.concat(
                     Stream.of(Path.of("../README.md")),
-                    docs.filter(Files::isRegularFile).sorted())
+                    docs.filter(Files::isRegularFile)
+                            .filter(page -> !page.equals(SPRING_BOOT))
+                            .sorted())
                     .toList()
                     .stream();
         }
@@ -110,6 +114,23 @@ class CodeBlocksTest {
                     .as("%s%n%s", block, errors)
                     .isTrue();
         }
+    }
+
+    /** These blocks need Spring, so bin/consumers compiles and runs them. */
+    @Test
+    void everyBlockForSpringBoot_isCodeThatRuns() throws IOException {
+        StringBuilder sources = new StringBuilder();
+        for (String folder : List.of("../etcd-examples/spring-boot/src", "../consumers/spring-boot")) {
+            try (Stream<Path> files = Files.walk(Path.of(folder))) {
+                for (Path file : files.filter(Files::isRegularFile).toList()) {
+                    sources.append(Files.readString(file));
+                }
+            }
+        }
+
+        assertThat(BLOCK.matcher(Files.readString(SPRING_BOOT)).results().map(block -> block.group(1)))
+                .isNotEmpty()
+                .allSatisfy(block -> assertThat(sources).containsIgnoringWhitespaces(block));
     }
 
     @ParameterizedTest

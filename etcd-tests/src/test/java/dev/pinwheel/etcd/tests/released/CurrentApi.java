@@ -19,6 +19,7 @@ final class CurrentApi {
     private static final Pattern COORDINATE = Pattern.compile("(?m)(?<=^ {2,4}<groupId>|^ {2}<artifactId>)[^<]+");
     private static final Pattern MODULE_FACT =
             Pattern.compile("(?m)(?<=^|^    )(module|exports|requires( static)? transitive) [\\w.]+(?=;| \\{)");
+    private static final Pattern AUTOMATIC_MODULE = Pattern.compile("(?<=<Automatic-Module-Name>)[^<]+");
     private static final Pattern BUILT_MODULE = Pattern.compile("(?<=build_once )\\S+");
     private static final Pattern OPTION = Pattern.compile("(?<![\\w-])--[a-z][a-z-]*");
     private static final Pattern OPTION_IN_JAVA = Pattern.compile("(?<=\")--[a-z-]+(?=\")");
@@ -41,13 +42,22 @@ final class CurrentApi {
         }
         Path sources = module.resolve("src/main/java");
         Path descriptor = sources.resolve("module-info.java");
-        List<String> facts = Files.exists(descriptor) ? matches(MODULE_FACT, read(descriptor)) : List.of();
+        List<String> facts =
+                Files.exists(descriptor) ? matches(MODULE_FACT, read(descriptor)) : automaticModule(pom, sources);
         add("artifact " + String.join(":", matches(COORDINATE, pom).subList(0, 2)), facts.stream());
         for (String fact : facts) {
             if (fact.startsWith("exports ")) {
                 addPackage(sources, fact.substring("exports ".length()));
             }
         }
+    }
+
+    /** The API of a module without a descriptor is the package that has the module's name. */
+    private static List<String> automaticModule(String pom, Path sources) {
+        return matches(AUTOMATIC_MODULE, pom).stream()
+                .filter(name -> Files.exists(sources.resolve(name.replace('.', '/'))))
+                .flatMap(name -> Stream.of("module " + name, "exports " + name))
+                .toList();
     }
 
     private void addPackage(Path sources, String name) {

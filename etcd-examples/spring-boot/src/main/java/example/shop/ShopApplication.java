@@ -1,0 +1,16 @@
+package example.shop;
+
+import org.springframework.boot.SpringApplication;
+import org.springframework.boot.autoconfigure.SpringBootApplication;
+import org.springframework.boot.context.properties.ConfigurationPropertiesScan;
+import org.springframework.scheduling.annotation.EnableScheduling;
+
+/** A web service with its configuration, its leader and its instances in etcd. */
+@SpringBootApplication
+@ConfigurationPropertiesScan
+@EnableScheduling
+public class ShopApplication {
+    public static void main(String[] args) {
+        SpringApplication.run(ShopApplication.class, args);
+    }
+}

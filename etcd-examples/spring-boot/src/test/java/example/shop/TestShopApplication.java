@@ -1,0 +1,9 @@
+package example.shop;
+
+/** Starts the shop with an etcd in memory: {@code mvn spring-boot:test-run}. */
+public class TestShopApplication {
+    public static void main(String[] args) {
+        System.setProperty("pinwheel.etcd.endpoints", "embedded");
+        ShopApplication.main(args);
+    }
+}

@@ -1,0 +1,27 @@
+package dev.pinwheel.etcd.spring.internal.actuator;
+
+import dev.pinwheel.etcd.ClusterHealth;
+import dev.pinwheel.etcd.EtcdException;
+import dev.pinwheel.etcd.v3.EtcdClient;
+import java.time.Duration;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** What the health indicator says, in every version of Spring Boot. */
+record HealthReport(String status, Map<String, String> details) {
+    /** Leaves time for the rest of a request that must end within a second. */
+    private static final Duration DEADLINE = Duration.ofMillis(800);
+
+    static HealthReport of(EtcdClient etcd) {
+        try {
+            ClusterHealth health = etcd.withDeadline(DEADLINE).health();
+            Map<String, String> details = new TreeMap<>();
+            health.endpoints()
+                    .forEach(member ->
+                            details.put(member.endpoint().toString(), member.status() + ": " + member.description()));
+            return new HealthReport(health.isAvailable() ? "UP" : "DOWN", details);
+        } catch (EtcdException | IllegalStateException e) {
+            return new HealthReport("DOWN", Map.of("error", String.valueOf(e.getMessage())));
+        }
+    }
+}

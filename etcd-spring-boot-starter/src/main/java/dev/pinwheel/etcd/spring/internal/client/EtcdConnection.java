@@ -1,0 +1,53 @@
+package dev.pinwheel.etcd.spring.internal.client;
+
+import dev.pinwheel.etcd.spring.EtcdConnectionDetails;
+import dev.pinwheel.etcd.v3.EtcdClient;
+import java.util.Optional;
+import java.util.function.Function;
+import org.springframework.util.StringUtils;
+
+/** Owns a client. With a namespace the application gets a view, which cannot close the client. */
+public final class EtcdConnection implements AutoCloseable {
+    private final EtcdClient root;
+    private final EtcdClient view;
+
+    /** Builds a client, which connects on first use. */
+    public EtcdConnection(
+            EtcdProperties properties, EtcdConnectionDetails details, Function<EtcdClient.Builder, EtcdClient> build) {
+        try {
+            root = build.apply(builder(properties, details));
+        } catch (IllegalArgumentException | IllegalStateException e) {
+            throw new SetupException(
+                    "The etcd client cannot be built: " + e.getMessage(),
+                    "Check the properties below pinwheel.etcd.",
+                    e);
+        }
+        String namespace = properties.namespace();
+        view = namespace == null || namespace.isEmpty() ? root : root.withNamespace(namespace);
+    }
+
+    private static EtcdClient.Builder builder(EtcdProperties properties, EtcdConnectionDetails details) {
+        EtcdClient.Builder builder =
+                EtcdClient.builder().endpoints(details.endpoints().toArray(String[]::new));
+        details.credentials().ifPresent(builder::credentials);
+        details.sslBundle().map(BundleTls::new).ifPresent(bundle -> {
+            builder.tls(bundle.tls());
+            if (details instanceof PropertiesConnectionDetails named) {
+                named.onBundleUpdate(bundle::update);
+            }
+        });
+        Optional.ofNullable(properties.deadline()).ifPresent(builder::deadline);
+        Optional.ofNullable(properties.responseTimeout()).ifPresent(builder::responseTimeout);
+        Optional.ofNullable(properties.transport()).filter(StringUtils::hasText).ifPresent(builder::transport);
+        return builder;
+    }
+
+    public EtcdClient client() {
+        return view;
+    }
+
+    @Override
+    public void close() {
+        root.close();
+    }
+}

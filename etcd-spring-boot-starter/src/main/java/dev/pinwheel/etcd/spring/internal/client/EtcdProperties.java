@@ -1,0 +1,58 @@
+package dev.pinwheel.etcd.spring.internal.client;
+
+import java.time.Duration;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.bind.DefaultValue;
+
+/**
+ * The properties of the starter. IDEs show these descriptions.
+ *
+ * @param endpoints Members of the cluster, as URLs or host:port. "embedded" starts a cluster in memory, for tests.
+ * @param username User name for a cluster with authentication.
+ * @param password Password of the user.
+ * @param namespace Prefix that the client adds to all keys, also to those of spring.config.import.
+ * @param deadline How long a call may take, with all attempts. By default 10s, and 20s before the first response.
+ * @param responseTimeout How long one endpoint may take until its response starts. By default 2s.
+ * @param transport Name of the transport. By default the one that the application has added, or else "jdk".
+ * @param keysInSpans Whether traces show the keys of calls, which can be personal data.
+ */
+@ConfigurationProperties(EtcdProperties.PREFIX)
+public record EtcdProperties(
+        @DefaultValue("localhost:2379") List<String> endpoints,
+        @Nullable String username,
+        @Nullable String password,
+        @Nullable String namespace,
+        @Nullable Duration deadline,
+        @Nullable Duration responseTimeout,
+        @Nullable String transport,
+        boolean keysInSpans,
+        @DefaultValue Ssl ssl,
+        @DefaultValue Config config) {
+    public static final String PREFIX = "pinwheel.etcd";
+
+    /**
+     * The properties for https.
+     *
+     * @param bundle Name of the SSL bundle with the certificates.
+     */
+    public record Ssl(@Nullable String bundle) {}
+
+    /**
+     * The properties for imported keys.
+     *
+     * @param watch Whether to apply changes of the imported keys at once. Needs spring-cloud-context.
+     */
+    public record Config(@DefaultValue("true") boolean watch) {}
+
+    public boolean usesEmbeddedCluster() {
+        return endpoints.equals(List.of("embedded"));
+    }
+
+    /** Returns no value: even an endpoint can have a password in it by mistake. */
+    @Override
+    public String toString() {
+        return "EtcdProperties";
+    }
+}

@@ -1,0 +1,95 @@
+package dev.pinwheel.etcd.spring.internal.config;
+
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.BeanCreationException;
+import org.springframework.boot.context.properties.bind.BindException;
+import org.springframework.boot.context.properties.bind.UnboundConfigurationPropertiesException;
+import org.springframework.boot.context.properties.bind.validation.BindValidationException;
+import org.springframework.boot.context.properties.bind.validation.ValidationErrors;
+import org.springframework.boot.context.properties.source.ConfigurationProperty;
+import org.springframework.boot.diagnostics.FailureAnalysis;
+import org.springframework.boot.diagnostics.FailureAnalyzer;
+import org.springframework.boot.origin.Origin;
+import org.springframework.boot.origin.PropertySourceOrigin;
+import org.springframework.core.NestedExceptionUtils;
+import org.springframework.core.Ordered;
+import org.springframework.core.annotation.Order;
+import org.springframework.validation.FieldError;
+
+/** Explains why a bean refuses a value from etcd. Unlike Spring's messages, it never shows the value. */
+@Order(Ordered.HIGHEST_PRECEDENCE)
+public final class BindFailures implements FailureAnalyzer {
+    @Override
+    public @Nullable FailureAnalysis analyze(Throwable failure) {
+        Stream<ConfigurationProperty> involved = Stream.concat(
+                causes(failure, BindException.class).map(BindException::getProperty),
+                causes(failure, BindValidationException.class)
+                        .flatMap(invalid -> invalid.getValidationErrors().getBoundProperties().stream()));
+        return involved.anyMatch(property -> keyOf(property).isPresent())
+                ? new FailureAnalysis(describe(failure), "Correct the value.", null)
+                : null;
+    }
+
+    /** Returns a sentence with the names of properties, keys, beans and types. */
+    public static String describe(Throwable failure) {
+        Throwable cause = NestedExceptionUtils.getMostSpecificCause(failure);
+        String type = cause.getClass().getName()
+                + Stream.of(cause.getStackTrace())
+                        .findFirst()
+                        .map(frame -> " at " + frame)
+                        .orElse("");
+        return causes(failure, BindValidationException.class)
+                        .findFirst()
+                        .map(invalid -> violations(invalid.getValidationErrors()))
+                        .or(() -> causes(failure, UnboundConfigurationPropertiesException.class)
+                                .findFirst()
+                                .map(BindFailures::unbound))
+                        .or(() ->
+                                causes(failure, BindException.class).findFirst().map(BindFailures::wrongType))
+                        .or(() -> causes(failure, BeanCreationException.class)
+                                .findFirst()
+                                .map(bean -> "The bean " + bean.getBeanName() + " fails with " + type))
+                        .orElse("A listener fails with " + type)
+                + ".";
+    }
+
+    private static String wrongType(BindException failure) {
+        return failure.getName() + in(failure.getProperty()) + " is not a valid "
+                + failure.getTarget().getType();
+    }
+
+    private static String unbound(UnboundConfigurationPropertiesException failure) {
+        return failure.getUnboundProperties().stream()
+                .map(property -> property.getName() + in(property))
+                .collect(Collectors.joining(", ", "The bean has no place for ", ""));
+    }
+
+    private static String violations(ValidationErrors errors) {
+        return errors.getAllErrors().stream()
+                .map(error -> errors.getName() + (error instanceof FieldError field ? "." + field.getField() : "")
+                        + in(error) + " violates the constraint " + error.getCode())
+                .collect(Collectors.joining("; "));
+    }
+
+    private static String in(@Nullable Object property) {
+        return keyOf(property).map(key -> " in " + key).orElse("");
+    }
+
+    private static Optional<KeyOrigin> keyOf(@Nullable Object property) {
+        Origin origin = Origin.from(property);
+        while (origin instanceof PropertySourceOrigin wrapper) {
+            origin = wrapper.getOrigin();
+        }
+        return origin instanceof KeyOrigin key ? Optional.of(key) : Optional.empty();
+    }
+
+    private static <T> Stream<T> causes(Throwable failure, Class<T> type) {
+        return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+                .filter(type::isInstance)
+                .map(type::cast);
+    }
+}

@@ -1,0 +1,112 @@
+package dev.pinwheel.etcd.spring.internal.config;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.pinwheel.etcd.spring.internal.client.SetupException;
+import java.io.IOException;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.springframework.boot.cloud.CloudPlatform;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
+import org.springframework.boot.env.PropertiesPropertySourceLoader;
+import org.springframework.boot.env.YamlPropertySourceLoader;
+import org.springframework.boot.origin.OriginTrackedValue;
+import org.springframework.core.env.EnumerablePropertySource;
+import org.springframework.core.env.Environment;
+import org.springframework.core.env.PropertySource;
+import org.springframework.core.io.ByteArrayResource;
+import org.springframework.util.StringUtils;
+import org.yaml.snakeyaml.error.MarkedYAMLException;
+
+/** Parses values that are whole files, in YAML or as properties. */
+final class Documents {
+    private static final Pattern YAML = Pattern.compile("(?i)\\.ya?ml$");
+    private static final Pattern BACKSLASHES_OR_NON_ASCII = Pattern.compile("\\\\\\\\|\\\\?(\\P{ASCII})");
+
+    private Documents() {}
+
+    static boolean isDocument(String key) {
+        return isProperties(key) || YAML.matcher(key).find();
+    }
+
+    static boolean isProperties(String key) {
+        return StringUtils.endsWithIgnoreCase(key, ".properties");
+    }
+
+    /** Returns the properties of each document in the text that {@code spring.config.activate} does not exclude. */
+    static List<Map<String, Object>> parse(KeyOrigin origin, String text, Environment environment) {
+        try {
+            return load(origin.key(), text).stream()
+                    .filter(document -> isActive(document, environment))
+                    .map(document -> properties((EnumerablePropertySource<?>) document, origin))
+                    .toList();
+        } catch (IOException | RuntimeException e) {
+            // The parser's message quotes the text, which may have secrets. So it is not even the cause.
+            String place = e instanceof MarkedYAMLException yaml && yaml.getProblemMark() != null
+                    ? " at line " + (yaml.getProblemMark().getLine() + 1) + ", column "
+                            + (yaml.getProblemMark().getColumn() + 1)
+                    : "";
+            throw new SetupException(
+                    "The document in " + origin + " is not valid" + place + ".",
+                    isProperties(origin.key())
+                            ? "Check that each backslash in a value is written twice."
+                            : "Check for tabs, open quotes, repeated names, and the form \"name: value\".");
+        }
+    }
+
+    private static List<PropertySource<?>> load(String key, String text) throws IOException {
+        if (isProperties(key)) {
+            return new PropertiesPropertySourceLoader()
+                    .load(key, new ByteArrayResource(ascii(text).getBytes(UTF_8)));
+        }
+        List<PropertySource<?>> documents =
+                new YamlPropertySourceLoader().load(key, new ByteArrayResource(text.getBytes(UTF_8)));
+        // Spring gives this name to a text without any "name: value", such as lines of "name=value".
+        if (!text.contains("document:")
+                && documents.stream()
+                        .anyMatch(
+                                document -> document.getProperty("document") instanceof String all && !all.isEmpty())) {
+            throw new IOException("not a map");
+        }
+        return documents;
+    }
+
+    /** Escapes all other characters, because Boot reads properties as ISO 8859-1. */
+    private static String ascii(String text) {
+        return BACKSLASHES_OR_NON_ASCII
+                .matcher(text)
+                .replaceAll(match -> Matcher.quoteReplacement(
+                        match.group(1) == null
+                                ? match.group()
+                                : match.group(1)
+                                        .chars()
+                                        .mapToObj("\\u%04x"::formatted)
+                                        .collect(Collectors.joining())));
+    }
+
+    private static boolean isActive(PropertySource<?> document, Environment environment) {
+        Binder binder = new Binder(ConfigurationPropertySources.from(document));
+        String[] profiles =
+                binder.bind("spring.config.activate.on-profile", String[].class).orElse(new String[0]);
+        CloudPlatform platform = Objects.requireNonNullElse(CloudPlatform.getActive(environment), CloudPlatform.NONE);
+        return (profiles.length == 0 || environment.matchesProfiles(profiles))
+                && binder.bind("spring.config.activate.on-cloud-platform", CloudPlatform.class)
+                                .orElse(platform)
+                        == platform;
+    }
+
+    private static Map<String, Object> properties(EnumerablePropertySource<?> document, KeyOrigin origin) {
+        Map<String, Object> properties = new LinkedHashMap<>();
+        for (String name : document.getPropertyNames()) {
+            properties.put(
+                    name, OriginTrackedValue.of(Objects.requireNonNullElse(document.getProperty(name), ""), origin));
+        }
+        return properties;
+    }
+}

@@ -1,0 +1,18 @@
+package dev.pinwheel.etcd.spring.internal.containers;
+
+import java.util.List;
+
+/** What the container images of etcd have in common. */
+final class EtcdImages {
+    /** Boot compares these names without the registry and the tag. */
+    static final List<String> NAMES = List.of("etcd", "coreos/etcd", "etcd-development/etcd");
+
+    static final int CLIENT_PORT = 2379;
+
+    private EtcdImages() {}
+
+    static List<String> endpoints(String host, int port) {
+        boolean needsBrackets = host.contains(":") && !host.startsWith("[");
+        return List.of((needsBrackets ? "[" + host + "]" : host) + ":" + port);
+    }
+}

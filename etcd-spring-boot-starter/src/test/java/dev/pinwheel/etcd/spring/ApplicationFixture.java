@@ -1,0 +1,118 @@
+package dev.pinwheel.etcd.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import dev.pinwheel.etcd.embedded.EmbeddedEtcd;
+import dev.pinwheel.etcd.embedded.EmbeddedMember;
+import dev.pinwheel.etcd.v3.EtcdClient;
+import jakarta.validation.constraints.Size;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
+import org.springframework.boot.autoconfigure.ssl.SslAutoConfiguration;
+import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.cloud.autoconfigure.ConfigurationPropertiesRebinderAutoConfiguration;
+import org.springframework.cloud.autoconfigure.RefreshAutoConfiguration;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.validation.annotation.Validated;
+
+/** A cluster, and a small application that uses it. The tests compile with every supported version of Spring Boot. */
+@ExtendWith(OutputCaptureExtension.class)
+abstract class ApplicationFixture {
+    static final String SECRET = "s3cret-value";
+    static final String IMPORT = "spring.config.import=etcd:app/";
+    static final String OPTIONAL_IMPORT = "spring.config.import=optional:etcd:app/";
+
+    final EmbeddedEtcd cluster = EmbeddedEtcd.start(1);
+    final EmbeddedMember member = cluster.members().get(0);
+    final EtcdClient etcd =
+            EtcdClient.builder().endpoints(cluster.endpoints()).transport("jdk").build();
+    final List<Class<?>> sources = new ArrayList<>(List.of(Application.class));
+    private final List<ConfigurableApplicationContext> started = new ArrayList<>();
+
+    @ImportAutoConfiguration({
+        EtcdAutoConfiguration.class,
+        SslAutoConfiguration.class,
+        RefreshAutoConfiguration.class,
+        ConfigurationPropertiesRebinderAutoConfiguration.class
+    })
+    @EnableConfigurationProperties({Shop.class, Fixed.class})
+    static class Application {}
+
+    @ConfigurationProperties("fixed")
+    record Fixed(int size) {}
+
+    @Validated
+    @ConfigurationProperties("shop")
+    static class Shop {
+        @Size(max = 8)
+        private volatile String color = "none";
+
+        private volatile int limit;
+
+        public String getColor() {
+            return color;
+        }
+
+        public void setColor(String color) {
+            this.color = color;
+        }
+
+        public int getLimit() {
+            return limit;
+        }
+
+        public void setLimit(int limit) {
+            this.limit = limit;
+        }
+    }
+
+    ConfigurableApplicationContext start(String... properties) {
+        started.add(new SpringApplicationBuilder(sources.toArray(Class<?>[]::new))
+                .properties(
+                        "pinwheel.etcd.endpoints=" + member.uri().getAuthority(),
+                        "pinwheel.etcd.transport=jdk",
+                        "spring.main.banner-mode=off",
+                        "spring.main.log-startup-info=false")
+                .run(Stream.of(properties).map(property -> "--" + property).toArray(String[]::new)));
+        return started.get(started.size() - 1);
+    }
+
+    void assertStartFails(CapturedOutput output, List<String> words, String... properties) {
+        assertThatThrownBy(() -> start(properties)).isInstanceOf(RuntimeException.class);
+        assertThat(output)
+                .contains("APPLICATION FAILED TO START")
+                .contains(words)
+                .doesNotContain("\tat ");
+    }
+
+    static void awaitLog(CapturedOutput output, String text) {
+        await().untilAsserted(() -> assertThat(output).contains(text));
+    }
+
+    void enableAuthentication() {
+        etcd.auth().users().add("root", SECRET);
+        etcd.auth().users().grant("root", "root");
+        etcd.auth().enable();
+    }
+
+    @AfterEach
+    void closeAndCheckForLeaks(CapturedOutput output) {
+        started.forEach(ConfigurableApplicationContext::close);
+        etcd.close();
+        cluster.close();
+        assertThat(output).doesNotContain(SECRET);
+        assertThat(Thread.getAllStackTraces().keySet())
+                .extracting(Thread::getName)
+                .doesNotContain("etcd-config-watch");
+    }
+}

@@ -1,0 +1,142 @@
+package dev.pinwheel.etcd.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.pinwheel.etcd.embedded.fault.Fault;
+import dev.pinwheel.etcd.embedded.request.Requests;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.core.env.Environment;
+
+class ImportTest extends ApplicationFixture {
+    @Test
+    void profilesAndLaterImports_override() {
+        Map.of(
+                        "n/app/a",
+                        "1",
+                        "n/app/b",
+                        "1",
+                        "n/app/c",
+                        "1",
+                        "n/app,eu/b",
+                        "2",
+                        "n/app,us/a",
+                        "2",
+                        "n/last/c",
+                        "3",
+                        "n/apple/a",
+                        "4")
+                .forEach(etcd.kv()::put);
+
+        Environment environment = start(
+                        "spring.config.import=etcd:app,etcd:last/",
+                        "spring.profiles.active=eu",
+                        "pinwheel.etcd.namespace=n/")
+                .getEnvironment();
+
+        assertThat(environment.resolvePlaceholders("${a} ${b} ${c}")).isEqualTo("1 2 3");
+    }
+
+    @Test
+    void settingsInProfileFileAndOtherImport_areUsed(@TempDir Path dir) throws IOException {
+        etcd.kv().put("app/shop/color", "blue");
+        enableAuthentication();
+        Path secrets = Files.createDirectory(dir.resolve("secrets"));
+        Files.writeString(secrets.resolve("pinwheel.etcd.password"), SECRET + "\n");
+        Files.writeString(
+                dir.resolve("application.properties"),
+                "shop.color=file\nspring.config.import=etcd:${folder}/,configtree:" + secrets + "/");
+        Files.writeString(dir.resolve("application-eu.properties"), "folder=app\npinwheel.etcd.username=root");
+
+        Shop shop = start("spring.config.location=" + dir + "/", "spring.profiles.active=eu")
+                .getBean(Shop.class);
+
+        assertThat(shop.getColor()).isEqualTo("blue");
+    }
+
+    @Test
+    void writeBetweenTwoReads_isNotImported() {
+        etcd.kv().put("app/shop/color", "blue");
+        Requests first = Requests.path("/etcdserverpb.KV/Range").withParameter("key", "app/");
+        cluster.faults().next(1).matching(first).inject(Fault.delay(Duration.ofMillis(500)));
+        CompletableFuture<Void> write = CompletableFuture.runAsync(() -> {
+            await().atMost(Duration.ofMinutes(1))
+                    .until(() -> !cluster.journal().entries(first).isEmpty());
+            etcd.kv().put("app,eu/shop/color", "late");
+        });
+
+        Shop shop = start(IMPORT, "spring.profiles.active=eu", "pinwheel.etcd.config.watch=false")
+                .getBean(Shop.class);
+
+        write.join();
+        assertThat(shop.getColor()).isEqualTo("blue");
+    }
+
+    @Test
+    void etcdAway_analysisNamesEndpointAndRemedy(CapturedOutput output) {
+        member.kill();
+        assertStartFails(output, List.of(member.uri().toString(), "pinwheel.etcd.endpoints", "optional:"), IMPORT);
+    }
+
+    @Test
+    void wrongPassword_analysisNamesProperty(CapturedOutput output) {
+        enableAuthentication();
+        assertStartFails(
+                output,
+                List.of("pinwheel.etcd.password"),
+                IMPORT,
+                "pinwheel.etcd.username=root",
+                "pinwheel.etcd.password=not-" + SECRET);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "app/shop/limit, shop.limit in etcd key \"app/shop/limit\" is not a valid int",
+        "app/shop/color, shop.color in etcd key \"app/shop/color\" violates the constraint Size",
+        "app/all.yaml, etcd key \"app/all.yaml\" is not valid",
+        "other/key, has no key that starts with \"app/\""
+    })
+    void badKeys_analysisHasNoValue(String key, String words, CapturedOutput output) {
+        etcd.kv().put(key, SECRET);
+        assertStartFails(output, List.of(words), IMPORT);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "spring.config.import=etcd:, needs one prefix",
+        "spring.config.import=etcd://root:" + SECRET + "@127.0.0.1/app, Addresses belong in",
+        "spring.config.import=etcd:${missing}/, placeholder without a value",
+        "pinwheel.etcd.endpoints=http://root:" + SECRET + "@127.0.0.1:0, cannot be built",
+        "pinwheel.etcd.endpoints=, cannot be built",
+        "pinwheel.etcd.password=" + SECRET + ", Set pinwheel.etcd.username",
+        "pinwheel.etcd.ssl.bundle=missing, no SSL bundle \"missing\"",
+        "pinwheel.etcd.transport=missing, no etcd transport named",
+        "pinwheel.etcd.deadline=0s, deadline",
+        "pinwheel.etcd.response-timeout=-1s, imeout"
+    })
+    void badProperty_analysisSaysWhy(String property, String words, CapturedOutput output) {
+        assertStartFails(output, List.of(words), property);
+    }
+
+    @Test
+    void aheadOfTimeProcessing_needsNoEtcd() {
+        member.kill();
+        System.setProperty("spring.aot.processing", "true");
+        try {
+            assertThat(start(IMPORT).isRunning()).isTrue();
+        } finally {
+            System.clearProperty("spring.aot.processing");
+        }
+    }
+}

@@ -1,0 +1,203 @@
+package dev.pinwheel.etcd.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.pinwheel.etcd.embedded.fault.Fault;
+import dev.pinwheel.etcd.embedded.request.Requests;
+import dev.pinwheel.etcd.v3.EtcdClient;
+import dev.pinwheel.etcd.v3.kv.Delete;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.beans.factory.annotation.Value;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.cloud.context.config.annotation.RefreshScope;
+import org.springframework.cloud.context.refresh.ContextRefresher;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.core.env.Environment;
+
+class ReloadTest extends ApplicationFixture {
+    @Test
+    void changeDuringStart_isApplied() {
+        etcd.kv().put("app/shop/color", "blue");
+        sources.add(WritesDuringStart.class);
+
+        awaitColor(start(IMPORT), "red");
+    }
+
+    static class WritesDuringStart {
+        WritesDuringStart(EtcdClient etcd) {
+            etcd.kv().put("app/shop/color", "red");
+        }
+    }
+
+    @Test
+    void optionalImportWhileEtcdIsAway_arrivesLater(CapturedOutput output) {
+        etcd.kv().put("app/shop/color", "blue");
+        member.kill();
+        ApplicationContext context = start(OPTIONAL_IMPORT);
+        awaitLog(output, "cannot be followed");
+
+        member.restart();
+
+        awaitColor(context, "blue");
+        assertThat(output).contains("starts without its optional").containsOnlyOnce("cannot be followed");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"app/shop/limit", "app,eu/shop/color", "app/fixed/size", "app/all.yaml"})
+    void badValue_refusesWholeChangeUntilCorrected(String key, CapturedOutput output) {
+        sources.add(SimpleMeterRegistry.class);
+        ApplicationContext context = start(OPTIONAL_IMPORT, "spring.profiles.active=eu");
+
+        etcd.kv().transact(tx -> tx.put("app/shop/color", "red").put(key, SECRET));
+
+        await().until(() -> count(context, "refused") == 1);
+        assertThat(output).contains("configuration refused", key);
+        assertThat(context.getBean(Shop.class).getColor()).isEqualTo("none");
+        assertThat(context.getEnvironment().getProperty("shop.color")).isNull();
+
+        etcd.kv().delete(key);
+
+        awaitColor(context, "red");
+        await().until(() -> count(context, "applied") == 1);
+    }
+
+    @Test
+    void badValueForRefreshScope_isRolledBack(CapturedOutput output) {
+        sources.add(Scoped.class);
+        Scoped bean = start(OPTIONAL_IMPORT).getBean(Scoped.class);
+        etcd.kv().put("app/count", "2");
+        await().until(() -> bean.count() == 2);
+
+        etcd.kv().put("app/count", SECRET);
+
+        awaitLog(output, "configuration refused");
+        assertThat(bean.count()).isEqualTo(2);
+    }
+
+    @RefreshScope
+    static class Scoped {
+        @Value("${count:1}")
+        int count;
+
+        public int count() {
+            return count;
+        }
+    }
+
+    @Test
+    void record_keepsValueAndLogSaysSo(CapturedOutput output) {
+        etcd.kv().put("app/fixed/size", "1");
+        ApplicationContext context = start(IMPORT);
+
+        etcd.kv().put("app/fixed/size", "2");
+
+        awaitLog(output, "a record or a constructor binds them: fixed.size");
+        assertThat(context.getBean(Fixed.class).size()).isEqualTo(1);
+    }
+
+    @Test
+    void deletedKey_fallsBackOrLogSaysWhyNot(CapturedOutput output) {
+        Map.of("app/all.yaml", "shop.color: gray", "app/shop/color", "blue", "app/shop/limit", "7")
+                .forEach(etcd.kv()::put);
+        Shop shop = start(IMPORT).getBean(Shop.class);
+
+        etcd.kv().delete(Delete.prefix("app/shop/"));
+
+        awaitLog(output, ": shop.color, shop.limit");
+        assertThat(shop.getColor()).isEqualTo("gray");
+        assertThat(shop.getLimit()).isEqualTo(output.getAll().contains("only with @RefreshScope: shop.limit") ? 7 : 0);
+    }
+
+    @Test
+    void allKeysOfRequiredImportDeleted_isRefused(CapturedOutput output) {
+        etcd.kv().put("app/a", "1");
+        Environment environment = start(IMPORT).getEnvironment();
+
+        etcd.kv().delete("app/a");
+
+        awaitLog(output, "has no key");
+        assertThat(environment.getProperty("a")).isEqualTo("1");
+    }
+
+    @Test
+    void refusedWatch_isOpenedAgain(CapturedOutput output) {
+        cluster.faults()
+                .next(1)
+                .matching(Requests.path("/etcdserverpb.Watch/Watch"))
+                .inject(Fault.status(7, "etcdserver: permission denied"));
+        ApplicationContext context = start(OPTIONAL_IMPORT);
+        awaitLog(output, "cannot be followed");
+
+        for (String color : List.of("red", "green")) {
+            etcd.kv().put("app/shop/color", color);
+            awaitColor(context, color);
+        }
+    }
+
+    @Tag("slow")
+    @Test
+    void withoutWatch_refreshReadsAndSurvivesOutage() {
+        etcd.kv().put("app/shop/color", "blue");
+        ApplicationContext context = start(OPTIONAL_IMPORT, "pinwheel.etcd.config.watch=false");
+        etcd.kv().put("app/shop/color", "red");
+        member.kill();
+
+        assertThat(context.getBean(ContextRefresher.class).refresh()).isEmpty();
+
+        assertThat(context.getEnvironment().getProperty("shop.color")).isEqualTo("blue");
+        member.restart();
+        awaitColor(context, "red");
+        assertThat(cluster.journal().entries(Requests.path("/etcdserverpb.Watch/Watch")))
+                .isEmpty();
+    }
+
+    @Test
+    void clientWithOtherNamespace_watchStaysWithImport() {
+        etcd.kv().put("app/pinwheel/etcd/namespace", "other/");
+        ConfigurableApplicationContext context = start(IMPORT);
+        context.stop();
+        context.start();
+
+        etcd.kv().put("app/shop/color", "red");
+
+        awaitColor(context, "red");
+    }
+
+    @Test
+    void embeddedCluster_servesRequiredImport() {
+        ApplicationContext context =
+                start(IMPORT, "pinwheel.etcd.endpoints=embedded", "spring.main.lazy-initialization=true");
+
+        context.getBean(EtcdClient.class).kv().put("app/shop/color", "red");
+
+        awaitColor(context, "red");
+    }
+
+    @Test
+    void withoutRefresh_logSaysToRestart(CapturedOutput output) {
+        start(OPTIONAL_IMPORT, "spring.cloud.refresh.enabled=false");
+
+        assertThat(output).containsOnlyOnce("restart to apply changes, or add spring-cloud-context");
+    }
+
+    private static void awaitColor(ApplicationContext context, String color) {
+        await().until(context.getBean(Shop.class)::getColor, color::equals);
+    }
+
+    private static double count(ApplicationContext context, String outcome) {
+        return context.getBean(MeterRegistry.class)
+                .get("etcd.config.refresh")
+                .tag("outcome", outcome)
+                .counter()
+                .count();
+    }
+}
