@@ -35,7 +35,7 @@ public final class MigrateCommand {
 
     /** Runs the command. A signal is the normal end of a copy: it prints its summary, and the status is 0. */
     public static void main(String[] args) {
-        CLIENT_LOG.setLevel(Level.WARNING); // Each failover would print a whole transaction.
+        CLIENT_LOG.setLevel(Level.SEVERE); // The copy handles failovers and gaps, and reports outages itself.
         Thread main = Thread.currentThread();
         CompletableFuture<Integer> status = new CompletableFuture<>();
         Runnable stop = () -> {
