@@ -1,6 +1,6 @@
 package dev.pinwheel.etcd.internal.v2.keys;
 
-import dev.pinwheel.etcd.internal.engine.Operation;
+import dev.pinwheel.etcd.internal.engine.ApiCall;
 import dev.pinwheel.etcd.internal.engine.Response;
 import dev.pinwheel.etcd.internal.engine.UnreadableResponseException;
 import dev.pinwheel.etcd.internal.failover.CallKind;
@@ -12,7 +12,7 @@ import tools.jackson.core.json.JsonFactory;
 /** Gives a benchmark access to the code that parses the response to a read. */
 @NullMarked
 public final class ReadDecoder {
-    private final Operation<KeysResponse> get;
+    private final ApiCall<KeysResponse> get;
 
     /** Makes a decoder for reads of a key. */
     public ReadDecoder(String key) {
