@@ -2,22 +2,28 @@ package dev.pinwheel.etcd.internal.engine;
 
 import java.time.Duration;
 import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Runs tasks after a delay, on one thread per client. Tasks must not block. Thread-safe.
  *
  * <p>Most tasks are timeouts that are soon cancelled, because the response arrives. So neither a cancellation nor a
- * task that is due after the next one wakes the thread. A busy client wakes it a few times a second. An executor of the
- * JDK would wake it for each call that finds the queue empty.
+ * task that is due after the next one wakes the thread. An executor of the JDK would wake it for each call that finds
+ * the queue empty. New tasks are sorted only when the thread wakes, and by then most of them are cancelled.
  */
 public final class Timer implements AutoCloseable {
     /** Half of what a long holds, so that sums with a clock cannot overflow. */
     private static final long FOR_EVER = Long.MAX_VALUE / 2;
+
+    /** After this many new tasks the thread wakes anyway, so that cancelled ones do not pile up. */
+    private static final int BATCH = 2_048;
 
     /** A task that was given to the timer. */
     @FunctionalInterface
@@ -29,15 +35,45 @@ public final class Timer implements AutoCloseable {
         void cancel();
     }
 
-    /** When a task is due. Tasks that are due at the same time run in the order in which they were added. */
-    private record Due(long at, long number) implements Comparable<Due> {
+    /** Tasks that are due at the same time run in the order in which they were added. */
+    private final class Due implements Task, Comparable<Due> {
+        private final long at;
+        private final long number = numbers.incrementAndGet();
+        private volatile @Nullable Runnable action;
+        private volatile boolean isSorted;
+
+        Due(long at, Runnable action) {
+            this.at = at;
+            this.action = action;
+        }
+
+        @Override
+        public void cancel() {
+            action = null;
+            if (isSorted) {
+                sorted.remove(this);
+            }
+        }
+
+        void sort() {
+            Runnable wanted = action;
+            if (wanted != null) {
+                sorted.put(this, wanted);
+                isSorted = true;
+                if (action == null) { // cancel() may have missed the flag.
+                    sorted.remove(this);
+                }
+            }
+        }
+
         @Override
         public int compareTo(Due other) {
             return at == other.at ? Long.compare(number, other.number) : Long.signum(at - other.at);
         }
     }
 
-    private final ConcurrentSkipListMap<Due, Runnable> tasks = new ConcurrentSkipListMap<>();
+    private final Queue<Due> added = new ConcurrentLinkedQueue<>();
+    private final ConcurrentSkipListMap<Due, Runnable> sorted = new ConcurrentSkipListMap<>();
     private final AtomicLong numbers = new AtomicLong();
     private final AtomicBoolean started = new AtomicBoolean();
     private final Thread thread;
@@ -53,34 +89,49 @@ public final class Timer implements AutoCloseable {
      * ended all exchanges.
      */
     public Task after(Duration delay, Runnable task) {
-        Due due = new Due(System.nanoTime() + nanos(delay), numbers.getAndIncrement());
-        tasks.put(due, task);
+        Due due = new Due(System.nanoTime() + nanos(delay), task);
+        added.add(due);
         if (closed) {
-            tasks.clear();
+            added.clear();
         } else if (!started.get() && started.compareAndSet(false, true)) {
             thread.start();
-        } else if (due.at() - wakesAt < 0) {
+        } else if (due.at - wakesAt < 0 || due.number % BATCH == 0) {
             LockSupport.unpark(thread);
         }
-        return () -> tasks.remove(due);
+        return due;
     }
 
     private void keepTime() {
         while (!closed) {
             // after() wakes this thread if it adds a task that is due earlier than wakesAt.
             wakesAt = System.nanoTime() + FOR_EVER;
-            Map.Entry<Due, Runnable> first = tasks.firstEntry();
+            boolean hasAll = sortAdded();
+            Map.Entry<Due, Runnable> first = sorted.firstEntry();
             if (first != null) {
-                wakesAt = first.getKey().at();
+                wakesAt = first.getKey().at;
             }
             long left = wakesAt - System.nanoTime();
-            if (left > 0) {
+            if (left > 0 && hasAll) {
                 Thread.interrupted(); // If a task has left the flag set, the thread would not sleep.
                 LockSupport.parkNanos(this, left);
-            } else if (first != null && tasks.remove(first.getKey(), first.getValue())) {
+            } else if (left <= 0 && first != null && sorted.remove(first.getKey()) != null) {
+                first.getKey().action = null; // Its owner may keep the task for long.
                 run(first.getValue());
             }
         }
+        sorted.clear();
+    }
+
+    /** Sorts at most one batch, so that new tasks cannot hold up those that are due. Returns whether that was all. */
+    private boolean sortAdded() {
+        for (int i = 0; i < BATCH; i++) {
+            Due next = added.poll();
+            if (next == null) {
+                return true;
+            }
+            next.sort();
+        }
+        return false;
     }
 
     private static void run(Runnable task) {
@@ -100,7 +151,7 @@ public final class Timer implements AutoCloseable {
     @Override
     public void close() {
         closed = true;
-        tasks.clear();
+        added.clear();
         LockSupport.unpark(thread);
     }
 }

@@ -5,6 +5,7 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -72,6 +73,22 @@ class TimerTest {
         after(Duration.ofMillis(40), "kept");
 
         assertThat(ran.poll(10, SECONDS)).isEqualTo("kept");
+    }
+
+    @Test
+    void cancelledTasks_doNotPileUpWhileTheThreadSleeps() {
+        after(LATER, "first");
+        await().until(() -> thread().getState() == Thread.State.TIMED_WAITING);
+        WeakReference<Timer.Task> oldest = new WeakReference<>(after(LATER, "cancelled"));
+        requireNonNull(oldest.get()).cancel();
+        for (int i = 0; i < 10_000; i++) {
+            after(LATER, "cancelled").cancel();
+        }
+
+        await().until(() -> {
+            System.gc();
+            return oldest.refersTo(null);
+        });
     }
 
     @Test
