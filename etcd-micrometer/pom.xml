@@ -16,6 +16,7 @@
     <!-- The oldest supported version, so that the jar works with all of them. -->
     <micrometer.version>1.15.12</micrometer.version>
     <micrometer-tracing.version>1.5.12</micrometer-tracing.version>
+    <opentelemetry.version>1.49.0</opentelemetry.version>
     <!-- Micrometer's jars have no module descriptors, and refer to annotations that they do not bring. -->
     <lint>all,-processing,-requires-automatic,-requires-transitive-automatic,-classfile</lint>
   </properties>
@@ -54,6 +55,12 @@
       <groupId>io.micrometer</groupId>
       <artifactId>micrometer-tracing-bridge-otel</artifactId>
       <version>${micrometer-tracing.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.opentelemetry</groupId>
+      <artifactId>opentelemetry-sdk-testing</artifactId>
+      <version>${opentelemetry.version}</version>
       <scope>test</scope>
     </dependency>
     <dependency>

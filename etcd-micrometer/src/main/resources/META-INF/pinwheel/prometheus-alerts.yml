@@ -27,10 +27,11 @@ groups:
           summary: "{{ $labels.instance }} has lost a lock or a leadership"
           description: "Two processes may have worked at the same time. The log names the lock. Check the data that it protects."
       - alert: EtcdClientErrors
-        # Missing keys, false conditions and cancellations are a part of normal work.
+        # Missing keys, false conditions, cancellations and exceptions of the application in transact do not count.
         expr: |
           sum by (job, instance, client) (rate(db_client_operation_duration_seconds_count{db_system_name="etcd",
-            error_type!~"none|NOT_FOUND|ALREADY_EXISTS|COMPARE_FAILED|CallCancelledException|CancellationException"}[2m]))
+            error_type=~"[A-Z_]+|(Cluster|DeadlineExceeded|InvalidResponse|LockLost|NoLeader|Timeout)Exception",
+            error_type!~"NOT_FOUND|ALREADY_EXISTS|COMPARE_FAILED"}[2m]))
           / sum by (job, instance, client) (rate(db_client_operation_duration_seconds_count{db_system_name="etcd"}[2m])) > 0.01
         for: 5m
         labels: {severity: warning}
@@ -40,7 +41,7 @@ groups:
       - alert: EtcdClientSlow
         expr: |
           histogram_quantile(0.99, sum by (job, instance, client, le) (
-            rate(db_client_operation_duration_seconds_bucket{db_system_name="etcd", db_operation_name!~"Maintenance/.*"}[2m]))) > 0.5
+            rate(db_client_operation_duration_seconds_bucket{db_system_name="etcd", db_operation_name!~"Maintenance/.*|KV/PutAll"}[2m]))) > 0.5
         for: 5m
         labels: {severity: warning}
         annotations:

@@ -143,7 +143,7 @@ public interface ClientBuilder<B extends ClientBuilder<B, C>, C extends ClusterC
      * endpoint serves watches or reads without a quorum. The default is 2 s.
      *
      * <p>If the check fails while another endpoint is healthy, reads and watches move there. Each check costs the
-     * cluster one quorum read. The same check finds the begin and the end of an outage: see
+     * cluster one quorum read. The same check finds the start and the end of an outage: see
      * {@link ClientListener#unavailable}.
      *
      * @param interval zero for no such probes

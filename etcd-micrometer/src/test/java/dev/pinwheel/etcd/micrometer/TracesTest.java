@@ -1,0 +1,147 @@
+package dev.pinwheel.etcd.micrometer;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.pinwheel.etcd.embedded.EmbeddedEtcd;
+import dev.pinwheel.etcd.v3.EtcdClient;
+import dev.pinwheel.etcd.v3.kv.Put;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.observation.DefaultMeterObservationHandler;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.micrometer.observation.Observation;
+import io.micrometer.observation.ObservationHandler.FirstMatchingCompositeObservationHandler;
+import io.micrometer.observation.ObservationRegistry;
+import io.micrometer.tracing.handler.DefaultTracingObservationHandler;
+import io.micrometer.tracing.handler.PropagatingSenderTracingObservationHandler;
+import io.micrometer.tracing.otel.bridge.OtelCurrentTraceContext;
+import io.micrometer.tracing.otel.bridge.OtelTracer;
+import io.micrometer.tracing.propagation.Propagator;
+import io.opentelemetry.api.common.AttributeKey;
+import io.opentelemetry.api.trace.SpanKind;
+import io.opentelemetry.api.trace.StatusCode;
+import io.opentelemetry.sdk.testing.exporter.InMemorySpanExporter;
+import io.opentelemetry.sdk.trace.SdkTracerProvider;
+import io.opentelemetry.sdk.trace.data.SpanData;
+import io.opentelemetry.sdk.trace.export.SimpleSpanProcessor;
+import java.net.URI;
+import java.util.List;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The spans that OpenTelemetry's SDK exports. */
+class TracesTest {
+    private final InMemorySpanExporter spans = InMemorySpanExporter.create();
+    private final MeterRegistry meters = new SimpleMeterRegistry();
+    private final ObservationRegistry observations = ObservationRegistry.create();
+    private final EtcdMetrics metrics = new EtcdMetrics(meters).withObservations(observations);
+
+    @AutoClose
+    private final EmbeddedEtcd cluster = EmbeddedEtcd.start(3);
+
+    @AutoClose
+    private final SdkTracerProvider sdk = SdkTracerProvider.builder()
+            .addSpanProcessor(SimpleSpanProcessor.create(spans))
+            .build();
+
+    @BeforeEach
+    void addHandlers() {
+        OtelTracer tracer = new OtelTracer(sdk.get("test"), new OtelCurrentTraceContext(), event -> {});
+        observations
+                .observationConfig()
+                .observationHandler(new FirstMatchingCompositeObservationHandler(
+                        new PropagatingSenderTracingObservationHandler<>(tracer, Propagator.NOOP),
+                        new DefaultTracingObservationHandler(tracer)))
+                .observationHandler(new DefaultMeterObservationHandler(meters));
+    }
+
+    @Test
+    void blockingCallAndFuture_areChildrenOfTheCurrentSpan() {
+        try (EtcdClient etcd = connect(metrics)) {
+            Observation.createNotStarted("checkout", observations)
+                    .observe(() -> {
+                        etcd.kv().put("a", "1");
+                        return etcd.async().kv().get("a");
+                    })
+                    .join();
+
+            URI endpoint = etcd.endpoints().get(0);
+            assertThat(spans.getFinishedSpanItems()).hasSize(3);
+            assertThat(List.of(span("KV/Put"), span("KV/Range"))).allSatisfy(call -> {
+                assertThat(call.getParentSpanContext())
+                        .isEqualTo(span("checkout").getSpanContext());
+                assertThat(call.getKind()).isEqualTo(SpanKind.CLIENT);
+                assertThat(attribute(call, "db.system.name")).isEqualTo("etcd");
+                assertThat(attribute(call, "server.address")).isEqualTo(endpoint.getHost());
+                assertThat(attribute(call, "server.port")).isEqualTo("" + endpoint.getPort());
+            });
+        }
+    }
+
+    @Test
+    void failover_isOneSpanThatNamesTheFailedEndpoint() {
+        try (EtcdClient etcd = connect(metrics)) {
+            URI first = etcd.endpoints().get(0);
+            cluster.member(etcd.endpoints().get(1)).becomeLeader();
+            cluster.member(first).kill();
+
+            etcd.kv().put("a", "1");
+
+            assertThat(attribute(span("KV/Put"), "etcd.attempts.failed")).startsWith(first + ": ");
+            assertThat(span("KV/Put").getStatus().getStatusCode()).isNotEqualTo(StatusCode.ERROR);
+            assertThat(meters.get("db.client.operation.duration").timers())
+                    .singleElement()
+                    .matches(timer -> timer.count() == 1);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void refusal_showsItsKeyOnlyOnRequest(boolean hasKeys) {
+        try (EtcdClient etcd = connect(hasKeys ? metrics.withKeysInSpans() : metrics)) {
+            assertThatThrownBy(
+                            () -> etcd.kv().put(Put.of("customer-7", "secret").withLease(1)))
+                    .hasMessageContaining("customer-7");
+
+            SpanData span = span("KV/Put");
+            assertThat(span.getStatus().getStatusCode()).isEqualTo(StatusCode.ERROR);
+            assertThat(attribute(span, "error.type")).isEqualTo("LEASE_NOT_FOUND");
+            assertThat(attribute(span, "etcd.call").contains("customer-7")).isEqualTo(hasKeys);
+            assertThat(span.toString().contains("customer-7")).isEqualTo(hasKeys);
+            assertThat(span.toString()).doesNotContain("secret");
+        }
+    }
+
+    @Test
+    void predicate_leavesOutCalls() {
+        observations
+                .observationConfig()
+                .observationPredicate((name, context) -> context instanceof EtcdCallContext etcd
+                        && etcd.call().operation().equals("KV/Put"));
+        try (EtcdClient etcd = connect(metrics)) {
+            etcd.kv().put("a", "1");
+            etcd.kv().delete("a");
+        }
+
+        assertThat(spans.getFinishedSpanItems()).extracting(SpanData::getName).containsExactly("KV/Put");
+    }
+
+    private EtcdClient connect(EtcdMetrics with) {
+        return with.build(EtcdClient.builder().endpoints(cluster.endpoints()));
+    }
+
+    private SpanData span(String name) {
+        List<SpanData> found = spans.getFinishedSpanItems().stream()
+                .filter(span -> span.getName().equals(name))
+                .toList();
+        assertThat(found).as("%s in %s", name, spans.getFinishedSpanItems()).hasSize(1);
+        return found.get(0);
+    }
+
+    private static String attribute(SpanData span, String name) {
+        return String.valueOf(span.getAttributes().get(AttributeKey.stringKey(name)));
+    }
+}
