@@ -53,7 +53,9 @@ final class TypeSignature {
             facts.put(Modifier.isStatic(type.getModifiers()) ? "static" : "inner", "");
         }
         if (type.isSealed()) {
-            facts.put("permits " + list(Stream.of(type.getPermittedSubclasses()).map(Class::getName)), "");
+            // Without a permits clause, the order depends on the order in which javac reads the files.
+            Stream<String> subtypes = Stream.of(type.getPermittedSubclasses()).map(Class::getName);
+            facts.put("permits " + list(subtypes.sorted()), "");
         }
         if (type.isEnum()) {
             facts.put("constants " + list(Stream.of(type.getEnumConstants()).map(each -> ((Enum<?>) each).name())), "");
