@@ -5,7 +5,9 @@ function Link(link)
     return link
   end
   if not link.target:find('%.md') then
-    return link.content -- The site has no source files.
+    -- The site has no source files, so it names their path in the project.
+    local path = link.target:gsub('%.%./', '')
+    return { pandoc.Span(link.content), pandoc.Str(' ('), pandoc.Code(path), pandoc.Str(')') }
   end
   link.target = link.target:gsub('README%.md', 'index.md'):gsub('%.md', '.html')
   return link
