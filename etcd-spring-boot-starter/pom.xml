@@ -49,11 +49,6 @@
     </dependency>
     <dependency>
       <groupId>dev.pinwheel.etcd</groupId>
-      <artifactId>etcd-transport-apache</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>dev.pinwheel.etcd</groupId>
       <artifactId>etcd-micrometer</artifactId>
     </dependency>
     <dependency>
@@ -114,6 +109,11 @@
     <dependency>
       <groupId>org.springframework</groupId>
       <artifactId>spring-test</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.pinwheel.etcd</groupId>
+      <artifactId>etcd-transport-apache</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>

@@ -4,10 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.pinwheel.etcd.v3.EtcdClient;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.Timer;
+import io.micrometer.observation.Observation;
+import io.micrometer.observation.ObservationHandler;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.actuate.context.properties.ConfigurationPropertiesReportEndpoint;
 import org.springframework.boot.actuate.endpoint.SanitizingFunction;
 import org.springframework.boot.actuate.endpoint.Show;
@@ -49,6 +56,43 @@ class ActuatorTest extends ApplicationFixture {
     void health_canBeDisabled() {
         assertThat(start("management.health.etcd.enabled=false").containsBean("etcdHealthIndicator"))
                 .isFalse();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void call_isTimedOnceAndObservedWithKeyOnRequest(boolean keysInSpans) {
+        sources.set(0, WithActuator.class);
+        sources.add(Spans.class);
+        ApplicationContext context = start("pinwheel.etcd.namespace=n/", "pinwheel.etcd.keys-in-spans=" + keysInSpans);
+
+        context.getBean(EtcdClient.class).kv().put("customer-7", SECRET);
+
+        MeterRegistry meters = context.getBean(MeterRegistry.class);
+        Timer puts = meters.get("db.client.operation.duration")
+                .tag("db.operation.name", "KV/Put")
+                .timer();
+        assertThat(puts.count()).isEqualTo(1);
+        assertThat(puts.takeSnapshot().histogramCounts()).isNotEmpty();
+        assertThat(meters.get("etcd.client.available").gauge().value()).isEqualTo(1);
+        assertThat(context.getBean(Spans.class).attributes)
+                .singleElement()
+                .asString()
+                .doesNotContain(SECRET)
+                .matches(span -> span.contains("customer-7") == keysInSpans);
+    }
+
+    static class Spans implements ObservationHandler<Observation.Context> {
+        final List<String> attributes = new CopyOnWriteArrayList<>();
+
+        @Override
+        public boolean supportsContext(Observation.Context context) {
+            return true;
+        }
+
+        @Override
+        public void onStop(Observation.Context context) {
+            attributes.add(context.getAllKeyValues().toString());
+        }
     }
 
     @Test
