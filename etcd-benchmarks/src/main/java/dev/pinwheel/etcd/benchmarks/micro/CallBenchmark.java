@@ -19,7 +19,7 @@ import org.openjdk.jmh.annotations.TearDown;
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.NANOSECONDS)
 public class CallBenchmark {
-    private static final String KEY = "/registry/service-42";
+    private static final String KEY = "/registry/service-0";
 
     private final EtcdV2Client client = EtcdV2Client.builder()
             .endpoints("http://10.0.0.1:2379", "http://10.0.0.2:2379", "http://10.0.0.3:2379")
