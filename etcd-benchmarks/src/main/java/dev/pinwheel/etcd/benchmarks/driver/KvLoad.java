@@ -37,6 +37,8 @@ record KvLoad(Operation operation, int concurrency, Duration time, Duration warm
         WATCH,
         /** Keeps many watches and leases; see {@link WatchLoad}. */
         MEMORY,
+        /** Reads responses of several sizes; see {@link Growth}. */
+        GROWTH,
         /** Builds the client of the process, and reads a key. */
         FIRST
     }
@@ -93,7 +95,7 @@ record KvLoad(Operation operation, int concurrency, Duration time, Duration warm
                 case PUT -> kv.put(key, VALUE);
                 case PUT_ONCE -> kv.putOnce(key, VALUE);
                 case PUT_JOINED -> kv.putJoined(key, VALUE);
-                case WATCH, MEMORY, FIRST ->
+                case WATCH, MEMORY, GROWTH, FIRST ->
                     throw new IllegalArgumentException(
                             "--compare cannot measure " + Options.nameOf(operation) + "; use --bench");
                 case RANGE -> expect(KEYS, kv.get(Get.prefix(PREFIX)));
@@ -106,7 +108,7 @@ record KvLoad(Operation operation, int concurrency, Duration time, Duration warm
         }
     }
 
-    private static void expect(int entries, int found) throws IOException {
+    static void expect(int entries, int found) throws IOException {
         if (found != entries) {
             throw new IOException("found " + found + " entries, not " + entries);
         }

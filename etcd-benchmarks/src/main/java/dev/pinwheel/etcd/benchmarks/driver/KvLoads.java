@@ -44,6 +44,7 @@ record KvLoads(List<String> endpoints, Variant variant, List<KvLoad> all, boolea
                     case FIRST -> out.println("bench first 1 " + firstMicros);
                     case WATCH -> watches.delivery(load.concurrency(), load.time(), load.warmUp(), out);
                     case MEMORY -> watches.memory(load.concurrency(), out);
+                    case GROWTH -> new Growth(load.time(), load.warmUp()).run(kv, out);
                     default -> load.run(kv, out);
                 }
             }
