@@ -77,7 +77,10 @@ interface KvCalls extends WatchLoad.Client, AutoCloseable {
         @Override
         @SuppressWarnings("FutureReturnValueIgnored") // The watch runs until the client closes.
         public void watch(String key, Runnable whenEvent) {
-            client.async().kv().watch(KeyRange.key(key), WatchOptions.fromNow(), event -> whenEvent.run());
+            // fromNow() would read in the background, and the next put could overtake that read.
+            WatchOptions fromHere =
+                    WatchOptions.from(client.kv().get(Get.key(key)).position());
+            client.async().kv().watch(KeyRange.key(key), fromHere, event -> whenEvent.run());
         }
 
         @Override
