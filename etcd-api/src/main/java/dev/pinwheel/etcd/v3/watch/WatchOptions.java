@@ -39,7 +39,11 @@ public final class WatchOptions {
         this.choices = Set.copyOf(choices);
     }
 
-    /** Starts with the first change after the call. */
+    /**
+     * Starts with the first change after the watch has read the store's revision. The blocking {@code watch} returns
+     * after that read. Those of {@code async()} return before it: to be sure of the next write, start them from a
+     * position or a snapshot.
+     */
     public static WatchOptions fromNow() {
         return new WatchOptions(Optional.empty(), Set.of());
     }
