@@ -43,7 +43,7 @@ class TimerTest {
 
     @Test
     void earlierTaskAddedLater_runsFirst() throws Exception {
-        var unused = after(LATER, "never seen");
+        after(LATER, "never seen");
         await().until(() -> thread().getState() == Thread.State.TIMED_WAITING);
         after(Duration.ofMillis(40), "second");
         after(Duration.ofMillis(20), "first");
@@ -55,7 +55,7 @@ class TimerTest {
     @Test
     void tasksDueAtTheSameTime_runInOrder() throws Exception {
         CountDownLatch allAsked = new CountDownLatch(1);
-        var unused = timer.after(Duration.ZERO, () -> awaitQuietly(allAsked));
+        timer.after(Duration.ZERO, () -> awaitQuietly(allAsked));
         List<String> asked = new ArrayList<>();
         for (int i = 0; i < 100; i++) {
             asked.add("task " + i);
@@ -93,7 +93,7 @@ class TimerTest {
 
     @Test
     void failingTask_doesNotStopTheOthers() throws Exception {
-        var unused = timer.after(Duration.ZERO, () -> {
+        timer.after(Duration.ZERO, () -> {
             Thread.currentThread().interrupt();
             throw new AssertionError("on purpose");
         });
