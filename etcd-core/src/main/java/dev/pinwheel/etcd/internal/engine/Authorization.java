@@ -1,8 +1,9 @@
 package dev.pinwheel.etcd.internal.engine;
 
-import dev.pinwheel.etcd.Credentials;
 import dev.pinwheel.etcd.EtcdException;
+import java.net.URI;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
@@ -28,9 +29,11 @@ final class Authorization {
         this.login = login;
     }
 
-    static Authorization of(Protocol protocol, Optional<Credentials> credentials) {
-        return credentials
-                .map(given -> new Authorization(protocol.authorization(given), protocol.login(given)))
+    static Authorization of(Protocol protocol, Settings settings, List<URI> endpoints) {
+        boolean usesTls = settings.tls().isPresent()
+                || endpoints.stream().anyMatch(one -> one.getScheme().equalsIgnoreCase("https"));
+        return settings.credentials()
+                .map(given -> new Authorization(protocol.authorization(given, usesTls), protocol.login(given)))
                 .orElse(NONE);
     }
 

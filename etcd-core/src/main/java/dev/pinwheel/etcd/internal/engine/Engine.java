@@ -41,7 +41,7 @@ public final class Engine implements AutoCloseable {
                 rings,
                 timer,
                 new Shared(
-                        Authorization.of(protocol, settings.credentials()),
+                        Authorization.of(protocol, settings, rings.current().all()),
                         new HighestRevision(protocol),
                         new CallLimit(settings.mostCalls()),
                         new FirstResponse(),

@@ -29,8 +29,12 @@ public interface Protocol {
      */
     void requireReadable(URI endpoint, Request request);
 
-    /** Returns the value of the Authorization header for a user, or an empty string if a login has to find it. */
-    String authorization(Credentials credentials);
+    /**
+     * Returns the first value of the Authorization header for a user; empty for none.
+     *
+     * @param usesTls whether the client may also show a certificate
+     */
+    String authorization(Credentials credentials, boolean usesTls);
 
     /** Returns the call that logs a user in. Its result is the value of the Authorization header. */
     Optional<ApiCall<String>> login(Credentials credentials);

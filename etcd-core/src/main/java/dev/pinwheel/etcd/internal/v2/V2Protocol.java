@@ -69,7 +69,7 @@ public record V2Protocol(JsonFactory json, MembersOperations ofMembers, Redirect
     }
 
     @Override
-    public String authorization(Credentials credentials) {
+    public String authorization(Credentials credentials, boolean usesTls) {
         byte[] pair = (credentials.userName() + ":" + credentials.password()).getBytes(StandardCharsets.UTF_8);
         return "Basic " + Base64.getEncoder().encodeToString(pair);
     }

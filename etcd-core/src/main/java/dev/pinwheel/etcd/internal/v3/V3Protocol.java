@@ -104,10 +104,13 @@ public final class V3Protocol implements Protocol {
         // Every server reads a request line of this length.
     }
 
-    /** A login finds the token, when a server asks for it: a cluster without authentication may refuse any token. */
+    /**
+     * A login finds the token, when a server asks for it. Without any token, a server would not ask, but take the user
+     * from the client's certificate. So a client with TLS begins with one that is refused.
+     */
     @Override
-    public String authorization(Credentials credentials) {
-        return "";
+    public String authorization(Credentials credentials, boolean usesTls) {
+        return usesTls ? "not-logged-in" : "";
     }
 
     @Override
