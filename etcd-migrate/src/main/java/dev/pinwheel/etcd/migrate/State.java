@@ -98,6 +98,7 @@ record State(Scope scope, String cluster, long index, String owner, Map<Long, Lo
 
     String howToStartOver() {
         return "If v2 has the right data, delete the v3 key " + StateStore.stateKey(scope)
-                + " and copy with --overwrite";
+                + " and, if only the copy has used the prefix, all v3 keys below " + scope.prefix()
+                + " (otherwise those that v2 has deleted, or they stay). Then copy with --overwrite";
     }
 }

@@ -3,6 +3,7 @@ package dev.pinwheel.etcd.migrate;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pinwheel.etcd.v2.keys.DeleteOptions;
+import dev.pinwheel.etcd.v3.kv.Delete;
 import dev.pinwheel.etcd.v3.kv.Get;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
@@ -48,6 +49,24 @@ class ProtectionTest extends WithCluster {
 
         assertRefused(() -> follow(plan.overwrite()), "another program has changed keys");
         assertThat(inV3()).isEqualTo(before).contains("b=2");
+    }
+
+    @Test
+    void startOver_dropsStaleKeysOnlyAsAdvised() {
+        follow(plan).close();
+        keys.delete("/app/b");
+        kv.delete(STATE);
+        follow(plan.overwrite()).close();
+        assertThat(inV3()).containsExactly("a=1", "b=1");
+        kv.put("/app/a", "new");
+
+        assertRefused(
+                () -> follow(plan), STATE + " and, if only the copy has used the prefix, all v3 keys below /app/");
+        kv.delete(STATE);
+        kv.delete(Delete.prefix("/app/"));
+        follow(plan.overwrite());
+
+        assertThat(inV3()).containsExactly("a=1");
     }
 
     @Test
