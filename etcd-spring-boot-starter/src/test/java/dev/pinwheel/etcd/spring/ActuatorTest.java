@@ -110,6 +110,27 @@ class ActuatorTest extends ApplicationFixture {
         enableAuthentication();
         sources.set(0, WithActuator.class);
         ApplicationContext context = start(IMPORT, "pinwheel.etcd.username=root", "pinwheel.etcd.password=" + SECRET);
+
+        assertHidesSecrets(context);
+    }
+
+    @Test
+    void endpointsThatShowValues_hideSecretsBehindPlaceholders() {
+        Map.of("app/vault/password", SECRET, "app/name", "visible").forEach(etcd.kv()::put);
+        enableAuthentication();
+        sources.set(0, WithActuator.class);
+
+        assertHidesSecrets(start(
+                IMPORT,
+                "pinwheel.etcd.username=root",
+                "pinwheel.etcd.password=" + SECRET,
+                "db.password=${vault.password}",
+                "db.url=shop/${db.password}@db",
+                "db.tokens=${vault.password}",
+                "db.user=${name}"));
+    }
+
+    private static void assertHidesSecrets(ApplicationContext context) {
         Collection<SanitizingFunction> functions =
                 context.getBeansOfType(SanitizingFunction.class).values();
 
