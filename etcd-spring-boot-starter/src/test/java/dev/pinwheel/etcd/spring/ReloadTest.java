@@ -11,6 +11,8 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.apache.commons.logging.LogFactory;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -91,6 +93,59 @@ class ReloadTest extends ApplicationFixture {
         public int count() {
             return count;
         }
+    }
+
+    @Test
+    void beanThatFailsOnce_refreshTriesAgain(CapturedOutput output) {
+        sources.addAll(List.of(AtomicBoolean.class, FailsOnRequest.class));
+        ApplicationContext context = start(OPTIONAL_IMPORT);
+        context.getBean(AtomicBoolean.class).set(true);
+        etcd.kv().put("app/count", "2");
+        awaitLog(output, "configuration refused");
+
+        context.getBean(ContextRefresher.class).refresh();
+
+        awaitLog(output, "configuration changed");
+        assertThat(context.getEnvironment().getProperty("count")).isEqualTo("2");
+    }
+
+    @RefreshScope
+    static class FailsOnRequest {
+        FailsOnRequest(AtomicBoolean fails) {
+            if (fails.getAndSet(false)) {
+                throw new IllegalStateException("the database is away");
+            }
+        }
+    }
+
+    @Test
+    void valueBehindPlaceholder_isCheckedAndNamed(CapturedOutput output) {
+        etcd.kv().put("app/limits/maxSize", "1");
+        ApplicationContext context =
+                start(IMPORT, "fixed.size=${limits.max-size}", "fixed.id=${random.uuid}", "loop=${loop}");
+
+        etcd.kv().put("app/limits/maxSize", SECRET);
+
+        awaitLog(output, "fixed.size is not a valid int");
+        assertThat(context.getEnvironment().getProperty("fixed.size")).isEqualTo("1");
+
+        etcd.kv().put("app/limits/maxSize", "2");
+
+        awaitLog(output, "a record or a constructor binds them: fixed.size");
+        awaitLog(output, ": fixed.size, limits.maxSize" + System.lineSeparator());
+    }
+
+    @Test
+    void deletedLogLevel_staysAsDocumented(CapturedOutput output) {
+        etcd.kv().put("app/logging/level/noisy", "debug");
+        start(OPTIONAL_IMPORT);
+
+        etcd.kv().delete("app/logging/level/noisy");
+
+        awaitLog(output, "configuration changed");
+        assertThat(LogFactory.getLog("noisy").isDebugEnabled()).isTrue();
+        etcd.kv().put("app/logging/level/noisy", "info");
+        await().until(() -> !LogFactory.getLog("noisy").isDebugEnabled());
     }
 
     @Test

@@ -11,7 +11,6 @@ import org.springframework.boot.context.properties.ConfigurationPropertiesBindin
 import org.springframework.boot.context.properties.ConstructorBound;
 import org.springframework.boot.context.properties.bind.BindMethod;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
-import org.springframework.cloud.context.environment.EnvironmentChangeEvent;
 import org.springframework.cloud.context.scope.refresh.RefreshScope;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.env.Environment;
@@ -57,7 +56,7 @@ final class AffectedBeans {
 
     /** Gives the beans the values that the environment has now. */
     void refresh() {
-        context.publishEvent(new EnvironmentChangeEvent(context, names));
+        context.publishEvent(new ReloadEvent(context, names));
         context.getBean(RefreshScope.class).refreshAll();
         // Otherwise a bad value would fail each later use of such a bean.
         Stream.of(factory.getBeanDefinitionNames())

@@ -60,7 +60,9 @@ final class Reload {
     }
 
     void apply(Imports.Snapshot snapshot) {
-        if (snapshot.entries().equals(lastEntries)) {
+        boolean isNew = !snapshot.entries().equals(lastEntries);
+        // A refused change gets another try, because a bean may have failed only for a moment.
+        if (!isNew && !wasRefused) {
             return;
         }
         long revision = snapshot.position().revision();
@@ -76,7 +78,9 @@ final class Reload {
         } catch (SetupException e) {
             LOG.warn("configuration refused at revision " + revision + "; the application keeps all old values. "
                     + e.getMessage());
-            refused.increment();
+            if (isNew) {
+                refused.increment();
+            }
             wasRefused = true;
         }
         lastEntries = snapshot.entries();
@@ -90,6 +94,7 @@ final class Reload {
         if (names.isEmpty()) {
             return names;
         }
+        names.addAll(Placeholders.changedBy(next, sources));
         AffectedBeans beans = new AffectedBeans(context, names);
         replace(next);
         try {

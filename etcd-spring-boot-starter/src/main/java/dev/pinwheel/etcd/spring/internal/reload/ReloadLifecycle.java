@@ -61,7 +61,7 @@ final class ReloadLifecycle implements SmartLifecycle, ApplicationListener<Envir
     @Override
     public void onApplicationEvent(EnvironmentChangeEvent event) {
         Running now = running.get();
-        if (now != null) {
+        if (now != null && !(event instanceof ReloadEvent)) {
             now.watch().refresh();
         }
     }

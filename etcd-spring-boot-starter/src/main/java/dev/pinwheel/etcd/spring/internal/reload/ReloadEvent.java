@@ -1,0 +1,14 @@
+package dev.pinwheel.etcd.spring.internal.reload;
+
+import java.util.Set;
+import org.springframework.cloud.context.environment.EnvironmentChangeEvent;
+import org.springframework.context.ApplicationContext;
+
+/** The event of a {@link Reload}. It must not start another one, even if listeners run on other threads. */
+final class ReloadEvent extends EnvironmentChangeEvent {
+    private static final long serialVersionUID = 1;
+
+    ReloadEvent(ApplicationContext context, Set<String> names) {
+        super(context, names);
+    }
+}
