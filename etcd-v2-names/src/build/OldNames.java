@@ -6,7 +6,9 @@ import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.objectweb.asm.ClassReader;
 import org.objectweb.asm.ClassVisitor;
@@ -25,12 +27,16 @@ public final class OldNames extends Remapper {
     private final Map<String, String> names =
             new TreeMap<>(Comparator.comparing(String::length).reversed().thenComparing(Comparator.naturalOrder()));
 
+    /** Finds classes that were renamed, and so would no longer be copied. */
+    private final Set<String> withoutClass = new TreeSet<>();
+
     private OldNames(Path file) throws IOException {
         super(Opcodes.ASM9);
         for (String line : Files.readAllLines(file)) {
             if (!line.startsWith("#")) {
                 String[] pair = line.split(" +", -1);
                 names.put(ROOT + pair[0], pair[1].equals("-") ? "" : pair[1]);
+                withoutClass.add(ROOT + pair[0].replaceFirst("\\..*", ""));
             }
         }
     }
@@ -52,12 +58,16 @@ public final class OldNames extends Remapper {
                 }
             }
         }
+        if (!names.withoutClass.isEmpty()) {
+            throw new IllegalStateException("no class begins with " + names.withoutClass + "; correct " + arguments[0]);
+        }
     }
 
     private void copy(Path source, Path target) throws IOException {
         try (Stream<Path> files = Files.walk(source)) {
             for (Path file : files.filter(Files::isRegularFile).toList()) {
                 String name = source.relativize(file).toString();
+                withoutClass.removeIf(name::startsWith);
                 Path copy = target.resolve(map(name));
                 if (!map(name).equals(name) && !name.equals(ROOT + "v2/package-info.class")) {
                     ClassWriter writer = new ClassWriter(0);

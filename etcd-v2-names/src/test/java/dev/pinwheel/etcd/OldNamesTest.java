@@ -88,6 +88,21 @@ class OldNamesTest {
         }
     }
 
+    @Test
+    void futures_work() {
+        try (EmbeddedEtcd cluster = EmbeddedEtcd.start(1);
+                EtcdClient etcd =
+                        EtcdClient.builder().endpoints(cluster.endpoints()).build()) {
+            etcd.async().keys().set("/a", "1").join();
+
+            assertThat(etcd.async().keys().removeTtl("/a").join().node().value())
+                    .isEqualTo("1");
+            assertThat(etcd.async().members().list().join()).hasSize(1);
+            assertThat(etcd.async().auth().isEnabled().join()).isFalse();
+            assertThat(etcd.async().stats().leader().join()).isNotNull();
+        }
+    }
+
     /** Finds classes of the engine that have the wrong name, or none. */
     @Test
     void allClasses_areLinked() throws Exception {
