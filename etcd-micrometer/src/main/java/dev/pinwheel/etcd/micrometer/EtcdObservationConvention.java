@@ -1,6 +1,7 @@
 package dev.pinwheel.etcd.micrometer;
 
 import dev.pinwheel.etcd.CallObserver.Result;
+import dev.pinwheel.etcd.EndpointFailure;
 import io.micrometer.common.KeyValues;
 import io.micrometer.observation.Observation;
 import io.micrometer.observation.ObservationConvention;
@@ -73,7 +74,18 @@ public interface EtcdObservationConvention extends ObservationConvention<EtcdCal
         return KeyValues.of(
                 "etcd.attempts.failed",
                 result.failedAttempts().stream()
-                        .map(attempt -> attempt.endpoint() + ": " + attempt.description())
+                        .map(attempt -> attempt.endpoint() + ": " + kindOf(attempt))
                         .collect(Collectors.joining("; ")));
+    }
+
+    /** Not the description: it can quote a server, and so a key. */
+    private static String kindOf(EndpointFailure attempt) {
+        String type = attempt.getClass().getSimpleName();
+        if (attempt instanceof EndpointFailure.NotSent notSent) {
+            return type + " " + notSent.error().kind();
+        }
+        return attempt instanceof EndpointFailure.Interrupted lost
+                ? type + " " + lost.error().kind()
+                : type;
     }
 }

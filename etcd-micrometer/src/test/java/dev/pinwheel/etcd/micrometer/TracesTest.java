@@ -90,7 +90,8 @@ class TracesTest {
 
             etcd.kv().put("a", "1");
 
-            assertThat(attribute(span("KV/Put"), "etcd.attempts.failed")).startsWith(first + ": ");
+            assertThat(attribute(span("KV/Put"), "etcd.attempts.failed"))
+                    .matches("\\Q" + first + "\\E: [A-Za-z]+( [A-Z_]+)?");
             assertThat(span("KV/Put").getStatus().getStatusCode()).isNotEqualTo(StatusCode.ERROR);
             assertThat(meters.get("db.client.operation.duration").timers())
                     .singleElement()

@@ -43,16 +43,20 @@ public record Redirects(RedirectPolicy policy, Rings rings) {
         try {
             to = request.uri().resolve(location);
         } catch (IllegalArgumentException unparsable) {
-            return InvalidResponse.of(
-                    response, what + "to an unusable Location: " + ServerText.printable(location), null);
+            return InvalidResponse.of(response, what + "to an unusable Location: " + withoutQuery(location), null);
         }
-        String fault = objection(what + "to " + ServerText.printable(to.toString()), request.uri(), to, followed);
+        String fault = objection(what + "to " + withoutQuery(to.toString()), request.uri(), to, followed);
         return fault.isEmpty()
                 ? new Verdict.FollowUp(request.toBuilder()
                         .uri(to)
                         .headers(headersFor(to, request.headers()))
                         .build())
                 : InvalidResponse.of(response, fault, null);
+    }
+
+    /** A query can have a value, which no message may show. */
+    private static String withoutQuery(String location) {
+        return ServerText.printable(location.split("\\?", 2)[0]);
     }
 
     /** Returns why the redirect must not be followed; empty if it may. */

@@ -151,6 +151,16 @@ class RedirectTest {
         }
     }
 
+    @Test // E9
+    void refusedRedirect_showsNoQuery() {
+        transport.on("a", redirect(307, "ftp://b/foo?prevValue=secret"));
+        try (EtcdV2Client client = clientOf(transport, "a").build()) {
+            assertThatThrownBy(() -> client.keys().get("/foo"))
+                    .hasMessageContaining("ftp://b/foo")
+                    .hasMessageNotContaining("secret");
+        }
+    }
+
     @Test // F9
     void throwingPolicy_endsTheCall() {
         transport.on("a", redirect(307, "http://b:2379/x"));
