@@ -1,6 +1,7 @@
 package dev.pinwheel.etcd.internal.engine;
 
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The future of an observed call, which ends after the observation.
@@ -10,32 +11,44 @@ import java.util.concurrent.CompletableFuture;
  */
 final class ObservedFuture<T> extends CompletableFuture<T> {
     private final CompletableFuture<T> work;
+    private final ObservedCall call;
 
     ObservedFuture(CompletableFuture<T> work, ObservedCall call) {
         this.work = work;
-        Futures.whenDone(work, (value, failure) -> {
-            call.end(value, failure);
-            if (failure == null) {
-                super.complete(value);
-            } else {
-                super.completeExceptionally(failure);
-            }
-        });
+        this.call = call;
+        Futures.whenDone(work, this::finish);
+    }
+
+    private void finish(T value, @Nullable Throwable failure) {
+        call.end(value, failure);
+        if (failure == null) {
+            super.complete(value);
+        } else {
+            super.completeExceptionally(failure);
+        }
+    }
+
+    /**
+     * A future has to be done after an attempt to end it, also if another thread was first and is still in an observer.
+     */
+    private boolean ended(boolean wasFirst) {
+        Futures.whenDone(work, this::finish);
+        return wasFirst;
     }
 
     @Override
     public boolean cancel(boolean mayInterruptIfRunning) {
-        return work.cancel(mayInterruptIfRunning);
+        return ended(work.cancel(mayInterruptIfRunning));
     }
 
     @Override
     public boolean complete(T value) {
-        return work.complete(value);
+        return ended(work.complete(value));
     }
 
     @Override
     public boolean completeExceptionally(Throwable failure) {
-        return work.completeExceptionally(failure);
+        return ended(work.completeExceptionally(failure));
     }
 
     @Override

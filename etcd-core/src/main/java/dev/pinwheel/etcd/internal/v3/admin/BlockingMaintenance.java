@@ -62,8 +62,11 @@ public record BlockingMaintenance(Calls calls, Cluster cluster) implements Maint
 
     @Override
     public void snapshot(Path file, Consumer<SnapshotProgress> listener) {
-        SnapshotDownload download = new SnapshotDownload(calls.forLongOperations(), listener);
-        calls.observeAction("Maintenance/Snapshot", "the snapshot", on -> save(download, file));
+
+        calls.observeAction(
+                "Maintenance/Snapshot",
+                "the snapshot",
+                on -> save(new SnapshotDownload(on.forLongOperations(), listener), file));
     }
 
     private static void save(SnapshotDownload download, Path file) {
