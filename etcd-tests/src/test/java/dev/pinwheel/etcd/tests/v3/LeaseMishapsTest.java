@@ -151,12 +151,16 @@ class LeaseMishapsTest {
                 root.auth().roles().revoke("app", own);
                 await().until(() -> warnings.texts().size() == 1);
                 assertThat(warnings.texts().get(0)).contains("permission denied");
+                await("the end of the old lease")
+                        .until(() -> root.kv().get("app/me").isEmpty());
                 root.auth().roles().grant("app", PermissionType.READ_WRITE, own);
                 await().until(() -> root.kv().get("app/me").isPresent());
 
                 root.auth().users().changePassword("app", "second");
                 await().until(() -> warnings.texts().size() == 2);
                 assertThat(warnings.texts().get(1)).contains("authentication failed");
+                await("the end of the old lease")
+                        .until(() -> root.kv().get("app/me").isEmpty());
                 root.auth().users().changePassword("app", "first");
                 await().until(() -> root.kv().get("app/me").isPresent());
                 me.update("there");
