@@ -6,6 +6,7 @@ import java.net.URI;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
@@ -16,6 +17,7 @@ public final class KeptLease {
     private final Duration ttl;
     private final Renewals renewals;
     private final Timer timer;
+    private final LostLeases losses;
     private final BiConsumer<KeptLease, String> whenLost;
     private final CompletableFuture<String> loss = new CompletableFuture<>();
 
@@ -24,14 +26,22 @@ public final class KeptLease {
     private LeaseTiming timing;
     private Timer.Task next = Timer.Task.NEVER;
     private String refusal = "";
+    private Optional<String> lossReason = Optional.empty();
     private boolean isOver;
 
-    KeptLease(long id, LeaseTiming timing, Renewals renewals, Timer timer, BiConsumer<KeptLease, String> whenLost) {
+    KeptLease(
+            long id,
+            LeaseTiming timing,
+            Renewals renewals,
+            Timer timer,
+            LostLeases losses,
+            BiConsumer<KeptLease, String> whenLost) {
         this.id = id;
         this.timing = timing;
         this.ttl = timing.granted();
         this.renewals = renewals;
         this.timer = timer;
+        this.losses = losses;
         this.whenLost = whenLost;
     }
 
@@ -65,6 +75,13 @@ public final class KeptLease {
      */
     public CompletableFuture<String> loss() {
         return loss;
+    }
+
+    /**
+     * Returns the reason of a loss as soon as {@link #isAlive} is false, which can be before {@link #loss} completes.
+     */
+    public synchronized Optional<String> lossReason() {
+        return lossReason;
     }
 
     /** Renews the lease when it is time. After a long pause of the process, looks first whether it is too late (L1). */
@@ -162,10 +179,33 @@ public final class KeptLease {
     }
 
     private void lose(String reason) {
-        if (end()) {
-            whenLost.accept(this, reason);
-            loss.complete(LeaseOperations.name(id) + " was lost: " + reason);
+        String message = LeaseOperations.name(id) + " was lost: " + reason;
+        synchronized (this) {
+            if (!endAsLost(message)) {
+                return;
+            }
+            losses.add(id, message); // Before any thread can see the loss.
         }
+        whenLost.accept(this, reason);
+        loss.complete(message);
+    }
+
+    /** Stops the renewals and notifies the holders. Returns false if the lease has ended or was lost before. */
+    boolean clientClosed() {
+        String message = "the client was closed";
+        boolean isFirst = endAsLost(message);
+        if (isFirst) {
+            loss.complete(message);
+        }
+        return isFirst;
+    }
+
+    private synchronized boolean endAsLost(String reason) {
+        boolean isFirst = end();
+        if (isFirst) {
+            lossReason = Optional.of(reason);
+        }
+        return isFirst;
     }
 
     /** Stops the renewals. Returns false if the lease has ended or was lost before. */

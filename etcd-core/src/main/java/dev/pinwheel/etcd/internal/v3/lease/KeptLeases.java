@@ -11,6 +11,7 @@ import dev.pinwheel.etcd.internal.engine.Timer;
 import dev.pinwheel.etcd.internal.v3.GrpcStreams;
 import dev.pinwheel.etcd.internal.v3.kv.KeyLeases;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -109,8 +110,8 @@ public final class KeptLeases implements KeyLeases {
 
     /** Keeps a lease alive that exists. */
     KeptLease keep(long id, LeaseTiming timing) {
-        KeptLease lease = new KeptLease(id, timing.renewedFirstAfter(firstRenewal), renewals, timer, this::lost);
-        losses.follow(lease);
+        KeptLease lease =
+                new KeptLease(id, timing.renewedFirstAfter(firstRenewal), renewals, timer, losses, this::lost);
         kept.add(lease);
         if (isClosed) {
             discard(lease);
@@ -190,13 +191,13 @@ public final class KeptLeases implements KeyLeases {
     public void close(Calls calls) {
         isClosed = true;
         Calls together = calls.asOne();
-        List<CompletableFuture<Boolean>> ends = kept.stream()
-                .map(lease -> {
-                    CompletableFuture<Boolean> end = end(lease, together);
-                    lease.loss().complete("the client was closed"); // Runs the actions of onLost.
-                    return end;
-                })
-                .toList();
+        List<CompletableFuture<Boolean>> ends = new ArrayList<>();
+        for (KeptLease lease : List.copyOf(kept)) {
+            kept.remove(lease);
+            if (lease.clientClosed()) {
+                ends.add(revocations.now(lease.id(), together));
+            }
+        }
         pauses.close();
         Futures.awaitEnd(CompletableFuture.allOf(ends.toArray(CompletableFuture[]::new)));
     }

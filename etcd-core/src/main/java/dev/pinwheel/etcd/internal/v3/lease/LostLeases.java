@@ -1,6 +1,5 @@
 package dev.pinwheel.etcd.internal.v3.lease;
 
-import dev.pinwheel.etcd.internal.engine.Futures;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.LinkedHashMap;
@@ -13,12 +12,7 @@ final class LostLeases {
 
     private final Map<Long, String> losses = new LinkedHashMap<>(); // Guarded by this. The oldest is the first.
 
-    /** Remembers the loss of a lease as soon as it happens. */
-    void follow(KeptLease lease) {
-        Futures.onSuccess(lease.loss(), reason -> add(lease.id(), reason));
-    }
-
-    private synchronized void add(long id, String reason) {
+    synchronized void add(long id, String reason) {
         losses.put(id, reason + " (" + Instant.now().truncatedTo(ChronoUnit.SECONDS) + ")");
         if (losses.size() > MOST) {
             losses.remove(losses.keySet().iterator().next());

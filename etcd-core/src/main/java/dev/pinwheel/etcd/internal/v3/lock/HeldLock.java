@@ -15,8 +15,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 /** A lock as the application has it. Thread-safe. */
 final class HeldLock implements Lock, Guard {
-    static final String KEY_MISSING = "its key was deleted";
-
     private final Queues queues;
     private final Holding holding;
     private final LossActions actions;
@@ -78,8 +76,8 @@ final class HeldLock implements Lock, Guard {
         isLossReported = true;
         String reason = "it was closed";
         if (!isClosed.get()) {
-            holding.loss().complete(KEY_MISSING); // Unless the reason is known.
-            reason = holding.loss().getNow(KEY_MISSING);
+            holding.lose();
+            reason = holding.lossReason();
         }
         return new LockLostException(
                 "the " + holding.queue() + " is no longer held, and another process may hold it: " + reason, outcome);
@@ -114,7 +112,7 @@ final class HeldLock implements Lock, Guard {
         if (!wasHeld && !isLossReported) {
             throw new LockLostException(
                     "the " + holding.queue() + " was lost before it was closed, so another process may have worked at"
-                            + " the same time: " + holding.loss().getNow(KEY_MISSING),
+                            + " the same time: " + holding.lossReason(),
                     Outcome.NOT_APPLIED);
         }
     }

@@ -19,14 +19,24 @@ record Holding(
         CompletableFuture<String> loss) {
 
     static Holding of(LockQueue queue, KeptLease lease, long token, CompletableFuture<Void> keyDeletion) {
-        CompletableFuture<String> loss = new CompletableFuture<>();
-        Futures.onSuccess(lease.loss(), loss::complete);
-        Futures.onSuccess(keyDeletion, done -> loss.complete("its key was deleted"));
-        return new Holding(queue, lease, token, keyDeletion, loss);
+        Holding holding = new Holding(queue, lease, token, keyDeletion, new CompletableFuture<>());
+        Futures.onSuccess(lease.loss(), reason -> holding.lose());
+        Futures.onSuccess(keyDeletion, done -> holding.lose());
+        return holding;
     }
 
     /** Whether the place is certain to be held. */
     boolean isHeld() {
         return lease.isAlive() && !loss.isDone();
+    }
+
+    /** Marks the place as lost, unless that is known. */
+    void lose() {
+        loss.complete(lossReason());
+    }
+
+    /** Returns why the place is no longer held. A lost lease takes the key with it, so it is the better reason. */
+    String lossReason() {
+        return loss.getNow(lease.lossReason().orElse("its key was deleted"));
     }
 }

@@ -19,7 +19,7 @@ public final class OpenLocks {
 
     /** Returns how many locks the application holds. */
     public int held() {
-        return held.size();
+        return (int) held.stream().filter(Holding::isHeld).count();
     }
 
     /** Returns how many calls wait for a lock. */
@@ -51,6 +51,6 @@ public final class OpenLocks {
     void reportLoss(Holding holding) {
         LockQueue queue = holding.queue();
         String what = queue.kind() == LockQueue.Kind.LOCK ? queue.toString() : "the leadership of " + queue;
-        events.lockLost(queue.name(), what, holding.loss().getNow(HeldLock.KEY_MISSING));
+        events.lockLost(queue.name(), what, holding.lossReason());
     }
 }

@@ -1,0 +1,105 @@
+package dev.pinwheel.etcd.tests.operations;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import dev.pinwheel.etcd.LockLostException;
+import dev.pinwheel.etcd.RefusedException;
+import dev.pinwheel.etcd.embedded.EmbeddedEtcd;
+import dev.pinwheel.etcd.embedded.EmbeddedMember;
+import dev.pinwheel.etcd.v3.EtcdClient;
+import dev.pinwheel.etcd.v3.kv.Put;
+import dev.pinwheel.etcd.v3.lease.Lease;
+import dev.pinwheel.etcd.v3.lock.Lock;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.logging.Handler;
+import java.util.logging.LogRecord;
+import java.util.logging.Logger;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+
+/** A thread that sees a loss also gets its reason, however slow the thread is that reports the loss. */
+class LossReasonsTest {
+    private static final Duration TTL = Duration.ofSeconds(4);
+
+    @AutoClose
+    private final EmbeddedEtcd cluster = EmbeddedEtcd.start(1);
+
+    @AutoClose
+    private final EtcdClient etcd =
+            EtcdClient.builder().endpoints(cluster.endpoints()).transport("jdk").build();
+
+    @Test
+    void put_whileTheLossIsReported_saysWhyTheLeaseWasLost() {
+        try (Lease lease = etcd.leases().grant(TTL);
+                BlockedLog log = new BlockedLog(lease.id())) {
+            etcd.leases().revoke(lease.id());
+            log.awaitLoss();
+
+            assertThat(lease.isAlive()).isFalse();
+            assertThatThrownBy(() -> etcd.kv().put(Put.of("a", "1").withLease(lease)))
+                    .isInstanceOf(RefusedException.class)
+                    .hasMessageContaining(lease + " was lost: ");
+        }
+    }
+
+    @Test
+    void lock_whileTheLossIsReported_namesItsLease() {
+        try (Lock lock = etcd.locks().withTtl(TTL).acquire("x");
+                BlockedLog log = new BlockedLog(etcd.leases().list().get(0))) {
+            cluster.members().forEach(EmbeddedMember::kill);
+            log.awaitLoss();
+
+            assertThat(etcd.clientStats().locksHeld()).isZero();
+            assertThatThrownBy(lock::fencingToken)
+                    .isInstanceOf(LockLostException.class)
+                    .hasMessageContaining("was lost: no member has answered a renewal");
+        }
+    }
+
+    @Test
+    void put_withALeaseOfAClosedClient_saysThatItIsClosed() {
+        Lease lease = etcd.leases().grant(Duration.ofMinutes(1));
+        etcd.close();
+
+        assertThatThrownBy(() -> etcd.kv().put(Put.of("a", "1").withLease(lease)))
+                .isInstanceOf(IllegalStateException.class)
+                .hasMessageContaining("closed");
+    }
+
+    /** Blocks the thread that logs the loss of a lease, until this handler is closed. */
+    private static final class BlockedLog extends Handler implements AutoCloseable {
+        private final Logger logger = Logger.getLogger("dev.pinwheel.etcd");
+        private final CompletableFuture<Void> closed = new CompletableFuture<>();
+        private final String lease;
+        private volatile boolean isBlocking;
+
+        BlockedLog(long leaseId) {
+            this.lease = "lease " + Long.toHexString(leaseId);
+            logger.addHandler(this);
+        }
+
+        void awaitLoss() {
+            await().until(() -> isBlocking);
+        }
+
+        @Override
+        public void publish(LogRecord line) {
+            if (line.getMessage().startsWith(lease)) {
+                isBlocking = true;
+                closed.join();
+            }
+        }
+
+        @Override
+        public void flush() {}
+
+        @Override
+        public void close() {
+            logger.removeHandler(this);
+            closed.complete(null);
+        }
+    }
+}
