@@ -116,9 +116,6 @@ public final class Call {
 
     private void responded(FailoverCall failover, Response response) {
         options.reportResponse(request, failover.endpoint());
-        if (!failover.failures().isEmpty()) {
-            engine.events().failedOver(request, failover.endpoint(), sinceStart(), failover.failures());
-        }
         Response result = failover.outcome() == Outcome.UNKNOWN ? response.repeated() : response;
         finish(result, failover, failover.changeAfterResponse());
     }
@@ -142,7 +139,7 @@ public final class Call {
 
     private void report(Attempt attempt, EndpointFailure failure) {
         attempt.report(failure.description());
-        options.observed().forEach(call -> call.attemptFailed(failure));
+        options.observeFailure(failure);
     }
 
     private void goOn(Next next) {
@@ -164,6 +161,9 @@ public final class Call {
     /** Tells the ring what the call has learned, releases the permit, and passes the result on. */
     private void finish(CallResult result, FailoverCall failover, UnaryOperator<EndpointRing> change) {
         Optional<RingChange> made = options.rings().report(startedFrom, change);
+        if (result instanceof Response && !failover.failures().isEmpty()) {
+            engine.events().failedOver(request, failover.endpoint(), sinceStart(), failover.failures());
+        }
         if (made.isPresent()) {
             engine.events().ringChanged(made.get(), request, sinceStart(), failover.failures());
         }

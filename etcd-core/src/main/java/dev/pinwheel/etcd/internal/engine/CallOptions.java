@@ -1,5 +1,6 @@
 package dev.pinwheel.etcd.internal.engine;
 
+import dev.pinwheel.etcd.EndpointFailure;
 import dev.pinwheel.etcd.internal.failover.EndpointRing;
 import dev.pinwheel.etcd.internal.failover.Rings;
 import java.net.URI;
@@ -128,11 +129,21 @@ public record CallOptions(
 
     /** Tells the observers and the {@link Availability} that an endpoint has answered. */
     void reportResponse(Request request, URI endpoint) {
-        if (!observed.isEmpty()) {
-            observed.forEach(call -> call.answered(endpoint));
-        }
+        observeResponse(endpoint);
         if (purpose == Purpose.CLUSTER) {
             engine.shared().availability().answered(request);
         }
+    }
+
+    /** Tells the observers that an endpoint has answered. */
+    public void observeResponse(URI endpoint) {
+        if (!observed.isEmpty()) {
+            observed.forEach(call -> call.answered(endpoint));
+        }
+    }
+
+    /** Tells the observers that an attempt has failed. */
+    public void observeFailure(EndpointFailure failure) {
+        observed.forEach(call -> call.attemptFailed(failure));
     }
 }

@@ -14,6 +14,7 @@ import dev.pinwheel.etcd.ClusterException;
 import dev.pinwheel.etcd.Credentials;
 import dev.pinwheel.etcd.EndpointEvent;
 import dev.pinwheel.etcd.v2.EtcdV2Client;
+import java.net.URI;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -46,6 +47,27 @@ final class EndpointEventsTest {
                             "attemptFailed a PUT /v2/keys/foo: cannot connect: scripted",
                             "failedOver b PUT /v2/keys/foo: http://a:2379: cannot connect: scripted"));
         }
+    }
+
+    @Test // F17
+    void failover_isReportedWhenCallsStartAtTheNewMember() {
+        transport.on("a", refuse()).on("b", bar("get"));
+        CompletableFuture<EtcdV2Client> built = new CompletableFuture<>();
+        CompletableFuture<URI> first = new CompletableFuture<>();
+        ClientListener listener = new ClientListener() {
+            @Override
+            public void failedOver(EndpointEvent event) {
+                first.complete(built.join().endpoints().get(0));
+            }
+        };
+        try (EtcdV2Client client = clientOf(transport, "a", "b")
+                .listener(listener)
+                .callbackExecutor(Runnable::run)
+                .build()) {
+            built.complete(client);
+            client.keys().get("/foo");
+        }
+        assertThat(first.join()).hasHost("b");
     }
 
     @Test // F17

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.pinwheel.etcd.CallObserver;
 import dev.pinwheel.etcd.ClusterException;
 import dev.pinwheel.etcd.DeadlineExceededException;
 import dev.pinwheel.etcd.RefusedException;
@@ -19,6 +20,7 @@ import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -46,6 +48,21 @@ class MaintenanceTest {
         }
         assertThat(dir.resolve("db")).content(ISO_8859_1).isEqualTo(DATABASE + CHECKSUM);
         assertThat(files()).hasSize(1);
+    }
+
+    @Test // O1
+    void observer_seesTheAttemptsOfASnapshot() {
+        etcd.transport().on("a", ScriptedTransport.refuse()).on("b", snapshot(part(0, DATABASE), part(0, CHECKSUM)));
+        List<CallObserver.Result> ended = new ArrayList<>();
+        try (EtcdClient client = etcd.builder().observer(call -> ended::add).build()) {
+            client.maintenance().snapshot(dir.resolve("db"));
+        }
+        assertThat(ended).singleElement().satisfies(result -> {
+            assertThat(result.endpoint().map(URI::getHost)).contains("b");
+            assertThat(result.failedAttempts())
+                    .map(failure -> failure.endpoint().getHost())
+                    .containsExactly("a");
+        });
     }
 
     @Test

@@ -62,7 +62,6 @@ public record BlockingMaintenance(Calls calls, Cluster cluster) implements Maint
 
     @Override
     public void snapshot(Path file, Consumer<SnapshotProgress> listener) {
-
         calls.observeAction(
                 "Maintenance/Snapshot",
                 "the snapshot",

@@ -69,8 +69,10 @@ final class SnapshotDownload {
                 failure = receive(endpoint, file); // The client has logged in meanwhile.
             }
             if (failure.isEmpty()) {
+                streams.options().observeResponse(endpoint);
                 return;
             }
+            streams.options().observeFailure(failure.get());
             failures.add(failure.get());
         }
         throw new ClusterException(
