@@ -82,6 +82,11 @@ final class Copy {
         }
     }
 
+    /** Notes that the copy has ended. After a failure, it cannot tell what v3 lacks. */
+    void ended(boolean hasFailed) {
+        progress.updateAndGet(now -> now.behind(false, Math.max(hasFailed ? 1 : 0, now.changesBehind())));
+    }
+
     /** Copies a snapshot, and adds the watchers that continue after it. */
     private Rules copySnapshot(List<Watcher> watchers) {
         progress.updateAndGet(now -> now.behind(false, Math.max(1, now.changesBehind())));

@@ -47,7 +47,8 @@ public final class Progress {
 
     /**
      * Returns an estimate of the changes that v3 lacks, without those of the last second. During a snapshot, returns
-     * its remaining keys. At least 1 while the copy cannot tell.
+     * its remaining keys. At least 1 while the copy cannot tell. For some seconds after a v2 member has stopped, the
+     * estimate can be too low: only a {@link Comparison} proves that v3 has everything.
      */
     public long changesBehind() {
         return Math.max(behind, problem.isPresent() ? 1 : 0);

@@ -1,5 +1,6 @@
 package dev.pinwheel.etcd.migrate;
 
+import dev.pinwheel.etcd.Bytes;
 import dev.pinwheel.etcd.migrate.Deletion.Reason;
 import dev.pinwheel.etcd.v2.EtcdV2Client;
 import dev.pinwheel.etcd.v2.keys.DeleteOptions;
@@ -9,6 +10,7 @@ import dev.pinwheel.etcd.v2.keys.Node;
 import dev.pinwheel.etcd.v2.keys.PrevExist;
 import dev.pinwheel.etcd.v2.keys.SetOptions;
 import dev.pinwheel.etcd.v3.kv.Get;
+import dev.pinwheel.etcd.v3.kv.KeyValue;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -16,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
@@ -24,6 +27,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /** Deletes the compared keys from v2, each on condition of its index, and then the empty directories. */
@@ -33,15 +37,17 @@ final class SourceDeletion {
 
     private final Source source;
     private final Verified verified;
+    private final Predicate<Node> isInV3;
     private final LongConsumer progress;
     private final ExecutorService executor =
             Executors.newFixedThreadPool(THREADS, task -> V2Migration.daemon("delete", task));
     private final AtomicLong deleted = new AtomicLong();
     private final Map<String, Reason> refused = new ConcurrentHashMap<>();
 
-    private SourceDeletion(Source source, Verified verified, LongConsumer progress) {
+    private SourceDeletion(Source source, Verified verified, Predicate<Node> isInV3, LongConsumer progress) {
         this.source = source;
         this.verified = verified;
+        this.isInV3 = isInV3;
         this.progress = progress;
     }
 
@@ -57,7 +63,7 @@ final class SourceDeletion {
         // This comes first, so that no copy can carry a deletion over to v3.
         State finished = store.update(state -> state.ownedBy(State.FINISHED, state.scope()))
                 .state();
-        SourceDeletion deletion = new SourceDeletion(source, verified, progress);
+        SourceDeletion deletion = new SourceDeletion(source, verified, keptInV3(store, finished, verified), progress);
         try {
             deletion.deleteKeys(source.snapshot(finished));
             deletion.deleteDirectories(source.snapshot(finished));
@@ -75,6 +81,23 @@ final class SourceDeletion {
             throw new MigrationException("v3 has lost all keys below "
                     + store.scope().prefix() + " since the comparison, so none is deleted. " + state.howToStartOver());
         }
+    }
+
+    /**
+     * A copy that went on after the comparison has deleted or leased the keys of a directory that got a TTL. v2 has no
+     * trace of that once the TTL is removed, so only v3 can tell.
+     */
+    private static Predicate<Node> keptInV3(StateStore store, State state, Verified verified) {
+        if (state.index() <= verified.lastIndex()) {
+            return node -> true;
+        }
+        Scope scope = state.scope();
+        Set<Bytes> permanent = store.retry()
+                .get(() -> store.kv().scan(Get.prefix(scope.prefix())).stream()
+                        .filter(key -> key.leaseId() == 0)
+                        .map(KeyValue::keyBytes)
+                        .collect(Collectors.toSet()));
+        return node -> node.dir() || permanent.contains(Bytes.utf8(scope.v3Key(node.key())));
     }
 
     private void deleteKeys(Source.Snapshot snapshot) {
@@ -112,7 +135,7 @@ final class SourceDeletion {
         if (!Source.isReadable(node)) {
             return Optional.of(Reason.UNREADABLE);
         }
-        return verified.covers(node) ? Optional.empty() : Optional.of(Reason.WRITTEN_LATER);
+        return verified.covers(node) && isInV3.test(node) ? Optional.empty() : Optional.of(Reason.WRITTEN_LATER);
     }
 
     private void deleteAll(List<Node> nodes) {

@@ -130,7 +130,9 @@ public final class V2Migration implements AutoCloseable {
     private void runCopy() {
         try {
             copy.run();
+            copy.ended(false);
         } catch (RuntimeException | Error e) {
+            copy.ended(!failure.isDone()); // The interrupt of close() is no failure.
             failure.completeExceptionally(e);
         } finally {
             ended.countDown();

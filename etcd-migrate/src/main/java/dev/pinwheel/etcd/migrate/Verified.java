@@ -28,6 +28,10 @@ record Verified(Map<String, Long> indexes, Set<String> expiring) {
         return fields;
     }
 
+    long lastIndex() {
+        return indexes.values().stream().max(Long::compare).orElse(0L);
+    }
+
     /** Returns whether a node is still as it was compared. */
     boolean covers(Node node) {
         String root = indexes.keySet().stream()

@@ -7,6 +7,8 @@ import dev.pinwheel.etcd.v2.keys.Node;
 import dev.pinwheel.etcd.v2.keys.PrevExist;
 import dev.pinwheel.etcd.v2.keys.SetOptions;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class DeleteSourceTest extends WithCluster {
 
@@ -44,6 +46,32 @@ class DeleteSourceTest extends WithCluster {
         assertThat(deletion.writtenLater()).containsExactly("/app/_named/a", "/app/late", "/app/tmp/a");
         assertThat(deletion.unreadable()).containsExactly("/app/binary");
         assertThat(keys.get("/app/h/i/_x").node().value()).isEqualTo("1");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void keysThatExpiredForAWhileAfterTheComparison_stay(boolean copiesTtl) {
+        set("a=1", "d/b=2");
+        try (V2Migration copy = follow(plan.keysWithTtl(copiesTtl ? KeysWithTtl.LEASE : KeysWithTtl.LEAVE_OUT))) {
+            copy.verify();
+            keys.set("/app/d", "", SetOptions.dir().withTtl(HOUR).withPrevExist(PrevExist.YES));
+            copy.awaitCaughtUp(LIMIT);
+        }
+        keys.set("/app/d", "", SetOptions.dir().withPrevExist(PrevExist.YES));
+
+        Deletion deletion = plan.deleteSource();
+
+        assertThat(deletion.keysDeleted()).isOne();
+        assertThat(deletion.writtenLater()).containsExactly("/app/d/b");
+    }
+
+    @Test
+    void keyThatTheApplicationDeletedInV3_isDeletedInV2() {
+        set("a=1", "b=2");
+        copyAndVerify(plan);
+        kv.delete("/app/b");
+
+        assertThat(plan.deleteSource().isComplete()).isTrue();
     }
 
     @Test

@@ -90,6 +90,18 @@ class ProtectionTest extends WithCluster {
     }
 
     @Test
+    void copyThatHasEnded_doesNotSayThatItFollows() {
+        V2Migration first = follow(plan);
+        V2Migration second = follow(plan);
+        assertRefused(() -> first.followFor(LIMIT), "has taken over");
+        assertThat(first.progress().changesBehind()).isPositive();
+        second.close();
+
+        assertThat(first.progress().isFollowing()).isFalse();
+        assertThat(second.progress().isFollowing()).isFalse();
+    }
+
+    @Test
     void deleteSource_endsTheCopyForGood() {
         V2Migration copy = follow(plan);
         plan.verify();
