@@ -96,15 +96,14 @@ final class ConfigWatch {
             }
             consumer.accept(first);
             while (!isStopped) {
-                // A watch that etcd refuses fails soon after a good read, and that is no recovery.
-                boolean hasChanges = changes.tryAcquire(LONGEST_WAIT_MILLIS, TimeUnit.MILLISECONDS);
-                if (end.isDone()) {
-                    end.join();
-                }
-                if (hasChanges) {
+                if (changes.tryAcquire(LONGEST_WAIT_MILLIS, TimeUnit.MILLISECONDS) && !end.isDone()) {
                     Thread.sleep(MORE_CHANGES_MILLIS);
                     changes.drainPermits();
                     consumer.accept(imports.read(etcd));
+                }
+                // A watch that etcd refuses fails soon after a good read, and that is no recovery.
+                if (end.isDone()) {
+                    end.join();
                 }
                 if (failures > 0) {
                     failures = 0;
