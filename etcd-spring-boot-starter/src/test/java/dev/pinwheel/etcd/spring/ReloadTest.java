@@ -64,7 +64,8 @@ class ReloadTest extends ApplicationFixture {
         await().until(() -> count(context, "refused") == 1);
         assertThat(output).contains("configuration refused", key);
         assertThat(context.getBean(Shop.class).getColor()).isEqualTo("none");
-        assertThat(context.getEnvironment().getProperty("shop.color")).isNull();
+        // Each watch can start a trial of the change, during which the environment has the new value.
+        await().until(() -> context.getEnvironment().getProperty("shop.color") == null);
 
         etcd.kv().delete(key);
 

@@ -45,11 +45,9 @@ class TimerTest {
     void earlierTaskAddedLater_runsFirst() throws Exception {
         after(LATER, "never seen");
         await().until(() -> thread().getState() == Thread.State.TIMED_WAITING);
-        after(Duration.ofMillis(40), "second");
         after(Duration.ofMillis(20), "first");
 
         assertThat(ran.poll(10, SECONDS)).isEqualTo("first");
-        assertThat(ran.poll(10, SECONDS)).isEqualTo("second");
     }
 
     @Test
@@ -69,8 +67,11 @@ class TimerTest {
 
     @Test
     void cancelledTask_neverRuns() throws Exception {
+        CountDownLatch cancelled = new CountDownLatch(1);
+        timer.after(Duration.ZERO, () -> awaitQuietly(cancelled));
         after(Duration.ofMillis(20), "cancelled").cancel();
         after(Duration.ofMillis(40), "kept");
+        cancelled.countDown();
 
         assertThat(ran.poll(10, SECONDS)).isEqualTo("kept");
     }

@@ -9,6 +9,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 
@@ -47,8 +49,9 @@ record Program(Process process, Path log) implements AutoCloseable {
     }
 
     void awaitOutput(String pattern) throws IOException {
-        Awaitility.await().atMost(LIMIT).until(() -> !process.isAlive() || output().matches("(?s).*" + pattern + ".*"));
-        assertThat(output()).containsPattern(pattern);
+        Predicate<String> isFound = Pattern.compile(pattern, Pattern.DOTALL).asPredicate();
+        String seen = Awaitility.await().atMost(LIMIT).until(this::output, isFound.or(text -> !process.isAlive()));
+        assertThat(isFound.test(seen) ? seen : output()).containsPattern(pattern);
     }
 
     /** Waits for the end, checks the exit status, and returns the output. */
