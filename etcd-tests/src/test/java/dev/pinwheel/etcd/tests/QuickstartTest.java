@@ -55,14 +55,10 @@ class QuickstartTest {
     void verbose_showsClientEvents() {
         assertThat(run("--verbose", "--transport", "jetty")).isZero();
 
+        // The listener has its own thread, so an event can be printed after the next title.
         assertThat(out.toString(UTF_8))
-                .containsSubsequence(
-                        "# Killing",
-                        "attemptFailed",
-                        "failedOver",
-                        "# Pausing",
-                        "endpointSuspected",
-                        "endpointRecovered");
+                .containsSubsequence("# Killing", "attemptFailed", "failedOver", "endpointRecovered")
+                .containsSubsequence("# Pausing", "endpointSuspected", "endpointRecovered");
     }
 
     @Test
