@@ -11,8 +11,8 @@ import java.nio.charset.StandardCharsets;
  * The load driver: {@code bin/bench --endpoints URL,URL --op OP …}.
  *
  * <p>Prints one line of JSON for each measurement and nothing else; with {@code --fault-log} also a line for each call.
- * With {@code --api v3} it prints the line that {@link KvLoad} describes, or those of {@link KvComparison} or
- * {@link FaultWorkload}.
+ * With {@code --api v3} it prints the line that {@link KvLoad} describes, or those of {@link FaultWorkload}. With
+ * {@code --compare} it prints those of {@link Comparison}.
  */
 public final class Bench {
     private Bench() {}
@@ -57,6 +57,9 @@ public final class Bench {
                 return KvComparison.of(options)::run;
             }
             return options.has("--bench") ? KvLoads.of(options)::run : FaultWorkload.of(options)::run;
+        }
+        if (options.has("--compare")) {
+            return KeysComparison.of(options)::run;
         }
         CommandLine line = CommandLine.of(options);
         return out -> run(line, out);

@@ -30,16 +30,23 @@ record CommandLine(
 
     /** Parses the options; throws an {@link IllegalArgumentException} with a message for the user if one is wrong. */
     static CommandLine of(Options options) {
+        return of(
+                options,
+                options.list("--op", "", name -> Options.named(Op.class, name)),
+                options.parse("--variant", "apache", name -> Options.named(Variant.class, name)));
+    }
+
+    static CommandLine of(Options options, List<Op> ops, Variant variant) {
         CommandLine line = new CommandLine(
                 options.list("--endpoints", "", CommandLine::endpoint),
-                options.list("--op", "", name -> Options.named(Op.class, name)),
+                ops,
                 options.list("--concurrency", "8", text -> Options.atLeast(1, text)),
                 options.seconds("--seconds", "3"),
                 options.seconds("--warmup", "2"),
                 options.number("--keys", "1000", 1),
                 options.number("--value-size", "100", 0),
                 options.parse("--mode", "sync", name -> Options.named(Mode.class, name)),
-                options.parse("--variant", "apache", name -> Options.named(Variant.class, name)),
+                variant,
                 Duration.ofMillis(options.number("--timeout-ms", "0", 0)),
                 options.has("--fault-log"),
                 Duration.ofMillis(options.number("--period-ms", "5", 1)));

@@ -11,14 +11,10 @@ import java.util.stream.IntStream;
 /** Measures each operation with each concurrency, after a warm-up of all combinations. */
 record LoadMeasurement(CommandLine line, TestCluster cluster, BenchmarkClient client, PrintStream out) {
     private static final int MILLIS_BEFORE_COUNTING = 300;
+    private static final Duration BEFORE_TURN = Duration.ofMillis(50);
 
     void run() throws InterruptedException {
-        if (line.ops().contains(Op.GET)) {
-            cluster.createKeys(line.keys(), line.valueSize(), true);
-        }
-        if (line.ops().contains(Op.DIR)) {
-            cluster.createDirectory();
-        }
+        createKeys();
         // Load these classes before the warm-up: the JVM compiles the channels' methods again after FileChannelImpl.
         ResourceUsage.now().since(ResourceUsage.now());
         FirstCall first =
@@ -37,6 +33,27 @@ record LoadMeasurement(CommandLine line, TestCluster cluster, BenchmarkClient cl
                 out.println(measure(loop, op, concurrency, first).toJson());
             }
         }
+    }
+
+    void createKeys() {
+        if (line.ops().contains(Op.GET)) {
+            cluster.createKeys(line.keys(), line.valueSize(), true);
+        }
+        if (line.ops().contains(Op.DIR)) {
+            cluster.createDirectory();
+        }
+    }
+
+    /** Makes calls for one turn of a {@link Comparison}. */
+    Results turn(Op op, int concurrency, Duration time) throws InterruptedException {
+        ClosedLoop loop = ClosedLoop.start(client, line.mode(), calls(op), concurrency);
+        sleep(BEFORE_TURN);
+        Results results = new Results();
+        loop.countIn(results);
+        sleep(time);
+        loop.countIn(new Results());
+        loop.stop();
+        return results;
     }
 
     private Report measure(ClosedLoop loop, Op op, int concurrency, FirstCall first) throws InterruptedException {

@@ -1,0 +1,32 @@
+package dev.pinwheel.etcd.benchmarks.driver;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pinwheel.etcd.embedded.EmbeddedEtcd;
+import org.junit.jupiter.api.Test;
+
+class KeysComparisonTest {
+
+    @Test
+    void eachOperation_isMeasuredWithEachVariant() {
+        try (EmbeddedEtcd cluster = EmbeddedEtcd.start(1)) {
+            Run run = Run.of(("--endpoints " + cluster.endpoints().get(0) + " --compare get,set --keys 2"
+                            + " --variant raw-okhttp,okhttp --concurrency 2 --rounds 1 --seconds .1 --warmup .1")
+                    .split(" "));
+
+            assertThat(run.err()).isEmpty();
+            assertThat(run.out())
+                    .map(line -> line.replaceFirst(" 2 \\d+ \\S+ 0 ", " without errors on "))
+                    .containsExactly(
+                            "compare get without errors on raw-okhttp",
+                            "compare set without errors on raw-okhttp",
+                            "compare get without errors on okhttp",
+                            "compare set without errors on okhttp");
+        }
+    }
+
+    @Test
+    void watch_isRefused() {
+        assertThat(Run.of("--compare", "watch").err()).contains("--compare supports get, set and dir");
+    }
+}
