@@ -79,7 +79,8 @@
     <!-- The tags of the tests that bin/test leaves out. CI also runs the slow ones, and bin/test has an option to run all. -->
     <excludedGroups>full,slow</excludedGroups>
     <!-- Tests end before the JVM's optimizing compiler pays off: it would double their CPU time. Only a run of all tests uses it. -->
-    <test.jit>-XX:TieredStopAtLevel=1</test.jit>
+    <!-- With only that compiler, the code cache has 48 MB by default, and a JVM can fail when it is full. Also see .mvn/jvm.config. -->
+    <test.jit>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=256m</test.jit>
 
     <!-- What javac may not warn about, beside nothing: a module adds its own with the reason. -->
     <lint>all,-processing</lint>
