@@ -50,7 +50,7 @@ class DeleteSourceTest extends WithCluster {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void keysThatExpiredForAWhileAfterTheComparison_stay(boolean copiesTtl) {
+    void keysWithTemporaryTtlAfterTheComparison_stay(boolean copiesTtl) {
         set("a=1", "d/b=2");
         try (V2Migration copy = follow(plan.keysWithTtl(copiesTtl ? KeysWithTtl.LEASE : KeysWithTtl.LEAVE_OUT))) {
             copy.verify();

@@ -11,12 +11,12 @@ class KeysComparisonTest {
     void eachOperation_isMeasuredWithEachVariant() {
         try (EmbeddedEtcd cluster = EmbeddedEtcd.start(1)) {
             Run run = Run.of(("--endpoints " + cluster.endpoints().get(0) + " --compare get,set --keys 2"
-                            + " --variant raw-okhttp,okhttp --concurrency 2 --rounds 1 --seconds .1 --warmup .1")
+                            + " --variant raw-okhttp,okhttp --concurrency 2 --rounds 5 --seconds .2 --warmup .1")
                     .split(" "));
 
             assertThat(run.err()).isEmpty();
             assertThat(run.out())
-                    .map(line -> line.replaceFirst(" 2 \\d+ \\S+ 0 ", " without errors on "))
+                    .map(line -> line.replaceFirst(" 2 [1-9]\\d* \\S+ 0 ", " without errors on "))
                     .containsExactly(
                             "compare get without errors on raw-okhttp",
                             "compare set without errors on raw-okhttp",
