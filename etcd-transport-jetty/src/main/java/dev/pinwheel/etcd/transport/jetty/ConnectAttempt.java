@@ -12,10 +12,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
 import org.eclipse.jetty.client.Connection;
+import org.eclipse.jetty.http2.HTTP2Connection;
 import org.eclipse.jetty.io.EndPoint;
 import org.eclipse.jetty.io.ManagedSelector;
 import org.eclipse.jetty.io.SocketChannelEndPoint;
 import org.eclipse.jetty.io.Transport;
+import org.eclipse.jetty.io.ssl.SslConnection;
 import org.eclipse.jetty.util.BufferUtil;
 import org.eclipse.jetty.util.IO;
 import org.eclipse.jetty.util.Promise;
@@ -35,6 +37,8 @@ final class ConnectAttempt extends Transport.TCPIP implements Promise<Connection
     private final long started = System.nanoTime();
     private volatile @Nullable Closeable socket;
     private volatile boolean isOpened;
+    private volatile @Nullable Connection result;
+    private volatile boolean isInPool;
 
     ConnectAttempt(JettyDestination destination, Promise<Connection> pool, long idleMillis) {
         this.destination = destination;
@@ -63,7 +67,7 @@ final class ConnectAttempt extends Transport.TCPIP implements Promise<Connection
             Scheduler scheduler, ManagedSelector selector, SelectableChannel channel, SelectionKey key) {
         SocketChannel connected = (SocketChannel) channel;
         EndPoint endPoint = destination.isSecure()
-                ? new OpeningEndPoint(connected, selector, key, scheduler)
+                ? new SocketEndPoint(connected, selector, key, scheduler)
                 : new PlainEndPoint(connected, selector, key, scheduler);
         socket = endPoint;
         return endPoint;
@@ -76,10 +80,12 @@ final class ConnectAttempt extends Transport.TCPIP implements Promise<Connection
         if (waiting == null) {
             connection.close();
         } else {
+            result = connection;
             if (socket instanceof EndPoint endPoint) {
                 endPoint.setIdleTimeout(idleMillis);
             }
             waiting.succeeded(connection);
+            isInPool = true;
         }
     }
 
@@ -121,9 +127,10 @@ final class ConnectAttempt extends Transport.TCPIP implements Promise<Connection
         return pool.getAndSet(null);
     }
 
-    private class OpeningEndPoint extends SocketChannelEndPoint {
+    /** The socket of the connection, with or without TLS above it. */
+    class SocketEndPoint extends SocketChannelEndPoint {
 
-        OpeningEndPoint(SocketChannel channel, ManagedSelector selector, SelectionKey key, Scheduler scheduler) {
+        SocketEndPoint(SocketChannel channel, ManagedSelector selector, SelectionKey key, Scheduler scheduler) {
             super(channel, selector, key, scheduler);
         }
 
@@ -132,9 +139,28 @@ final class ConnectAttempt extends Transport.TCPIP implements Promise<Connection
             super.onOpen();
             opened();
         }
+
+        /**
+         * Spares a connection that an exchange uses (T6.5). Jetty would close it if the exchange waits for an HTTP/2
+         * response, or has taken it since the timer fired. Before there is a connection, this is the connect timeout.
+         */
+        @Override
+        protected void onIdleExpired(TimeoutException timeout) {
+            Connection connection = result;
+            if (connection == null || (isInPool && !hasOpenStreams() && destination.expire(connection))) {
+                super.onIdleExpired(timeout);
+            }
+        }
+
+        /** After GOAWAY, the pool no longer knows the exchanges of a connection. */
+        private boolean hasOpenStreams() {
+            EndPoint decrypted = getConnection() instanceof SslConnection tls ? tls.getSslEndPoint() : this;
+            return decrypted.getConnection() instanceof HTTP2Connection http2
+                    && !http2.getSession().getStreams().isEmpty();
+        }
     }
 
-    private final class PlainEndPoint extends OpeningEndPoint implements ConnectionInput.Reader {
+    private final class PlainEndPoint extends SocketEndPoint implements ConnectionInput.Reader {
         private final ConnectionInput input = new ConnectionInput(this::read, getChannel(), false);
 
         PlainEndPoint(SocketChannel channel, ManagedSelector selector, SelectionKey key, Scheduler scheduler) {
@@ -149,13 +175,6 @@ final class ConnectAttempt extends Transport.TCPIP implements Promise<Connection
         @Override
         public int fill(ByteBuffer buffer) throws IOException {
             return input.fill(buffer);
-        }
-
-        @Override
-        protected void onIdleExpired(TimeoutException timeout) {
-            if (!TlsConnectionFactory.hasOpenStreams(this)) {
-                super.onIdleExpired(timeout);
-            }
         }
 
         /** Reads as Jetty does, but remembers whether the stream has ended with a reset. */

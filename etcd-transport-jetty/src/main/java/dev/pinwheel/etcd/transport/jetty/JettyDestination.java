@@ -1,7 +1,10 @@
 package dev.pinwheel.etcd.transport.jetty;
 
 import java.nio.channels.ClosedChannelException;
+import java.util.Collections;
 import java.util.Deque;
+import java.util.Set;
+import java.util.WeakHashMap;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import org.eclipse.jetty.client.AbstractConnectionPool;
@@ -21,6 +24,7 @@ import org.eclipse.jetty.client.transport.SendFailure;
  */
 final class JettyDestination extends HttpDestination {
     private final Deque<ConnectAttempt> attempts = new ConcurrentLinkedDeque<>();
+    private final Set<Connection> expired = Collections.newSetFromMap(new WeakHashMap<>()); // Guarded by itself.
     private final int exchangesPerAttempt;
 
     /**
@@ -84,14 +88,39 @@ final class JettyDestination extends HttpDestination {
         return wasKnown;
     }
 
-    /** Sends on another connection if the server has sent something on this one since the last response (T4.5). */
+    /**
+     * Gives up a connection whose idle timeout has ended, unless an exchange has taken it from the pool. Returns
+     * whether it may be closed. An exchange that takes it later is sent on another one.
+     */
+    boolean expire(Connection connection) {
+        synchronized (expired) {
+            if (!pool().isActive(connection)) {
+                expired.add(connection);
+            }
+            return expired.contains(connection);
+        }
+    }
+
+    private boolean hasExpired(Connection connection) {
+        synchronized (expired) {
+            return expired.contains(connection);
+        }
+    }
+
+    /**
+     * Sends on another connection if this one has expired (T6.5), or if the server has sent something on it since the
+     * last response (T4.5).
+     */
     @Override
     protected SendFailure send(IConnection connection, HttpExchange exchange) {
         ConnectionInput input = ConnectionInput.of(connection);
-        if (input == null || input.resume()) {
+        if (hasExpired(connection)) {
+            remove(connection); // The timer closes it. Over HTTP/2, close() would wait for the server without a limit.
+        } else if (input == null || input.resume()) {
             return super.send(connection, exchange);
+        } else {
+            connection.close();
         }
-        connection.close();
         return new SendFailure(new ClosedChannelException(), true);
     }
 
@@ -101,6 +130,10 @@ final class JettyDestination extends HttpDestination {
 
     /** Including those whose address is still being looked up. */
     private int attemptCount() {
-        return ((AbstractConnectionPool) getConnectionPool()).getPendingConnectionCount();
+        return pool().getPendingConnectionCount();
+    }
+
+    private AbstractConnectionPool pool() {
+        return (AbstractConnectionPool) getConnectionPool();
     }
 }

@@ -3,9 +3,7 @@ package dev.pinwheel.etcd.transport.jetty;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeoutException;
 import javax.net.ssl.SSLEngine;
-import org.eclipse.jetty.http2.HTTP2Connection;
 import org.eclipse.jetty.io.ByteBufferPool;
 import org.eclipse.jetty.io.ClientConnectionFactory;
 import org.eclipse.jetty.io.EndPoint;
@@ -16,12 +14,7 @@ import org.eclipse.jetty.io.ssl.SslConnection;
 import org.eclipse.jetty.util.BufferUtil;
 import org.eclipse.jetty.util.ssl.SslContextFactory;
 
-/**
- * Makes TLS connections that are idle only when no HTTP/2 stream is open (T6.5): Jetty closes them also while requests
- * wait for their responses.
- *
- * <p>HTTP/1.1 does not need this, because each request suspends the idle timeout of its connection.
- */
+/** Makes TLS connections that read through a {@link ConnectionInput}. */
 final class TlsConnectionFactory extends SslClientConnectionFactory {
 
     TlsConnectionFactory(
@@ -30,12 +23,6 @@ final class TlsConnectionFactory extends SslClientConnectionFactory {
             Executor executor,
             ClientConnectionFactory encrypted) {
         super(tls, buffers, executor, encrypted);
-    }
-
-    /** Whether an HTTP/2 connection carries an exchange. */
-    static boolean hasOpenStreams(EndPoint endPoint) {
-        return endPoint.getConnection() instanceof HTTP2Connection http2
-                && !http2.getSession().getStreams().isEmpty();
     }
 
     @Override
@@ -76,11 +63,6 @@ final class TlsConnectionFactory extends SslClientConnectionFactory {
                 }
                 throw broken;
             }
-        }
-
-        @Override
-        public boolean onIdleExpired(TimeoutException timeout) {
-            return !hasOpenStreams(getSslEndPoint()) && super.onIdleExpired(timeout);
         }
 
         private final class DecryptedEndPoint extends SslEndPoint implements ConnectionInput.Reader {

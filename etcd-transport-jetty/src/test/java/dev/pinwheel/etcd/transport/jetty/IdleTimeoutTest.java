@@ -1,0 +1,133 @@
+package dev.pinwheel.etcd.transport.jetty;
+
+import static dev.pinwheel.etcd.tck.fixture.Requests.get;
+import static dev.pinwheel.etcd.tck.server.Scripts.ok;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pinwheel.etcd.spi.Http2;
+import dev.pinwheel.etcd.spi.Transport;
+import dev.pinwheel.etcd.tck.fixture.Fixture;
+import dev.pinwheel.etcd.tck.fixture.RecordingListener;
+import dev.pinwheel.etcd.tck.fixture.Timeouts;
+import dev.pinwheel.etcd.tck.server.Http2Peer;
+import dev.pinwheel.etcd.tck.server.RawServer;
+import dev.pinwheel.etcd.tck.server.Script;
+import dev.pinwheel.etcd.transport.jetty.ConnectAttempt.SocketEndPoint;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeoutException;
+import org.eclipse.jetty.client.AbstractConnectionPool;
+import org.eclipse.jetty.client.HttpClient;
+import org.eclipse.jetty.io.Connection;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** T6.5: a request comes at the moment at which its connection's idle timeout ends. The tests act as Jetty's timer. */
+class IdleTimeoutTest {
+    private final List<HttpClient> clients = new CopyOnWriteArrayList<>();
+    private final List<SocketEndPoint> sockets = new CopyOnWriteArrayList<>();
+    private final Semaphore asked = new Semaphore(0);
+    private final Semaphore mayAnswer = new Semaphore(0);
+    private final Fixture fixture = new Fixture(new JettyTransportFactory().customize(this::observe), Timeouts.DEFAULT);
+
+    @AfterEach
+    void close() {
+        fixture.close();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, OFF", "true, OFF", "false, PRIOR_KNOWLEDGE", "true, PRIOR_KNOWLEDGE"})
+    void timerThatComesAfterRequest_sparesIt(boolean isEncrypted, Http2 mode) throws Exception {
+        RawServer server = server(isEncrypted, mode);
+        Transport transport = transportWithIdleConnection(server, mode);
+        RecordingListener listener = fixture.execute(transport, get(server.uri("/")));
+        fixture.timeouts().await(asked, "the server has the request");
+        fixture.timeouts().pause(Duration.ofMillis(20)); // Jetty itself spares a request in its first millisecond.
+
+        endIdleTimeout();
+        mayAnswer.release();
+
+        listener.awaitBody("x");
+        assertThat(server.accepted().availablePermits()).as("connections").isEqualTo(1);
+    }
+
+    /** Jetty does not close a connection that was used just now. So it stays as if the timer were about to close it. */
+    @ParameterizedTest
+    @CsvSource({"false, OFF", "true, OFF", "false, PRIOR_KNOWLEDGE", "true, PRIOR_KNOWLEDGE"})
+    void requestThatComesAfterTimer_getsNewConnection(boolean isEncrypted, Http2 mode) throws Exception {
+        RawServer server = server(isEncrypted, mode);
+        Transport transport = transportWithIdleConnection(server, mode);
+
+        endIdleTimeout();
+        mayAnswer.release();
+
+        fixture.execute(transport, get(server.uri("/"))).awaitBody("x");
+        assertThat(server.accepted().availablePermits()).as("connections").isEqualTo(2);
+        sockets.get(0).setIdleTimeout(1);
+        fixture.timeouts().await(server.ended(), "the expired connection is closed");
+    }
+
+    private void endIdleTimeout() {
+        sockets.get(0).onIdleExpired(new TimeoutException("Idle timeout expired"));
+    }
+
+    private void observe(HttpClient client) {
+        clients.add(client);
+        client.addBean(new Connection.Listener() {
+            @Override
+            public void onOpened(Connection connection) {
+                if (connection.getEndPoint() instanceof SocketEndPoint socket) {
+                    sockets.add(socket);
+                }
+            }
+        });
+    }
+
+    private Transport transportWithIdleConnection(RawServer server, Http2 mode) throws Exception {
+        Transport transport = fixture.transport(
+                options -> options.tls(fixture.certificates().client()).http2(mode));
+        mayAnswer.release();
+        fixture.execute(transport, get(server.uri("/warm"))).awaitBody("x");
+        asked.acquire();
+        HttpClient client = clients.get(clients.size() - 1);
+        var pool = (AbstractConnectionPool) client.getDestinations().get(0).getConnectionPool();
+        fixture.timeouts().await(() -> pool.getIdleConnectionCount() == 1, "the connection is back in the pool");
+        return transport;
+    }
+
+    private RawServer server(boolean isEncrypted, Http2 mode) {
+        Script script = mode == Http2.OFF ? http1() : http2();
+        return isEncrypted
+                ? fixture.tls(fixture.certificates().server().agreeingTo(mode == Http2.OFF ? "http/1.1" : "h2"), script)
+                : fixture.plain(script);
+    }
+
+    private Script http1() {
+        return connection -> {
+            while (true) {
+                connection.readRequest();
+                awaitPermission();
+                connection.write(ok("x"));
+            }
+        };
+    }
+
+    private Script http2() {
+        return Http2Peer.speaking(peer -> {
+            while (true) {
+                int stream = peer.awaitRequest();
+                awaitPermission();
+                peer.head(stream, 0);
+                peer.data(stream, Http2Peer.END_STREAM, "x");
+            }
+        });
+    }
+
+    private void awaitPermission() throws InterruptedException {
+        asked.release();
+        mayAnswer.acquire();
+    }
+}
