@@ -109,9 +109,12 @@ public abstract class SignalsChapter {
         Transport transport = fixture.transport();
         List<RecordingListener> listeners =
                 Stream.generate(fixture::unlimited).limit(100).toList();
-        Thread caller = DaemonThread.start(
-                "tck-interrupted",
-                () -> listeners.forEach(listener -> transport.execute(get(server.uri("/")), listener)));
+        Thread caller = DaemonThread.start("tck-interrupted", () -> {
+            while (!Thread.currentThread().isInterrupted()) {
+                LockSupport.park(); // On a busy machine, all calls could be over before the first interrupt.
+            }
+            listeners.forEach(listener -> transport.execute(get(server.uri("/")), listener));
+        });
         while (caller.isAlive()) {
             caller.interrupt();
             LockSupport.parkNanos(20_000);

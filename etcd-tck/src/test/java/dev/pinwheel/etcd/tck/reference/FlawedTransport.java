@@ -14,7 +14,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.locks.LockSupport;
 
 /** Passes calls to the reference transport, and adds flaws. */
 final class FlawedTransport implements Transport {
@@ -57,14 +56,19 @@ final class FlawedTransport implements Transport {
         }
     }
 
+    /** Waits as if for the lock of a pool. It slows down only threads that have been interrupted before. */
     private static boolean isInterruptedMeanwhile() {
-        boolean wasInterrupted = Thread.interrupted();
-        LockSupport.parkNanos(100_000); // As if another thread used the pool of connections.
-        boolean isInterrupted = Thread.currentThread().isInterrupted();
-        if (wasInterrupted) {
+        if (!Thread.interrupted()) {
+            return false;
+        }
+        try {
+            Thread.sleep(20);
+            return false;
+        } catch (InterruptedException again) {
+            return true;
+        } finally {
             Thread.currentThread().interrupt();
         }
-        return isInterrupted;
     }
 
     private HttpRequest changed(HttpRequest request) {
