@@ -160,10 +160,10 @@ class AdministrationTest {
             List<URI> members =
                     cluster.members().stream().map(RealEtcd.Member::endpoint).toList();
             long first = etcd.kv().put("a", "1").header().revision();
+            awaitRevision(etcd, cluster, first);
             KvHash before = maintenance.hashKv(members.get(0), first);
             long last = etcd.kv().put("a", "2").header().revision();
-            await().until(() -> members.stream()
-                    .allMatch(member -> maintenance.status(member).revision() == last));
+            awaitRevision(etcd, cluster, last);
 
             assertThat(members)
                     .extracting(member -> maintenance.hashKv(member, first))
@@ -210,6 +210,14 @@ class AdministrationTest {
             etcd.kv().put("a", "1");
             assertRefused(() -> maintenance.compact(full.revision()), Reason.COMPACTED, "compacted");
         }
+    }
+
+    /** Waits until every member has applied a write, which returns when one of them has. */
+    static void awaitRevision(EtcdClient etcd, RealEtcd cluster, long revision) {
+        await().atMost(Duration.ofSeconds(60))
+                .until(() -> cluster.members().stream()
+                        .allMatch(member ->
+                                etcd.maintenance().status(member.endpoint()).revision() == revision));
     }
 
     private static void assertRefused(ThrowingCallable call, Reason reason, String part) {

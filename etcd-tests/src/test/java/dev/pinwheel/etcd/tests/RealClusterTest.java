@@ -30,13 +30,14 @@ class RealClusterTest {
     void killedMember_isReplacedByNext() { // F5
         try (RealEtcd cluster = RealEtcd.start(3, "--enable-v2");
                 EtcdV2Client etcd = client(cluster, Duration.ofSeconds(2))) {
-            set(etcd, "/foo", "bar");
+            setOnAllMembers(cluster, etcd, "/foo", "bar");
             URI killed = etcd.endpoints().get(0);
             cluster.member(killed).kill();
 
             assertThat(etcd.keys().get("/foo", GetOptions.none()).endpoint()).isNotEqualTo(killed);
             set(etcd, "/foo", "baz");
-            assertThat(etcd.keys().get("/foo").node().value()).isEqualTo("baz");
+            assertThat(etcd.keys().get("/foo", GetOptions.quorum()).node().value())
+                    .isEqualTo("baz");
         }
     }
 
@@ -44,7 +45,7 @@ class RealClusterTest {
     void stoppedMember_isReplacedByNext_andTriedLast() { // F11, F14
         try (RealEtcd cluster = RealEtcd.start(3, "--enable-v2");
                 EtcdV2Client etcd = client(cluster, Duration.ofMillis(500))) {
-            set(etcd, "/foo", "bar");
+            setOnAllMembers(cluster, etcd, "/foo", "bar");
             URI stopped = etcd.endpoints().get(0);
             cluster.member(stopped).pause();
 
@@ -60,7 +61,7 @@ class RealClusterTest {
     void stoppedMember_isLeftBeforeResponseTimeout() { // F13
         try (RealEtcd cluster = RealEtcd.start(3, "--enable-v2");
                 EtcdV2Client etcd = client(cluster, Duration.ofSeconds(60))) {
-            set(etcd, "/foo", "bar");
+            setOnAllMembers(cluster, etcd, "/foo", "bar");
             URI stopped = etcd.endpoints().get(0);
             cluster.member(stopped).pause();
 
@@ -77,7 +78,7 @@ class RealClusterTest {
     void lostQuorum_isReportedWithMessageOfEtcd() { // F4, F8
         try (RealEtcd cluster = RealEtcd.start(3, "--enable-v2");
                 EtcdV2Client etcd = client(cluster, Duration.ofSeconds(20))) {
-            set(etcd, "/foo", "bar");
+            setOnAllMembers(cluster, etcd, "/foo", "bar");
             URI survivor = etcd.endpoints().get(0);
             cluster.members().stream()
                     .filter(member -> !member.endpoint().equals(survivor))
@@ -139,6 +140,18 @@ class RealClusterTest {
             assertThat(disabled)
                     .hasMessageContaining("the v2 API is disabled on this etcd 3.")
                     .hasMessageContaining("start it with --enable-v2");
+        }
+    }
+
+    /** A write returns when one member has applied it. Until the others have, their plain reads miss it. */
+    private static void setOnAllMembers(RealEtcd cluster, EtcdV2Client etcd, String key, String value) {
+        set(etcd, key, value);
+        for (String endpoint : cluster.endpoints()) {
+            try (EtcdV2Client member = Transports.client().endpoints(endpoint).build()) {
+                await().atMost(Duration.ofSeconds(60))
+                        .ignoreExceptions()
+                        .until(() -> value.equals(member.keys().get(key).node().value()));
+            }
         }
     }
 

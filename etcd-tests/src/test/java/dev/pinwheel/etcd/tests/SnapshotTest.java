@@ -49,7 +49,8 @@ class SnapshotTest {
             for (int i = 0; i < ENTRIES; i++) {
                 etcd.kv().put("large/" + i, Bytes.of(new byte[1 << 20]));
             }
-            etcd.kv().put("color", "blue");
+            long last = etcd.kv().put("color", "blue").header().revision();
+            AdministrationTest.awaitRevision(etcd, cluster, last); // A snapshot has only what its member has applied.
         }
     }
 
