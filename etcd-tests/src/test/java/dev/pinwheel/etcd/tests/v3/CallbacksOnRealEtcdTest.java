@@ -24,6 +24,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -60,7 +61,7 @@ class CallbacksOnRealEtcdTest {
                     blocking.run();
                 }
             });
-            client.async().kv().put("slow", "1").thenRun(blocking);
+            runAfterPut(client, "slow", blocking);
             await().until(() -> blocked.get() == 3);
 
             assertThat(client.async().kv().put("quick", "1").thenApply(put -> "done"))
@@ -70,8 +71,25 @@ class CallbacksOnRealEtcdTest {
         }
     }
 
+    /** Runs a stage on the client's thread. A future that is complete already would run it on this one. */
+    private static void runAfterPut(EtcdClient client, String key, Runnable stage) {
+        Thread caller = Thread.currentThread();
+        AtomicBoolean wasTooLate = new AtomicBoolean();
+        do {
+            client.async().kv().put(key, "1").thenRun(() -> {
+                if (Thread.currentThread() == caller) {
+                    wasTooLate.set(true);
+                } else {
+                    stage.run();
+                }
+            });
+        } while (wasTooLate.getAndSet(false));
+    }
+
+    /** Starts at a position, because a watch of {@code async()} "from now" could miss the next put. */
     private static void watch(EtcdClient client, String key, Runnable callback) {
-        client.async().kv().watch(KeyRange.key(key), WatchOptions.fromNow(), event -> callback.run());
+        WatchOptions now = WatchOptions.from(client.kv().get(Get.key(key)).position());
+        client.async().kv().watch(KeyRange.key(key), now, event -> callback.run());
     }
 
     private static void awaitUninterrupted(CountDownLatch latch) {
@@ -140,14 +158,8 @@ class CallbacksOnRealEtcdTest {
                                     .first()
                                     .orElseThrow()
                                     .key());
-                    await().until(() -> {
-                        client.async().kv().put("a", "1").thenRun(() -> {
-                            if (Thread.currentThread() != test) {
-                                note("future", loaders);
-                            }
-                        });
-                        return loaders.size() == 5;
-                    });
+                    runAfterPut(client, "a", () -> note("future", loaders));
+                    await().until(() -> loaders.size() == 5);
                 }
                 assertThatThrownBy(lock::close).isInstanceOf(LockLostException.class);
                 assertThat(loaders.values()).containsOnly(application);
