@@ -3,6 +3,7 @@ package dev.pinwheel.etcd.transport.jetty;
 import static dev.pinwheel.etcd.tck.fixture.Requests.get;
 import static dev.pinwheel.etcd.tck.server.Scripts.ok;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import dev.pinwheel.etcd.spi.Http2;
 import dev.pinwheel.etcd.spi.Transport;
@@ -61,11 +62,14 @@ class IdleTimeoutTest {
         RawServer server = server(isEncrypted, mode);
         Transport transport = transportWithIdleConnection(server, mode);
 
-        endIdleTimeout();
-        mayAnswer.release();
+        // The timer has no effect until the thread that opened the connection is done with it.
+        await().untilAsserted(() -> {
+            endIdleTimeout();
+            mayAnswer.release();
+            fixture.execute(transport, get(server.uri("/"))).awaitBody("x");
+            assertThat(server.accepted().availablePermits()).as("connections").isEqualTo(2);
+        });
 
-        fixture.execute(transport, get(server.uri("/"))).awaitBody("x");
-        assertThat(server.accepted().availablePermits()).as("connections").isEqualTo(2);
         sockets.get(0).setIdleTimeout(1);
         fixture.timeouts().await(server.ended(), "the expired connection is closed");
     }
