@@ -124,8 +124,9 @@ class EtcdMetricsTest {
         assertThatIllegalArgumentException().isThrownBy(() -> metrics.withClientName(" "));
     }
 
+    /** Sends no liveness probes: a member in a cold JVM can miss them, and the client then prefers another one. */
     private EtcdClient connect(EtcdMetrics with) {
-        return with.build(EtcdClient.builder().endpoints(cluster.endpoints()));
+        return with.build(EtcdClient.builder().endpoints(cluster.endpoints()).livenessProbeAfter(Duration.ZERO));
     }
 
     private double gauge(String name, String... tags) {

@@ -130,7 +130,7 @@ class ClientStateTest {
 
     @Test
     void closing_isNoLoss() {
-        EtcdClient etcd = v3().build();
+        EtcdClient etcd = v3().livenessProbeAfter(Duration.ZERO).build(); // A missed probe would be logged.
         etcd.locks().acquire("x").close();
         Lock lock = etcd.locks().acquire("x");
         var registration = etcd.leases().register(Put.of("web", "1"), TTL);
@@ -145,8 +145,8 @@ class ClientStateTest {
 
     @Test
     void gap_isReportedWhetherTheWatchGoesOnOrNot() {
-        try (EtcdClient etcd = v3().build();
-                EtcdV2Client v2 = v2().build()) {
+        try (EtcdClient etcd = v3().livenessProbeAfter(Duration.ZERO).build(); // A missed probe would be logged.
+                EtcdV2Client v2 = v2().livenessProbeAfter(Duration.ZERO).build()) {
             etcd.kv().put("a", "1");
             etcd.maintenance().compact(etcd.kv().put("a", "2").position().revision());
             WatchOptions early = WatchOptions.after(1);
