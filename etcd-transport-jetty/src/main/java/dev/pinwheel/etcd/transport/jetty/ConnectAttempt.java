@@ -38,7 +38,7 @@ final class ConnectAttempt extends Transport.TCPIP implements Promise<Connection
     private volatile @Nullable Closeable socket;
     private volatile boolean isOpened;
     private volatile @Nullable Connection result;
-    private volatile boolean isInPool;
+    private volatile boolean isInPool; // Until then the connection must not expire: an exchange waits for it.
 
     ConnectAttempt(JettyDestination destination, Promise<Connection> pool, long idleMillis) {
         this.destination = destination;
@@ -142,7 +142,8 @@ final class ConnectAttempt extends Transport.TCPIP implements Promise<Connection
 
         /**
          * Spares a connection that an exchange uses (T6.5). Jetty would close it if the exchange waits for an HTTP/2
-         * response, or has taken it since the timer fired. Before there is a connection, this is the connect timeout.
+         * response, or has taken it since the timer fired. While the client waits for the server's HTTP/2 preface, the
+         * timer measures the connect timeout instead.
          */
         @Override
         protected void onIdleExpired(TimeoutException timeout) {

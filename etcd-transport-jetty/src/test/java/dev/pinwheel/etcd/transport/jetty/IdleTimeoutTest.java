@@ -23,6 +23,7 @@ import org.eclipse.jetty.client.AbstractConnectionPool;
 import org.eclipse.jetty.client.HttpClient;
 import org.eclipse.jetty.io.Connection;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -55,7 +56,9 @@ class IdleTimeoutTest {
         assertThat(server.accepted().availablePermits()).as("connections").isEqualTo(1);
     }
 
-    /** Jetty does not close a connection that was used just now. So it stays as if the timer were about to close it. */
+    /**
+     * The expired connection stays open, because Jetty sees its recent use. So does one that a slow timer is closing.
+     */
     @ParameterizedTest
     @CsvSource({"false, OFF", "true, OFF", "false, PRIOR_KNOWLEDGE", "true, PRIOR_KNOWLEDGE"})
     void requestThatComesAfterTimer_getsNewConnection(boolean isEncrypted, Http2 mode) throws Exception {
@@ -72,6 +75,37 @@ class IdleTimeoutTest {
 
         sockets.get(0).setIdleTimeout(1);
         fixture.timeouts().await(server.ended(), "the expired connection is closed");
+    }
+
+    @Test
+    void timerAfterGoAway_sparesOpenStream() throws Exception {
+        RawServer server = fixture.plain(Http2Peer.speaking(peer -> {
+            int stream = peer.awaitRequest();
+            peer.head(stream, 0);
+            awaitPermission();
+            peer.goAway(Integer.MAX_VALUE); // Announces a shutdown, as a stopping server does first.
+            awaitPermission();
+            peer.data(stream, Http2Peer.END_STREAM, "x");
+            peer.stall();
+        }));
+        Transport transport = fixture.transport(options -> options.http2(Http2.PRIOR_KNOWLEDGE));
+        RecordingListener listener = fixture.execute(transport, get(server.uri("/")));
+        listener.awaitHead();
+        mayAnswer.release();
+        await().until(() -> pool().getConnectionCount() == 0);
+
+        sockets.get(0).setIdleTimeout(1);
+        assertThat(listener.endsWithin(Duration.ofMillis(300)))
+                .as("the exchange is cut")
+                .isFalse();
+        mayAnswer.release();
+
+        listener.awaitBody("x");
+    }
+
+    private AbstractConnectionPool pool() {
+        HttpClient client = clients.get(clients.size() - 1);
+        return (AbstractConnectionPool) client.getDestinations().get(0).getConnectionPool();
     }
 
     private void endIdleTimeout() {
@@ -96,9 +130,7 @@ class IdleTimeoutTest {
         mayAnswer.release();
         fixture.execute(transport, get(server.uri("/warm"))).awaitBody("x");
         asked.acquire();
-        HttpClient client = clients.get(clients.size() - 1);
-        var pool = (AbstractConnectionPool) client.getDestinations().get(0).getConnectionPool();
-        fixture.timeouts().await(() -> pool.getIdleConnectionCount() == 1, "the connection is back in the pool");
+        await().until(() -> pool().getIdleConnectionCount() == 1);
         return transport;
     }
 
