@@ -14,11 +14,13 @@ import org.apache.hc.client5.http.impl.async.CloseableHttpAsyncClient;
 import org.apache.hc.client5.http.protocol.HttpClientContext;
 import org.apache.hc.core5.concurrent.Cancellable;
 import org.apache.hc.core5.concurrent.FutureCallback;
+import org.apache.hc.core5.http.ConnectionClosedException;
 import org.apache.hc.core5.http.EntityDetails;
 import org.apache.hc.core5.http.Header;
 import org.apache.hc.core5.http.HttpResponse;
 import org.apache.hc.core5.http.HttpStatus;
 import org.apache.hc.core5.http.ProtocolException;
+import org.apache.hc.core5.http.RequestNotExecutedException;
 import org.apache.hc.core5.http.nio.AsyncRequestProducer;
 import org.apache.hc.core5.http.nio.AsyncResponseConsumer;
 import org.apache.hc.core5.http.nio.CapacityChannel;
@@ -43,6 +45,7 @@ final class ApacheExchange implements SerialExchange.Stack, AsyncResponseConsume
     private final AtomicReference<Phase> phase = new AtomicReference<>(Phase.PREPARED);
     private volatile @Nullable AsyncExecRuntime runtime;
     private volatile boolean hasConnected;
+    private volatile boolean isOverHttp2;
     private volatile boolean complete;
 
     private ApacheExchange(SerialExchange exchange, Failures failures, RequestBody request) {
@@ -140,6 +143,15 @@ final class ApacheExchange implements SerialExchange.Stack, AsyncResponseConsume
         }
     }
 
+    /** As {@link #sending}, for a request that may still wait in the queue of an HTTP/2 connection. */
+    static void sendingOverHttp2(HttpContext context) throws IOException {
+        ApacheExchange exchange = of(context);
+        if (exchange != null) {
+            exchange.isOverHttp2 = true;
+        }
+        sending(context);
+    }
+
     @Override
     public void read() {
         try {
@@ -221,8 +233,19 @@ final class ApacheExchange implements SerialExchange.Stack, AsyncResponseConsume
     @Override
     public void failed(Exception failure) {
         if (!complete) {
-            exchange.fail(failures.classify(failure, maybeSent()));
+            exchange.fail(failures.classify(corrected(failure), maybeSent()));
         }
+    }
+
+    /**
+     * HttpCore queues a request, and calls it "not executed" if it then finds the connection closed. Over HTTP/1.1, its
+     * I/O thread may have sent the request in between (T5.3). Over HTTP/2, the lock of {@link Http2Session} prevents
+     * that.
+     */
+    private Exception corrected(Exception failure) {
+        return failure instanceof RequestNotExecutedException && maybeSent() && !isOverHttp2
+                ? new ConnectionClosedException("the connection ended after the request was sent", failure)
+                : failure;
     }
 
     private boolean maybeSent() {

@@ -46,7 +46,7 @@ final class Http2Stream implements ManagedAsyncClientConnection, CancellableDepe
         isUsed = true;
         RequestExecutionCommand request = (RequestExecutionCommand) command;
         try {
-            ApacheExchange.sending(request.getContext());
+            ApacheExchange.sendingOverHttp2(request.getContext());
         } catch (IOException ended) {
             request.failed(ended);
             return;

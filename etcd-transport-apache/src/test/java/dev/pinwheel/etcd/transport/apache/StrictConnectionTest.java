@@ -2,18 +2,46 @@ package dev.pinwheel.etcd.transport.apache;
 
 import static dev.pinwheel.etcd.tck.fixture.Requests.get;
 import static dev.pinwheel.etcd.tck.server.Scripts.ok;
+import static dev.pinwheel.etcd.tck.server.Scripts.silent;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pinwheel.etcd.spi.HttpRequest;
 import dev.pinwheel.etcd.spi.Transport;
+import dev.pinwheel.etcd.spi.TransportException.Kind;
 import dev.pinwheel.etcd.tck.fixture.RecordingListener;
+import dev.pinwheel.etcd.tck.fixture.Timeouts;
 import dev.pinwheel.etcd.tck.server.RawServer;
+import java.util.concurrent.CompletableFuture;
+import org.apache.hc.core5.http.RequestNotExecutedException;
+import org.apache.hc.core5.http.protocol.HttpContext;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Connections with unread bytes are not reused (T4.5). */
+/** HTTP/1.1 connections are strict where HttpCore is not. */
 class StrictConnectionTest {
     private static final int ROUNDS = 20;
+
+    /** The test acts as HttpCore's thread that has queued the request, and finds the connection closed afterwards. */
+    @Test
+    void sentRequest_thatHttpCoreCallsNotExecuted_isInDoubt() throws Exception {
+        // T5.3
+        CompletableFuture<HttpContext> sending = new CompletableFuture<>();
+        ApacheTransportFactory factory = new ApacheTransportFactory()
+                .customize(client ->
+                        client.addRequestInterceptorLast((request, body, context) -> sending.complete(context)));
+        try (RawServer server = RawServer.plain(silent());
+                Transport transport = Given.transport(factory, options -> options)) {
+            RecordingListener listener = Given.execute(transport, get(server.uri("/")));
+            Timeouts.DEFAULT.await(() -> server.hasSeen("/"), "the server has the request");
+
+            requireNonNull(ApacheExchange.of(sending.join())).failed(new RequestNotExecutedException());
+
+            assertThat(listener.awaitFailure().requestNotSent()).isFalse();
+            assertThat(listener.awaitFailure().kind()).isEqualTo(Kind.CONNECTION_LOST);
+        }
+    }
 
     /** The certification suite sends whole surplus responses. HttpCore notices those, but not a part of one. */
     @ParameterizedTest
