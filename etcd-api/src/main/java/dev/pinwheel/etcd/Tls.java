@@ -3,7 +3,9 @@ package dev.pinwheel.etcd;
 import static java.util.Objects.requireNonNull;
 
 import dev.pinwheel.etcd.pem.PemContexts;
+import dev.pinwheel.etcd.spi.support.ServerNames;
 import java.nio.file.Path;
+import java.util.Optional;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.X509TrustManager;
 
@@ -23,12 +25,19 @@ public final class Tls {
     private final X509TrustManager trustManager;
     private final boolean isTrustKnown;
     private final boolean isHostnameVerified;
+    private final Optional<String> serverName;
 
-    private Tls(SSLContext context, X509TrustManager trustManager, boolean isTrustKnown, boolean isHostnameVerified) {
+    private Tls(
+            SSLContext context,
+            X509TrustManager trustManager,
+            boolean isTrustKnown,
+            boolean isHostnameVerified,
+            Optional<String> serverName) {
         this.context = requireNonNull(context, "context");
         this.trustManager = requireNonNull(trustManager, "trustManager");
         this.isTrustKnown = isTrustKnown;
         this.isHostnameVerified = isHostnameVerified;
+        this.serverName = serverName;
     }
 
     /**
@@ -39,7 +48,7 @@ public final class Tls {
      */
     public static Tls trusting(Path caCertificate) {
         X509TrustManager trust = PemContexts.trusting(caCertificate);
-        return new Tls(PemContexts.context(trust), trust, true, true);
+        return new Tls(PemContexts.context(trust), trust, true, true, Optional.empty());
     }
 
     /**
@@ -47,7 +56,7 @@ public final class Tls {
      * cluster asks for one.
      */
     public static Tls of(SSLContext context) {
-        return new Tls(context, PemContexts.trustingPlatform(), false, true);
+        return new Tls(context, PemContexts.trustingPlatform(), false, true, Optional.empty());
     }
 
     /**
@@ -56,7 +65,7 @@ public final class Tls {
      * @param trustManager the trust manager that the context was initialised with; some HTTP stacks ask for it
      */
     public static Tls of(SSLContext context, X509TrustManager trustManager) {
-        return new Tls(context, trustManager, true, true);
+        return new Tls(context, trustManager, true, true, Optional.empty());
     }
 
     /**
@@ -74,7 +83,20 @@ public final class Tls {
                     + " begin with Tls.trusting(caCertificate), or with Tls.of(context, trustManager)");
         }
         SSLContext withKey = PemContexts.context(trustManager, certificate, privateKey);
-        return new Tls(withKey, trustManager, true, isHostnameVerified);
+        return new Tls(withKey, trustManager, true, isHostnameVerified, serverName);
+    }
+
+    /**
+     * Expects this name in the certificates of all members, in place of the host of each endpoint. Use it for members
+     * that are reached by address, or through a tunnel. The client also sends it as the server name indication (SNI).
+     * It does not look the name up, and the {@code Host} header keeps the endpoint's host.
+     *
+     * @param name a host name such as {@code etcd.example.com}, or an IP address
+     * @throws IllegalArgumentException if it is neither
+     */
+    public Tls withServerName(String name) {
+        String valid = ServerNames.requireValid(requireNonNull(name, "name"));
+        return new Tls(context, trustManager, isTrustKnown, isHostnameVerified, Optional.of(valid));
     }
 
     /**
@@ -82,7 +104,7 @@ public final class Tls {
      * pose as the server. By default, the client refuses such certificates.
      */
     public Tls withoutHostnameVerification() {
-        return new Tls(context, trustManager, isTrustKnown, false);
+        return new Tls(context, trustManager, isTrustKnown, false, serverName);
     }
 
     /** Returns the context. */
@@ -95,14 +117,20 @@ public final class Tls {
         return trustManager;
     }
 
-    /** Returns whether the server's certificate must be valid for the endpoint's host. */
+    /** Returns whether the server's certificate must be valid for the endpoint's host, or for the server name. */
     public boolean isHostnameVerified() {
         return isHostnameVerified;
+    }
+
+    /** Returns the name that certificates must be valid for; empty for the host of each endpoint. */
+    public Optional<String> serverName() {
+        return serverName;
     }
 
     /** Returns the protocol; nothing about keys or certificates. */
     @Override
     public String toString() {
-        return "Tls[" + context.getProtocol() + ", isHostnameVerified=" + isHostnameVerified + "]";
+        return "Tls[" + context.getProtocol() + ", isHostnameVerified=" + isHostnameVerified
+                + serverName.map(name -> ", serverName=" + name).orElse("") + "]";
     }
 }

@@ -17,5 +17,11 @@ public enum Capability {
      * Does what gRPC needs: HTTP/2 without an upgrade, trailers, and {@linkplain HttpRequest.Builder#openBody() open
      * request bodies}.
      */
-    GRPC
+    GRPC,
+
+    /** Connects each request as its {@linkplain HttpRequest#route() route} says. */
+    ROUTES,
+
+    /** Applies {@link TransportConfig#serverName()}. A client with that option refuses other transports. */
+    SERVER_NAME
 }

@@ -13,6 +13,7 @@ public final class HttpRequest {
     private final Headers headers;
     private final byte @Nullable [] body;
     private final boolean hasOpenBody;
+    private final Route route;
 
     private HttpRequest(Builder builder) {
         this.method = builder.method;
@@ -20,6 +21,7 @@ public final class HttpRequest {
         this.headers = builder.headers;
         this.body = builder.body;
         this.hasOpenBody = builder.hasOpenBody;
+        this.route = builder.route;
     }
 
     /**
@@ -34,7 +36,7 @@ public final class HttpRequest {
 
     /** Returns a builder that has all parts of this request. */
     public Builder toBuilder() {
-        Builder builder = new Builder(method, uri).headers(headers);
+        Builder builder = new Builder(method, uri).headers(headers).route(route);
         builder.hasOpenBody = hasOpenBody;
         return body == null ? builder : builder.body(body);
     }
@@ -67,6 +69,11 @@ public final class HttpRequest {
         return hasOpenBody;
     }
 
+    /** Returns which connections the request may use. */
+    public Route route() {
+        return route;
+    }
+
     /** Returns method, URI, headers without secrets, and the size of the body. */
     @Override
     public String toString() {
@@ -80,13 +87,14 @@ public final class HttpRequest {
         private Headers headers = Headers.none();
         private byte @Nullable [] body;
         private boolean hasOpenBody;
+        private Route route = Route.DEFAULT;
 
         private Builder(String method, URI uri) {
             this.method = requireNonNull(method, "method");
             this.uri = requireNonNull(uri, "uri");
         }
 
-        /** Changes the URI, for example to follow a redirect. */
+        /** Changes the URI, for example to follow a redirect. The route stays: set another one if the host changes. */
         public Builder uri(URI uri) {
             this.uri = requireNonNull(uri, "uri");
             return this;
@@ -110,6 +118,12 @@ public final class HttpRequest {
          */
         public Builder openBody() {
             this.hasOpenBody = true;
+            return this;
+        }
+
+        /** Sets which connections the request may use. The default is {@link Route#DEFAULT}. */
+        public Builder route(Route route) {
+            this.route = requireNonNull(route, "route");
             return this;
         }
 

@@ -10,7 +10,8 @@ import javax.net.ssl.X509TrustManager;
  *
  * @param context creates the TLS engine or socket of each connection, with the current certificates
  * @param trustManager the trust manager that the context was initialised with; some HTTP stacks ask for it
- * @param verifyHostname whether the server's certificate must be valid for the host of the URI; false only in tests
+ * @param verifyHostname whether the server's certificate must be valid for the host of the URI, or for
+ *     {@link TransportConfig#serverName()}; false only in tests
  */
 public record TlsConfig(SSLContext context, X509TrustManager trustManager, boolean verifyHostname) {
 

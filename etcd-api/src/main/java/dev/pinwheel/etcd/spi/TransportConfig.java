@@ -2,6 +2,7 @@ package dev.pinwheel.etcd.spi;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.pinwheel.etcd.spi.support.ServerNames;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.ThreadFactory;
@@ -17,6 +18,7 @@ public final class TransportConfig {
     private final int maxConnectionsPerEndpoint;
     private final Http2 http2;
     private final @Nullable TlsConfig tls;
+    private final @Nullable String serverName;
     private final ThreadFactory threads;
 
     private TransportConfig(Builder builder) {
@@ -25,6 +27,7 @@ public final class TransportConfig {
         this.maxConnectionsPerEndpoint = builder.maxConnectionsPerEndpoint;
         this.http2 = builder.http2;
         this.tls = builder.tls;
+        this.serverName = builder.serverName;
         this.threads = builder.threads;
     }
 
@@ -41,6 +44,7 @@ public final class TransportConfig {
                 .maxConnectionsPerEndpoint(maxConnectionsPerEndpoint)
                 .http2(http2)
                 .threads(threads);
+        builder.serverName = serverName;
         return tls == null ? builder : builder.tls(tls);
     }
 
@@ -57,7 +61,7 @@ public final class TransportConfig {
         return connectionIdleTimeout;
     }
 
-    /** Returns the largest number of connections to one origin. Further exchanges wait. */
+    /** Returns the largest number of connections to one origin, for each {@link Route}. Further exchanges wait. */
     public int maxConnectionsPerEndpoint() {
         return maxConnectionsPerEndpoint;
     }
@@ -72,6 +76,15 @@ public final class TransportConfig {
         return Optional.ofNullable(tls);
     }
 
+    /**
+     * Returns the name that replaces the host of the URI in the server name indication (SNI), and in the check of the
+     * certificate. The {@code Host} header keeps the host. Only for transports that declare
+     * {@link Capability#SERVER_NAME}.
+     */
+    public Optional<String> serverName() {
+        return Optional.ofNullable(serverName);
+    }
+
     /** Returns the factory for every thread that the transport needs. */
     public ThreadFactory threads() {
         return threads;
@@ -84,6 +97,7 @@ public final class TransportConfig {
         private int maxConnectionsPerEndpoint = Integer.MAX_VALUE;
         private Http2 http2 = Http2.OFF;
         private @Nullable TlsConfig tls;
+        private @Nullable String serverName;
         private ThreadFactory threads = DaemonThreads.named("etcd-transport");
 
         private Builder() {}
@@ -111,7 +125,7 @@ public final class TransportConfig {
         }
 
         /**
-         * Sets the largest number of connections to one origin. There is no limit by default.
+         * Sets the largest number of connections to one origin, for each {@link Route}. There is no limit by default.
          *
          * @throws IllegalArgumentException if the number is below 1
          */
@@ -133,6 +147,16 @@ public final class TransportConfig {
         /** Sets how to make https connections. The platform's defaults apply otherwise. */
         public Builder tls(TlsConfig tls) {
             this.tls = requireNonNull(tls, "tls");
+            return this;
+        }
+
+        /**
+         * Sets the name that servers' certificates must be valid for. By default it is the host of each request's URI.
+         *
+         * @throws IllegalArgumentException if it is neither a host name nor an IP address
+         */
+        public Builder serverName(String name) {
+            serverName = ServerNames.requireValid(requireNonNull(name, "name"));
             return this;
         }
 

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Says how an exchange failed. The cause is the HTTP stack's own exception.
  *
- * <p>{@link #requestNotSent()} says whether the server may have received the request, which the kind alone does not.
+ * <p>{@link #provesUnprocessed()} says whether it is safe to repeat a write, which the kind alone does not.
  */
 public final class TransportException extends IOException {
     @Serial
@@ -25,7 +25,10 @@ public final class TransportException extends IOException {
         TLS(false),
         /** The client has reached a limit of its own. */
         CAPACITY(true),
-        /** An HTTP/2 server reported that it has not processed the request. */
+        /**
+         * An HTTP/2 server refused the request. That alone proves nothing, because a proxy may refuse a request that it
+         * has forwarded: see {@link TransportException#provesUnprocessed()}.
+         */
         UNPROCESSED(true),
         /** The connection ended before the response was complete. */
         CONNECTION_LOST(false),
@@ -49,9 +52,12 @@ public final class TransportException extends IOException {
 
     private final Kind kind;
     private final boolean requestNotSent;
+    private final boolean isProvedRefusal;
+    private final boolean followsGoAway;
 
     /**
-     * Creates an exception.
+     * Creates an exception. With the kind UNPROCESSED it proves nothing, which is right for REFUSED_STREAM after the
+     * whole request was sent. {@link #afterGoAway} and {@link #refusedWhileSending} create the proofs.
      *
      * @param requestNotSent whether it is certain that the server has not received the whole request. Always true for
      *     CONNECT_FAILED, CONNECT_TIMEOUT, CAPACITY and UNPROCESSED
@@ -60,13 +66,41 @@ public final class TransportException extends IOException {
      * @throws IllegalArgumentException if {@code requestNotSent} is false for one of these kinds
      */
     public TransportException(Kind kind, boolean requestNotSent, String message, @Nullable Throwable cause) {
+        this(kind, requestNotSent, false, false, message, cause);
+    }
+
+    private TransportException(
+            Kind kind,
+            boolean requestNotSent,
+            boolean isProvedRefusal,
+            boolean followsGoAway,
+            String message,
+            @Nullable Throwable cause) {
         super(ServerText.printable(requireNonNull(message, "message")), cause);
         this.kind = requireNonNull(kind, "kind");
         this.requestNotSent = requestNotSent;
+        this.isProvedRefusal = isProvedRefusal;
+        this.followsGoAway = followsGoAway;
         if (kind.neverSent && !requestNotSent) {
             throw new IllegalArgumentException(
                     "requestNotSent is false with kind " + kind + ", which is only for requests that were not sent");
         }
+    }
+
+    /**
+     * Creates an exception of the kind UNPROCESSED for a request that a GOAWAY has kept from the server. Either it was
+     * not sent because the connection is going away, or its stream id is above the last id of the GOAWAY.
+     */
+    public static TransportException afterGoAway(String message, @Nullable Throwable cause) {
+        return new TransportException(Kind.UNPROCESSED, true, true, true, message, cause);
+    }
+
+    /**
+     * Creates an exception of the kind UNPROCESSED for a request that was refused before the last byte of its body had
+     * left, and whose rest will never leave. Not for an open body of which a part has left: a server acts on each part.
+     */
+    public static TransportException refusedWhileSending(String message, @Nullable Throwable cause) {
+        return new TransportException(Kind.UNPROCESSED, true, true, false, message, cause);
     }
 
     /** Returns the kind of failure. */
@@ -75,10 +109,26 @@ public final class TransportException extends IOException {
     }
 
     /**
-     * Returns whether it is certain that the server has not received the whole request. Only then is it safe to repeat
-     * a write.
+     * Returns whether it is certain that the server has not received the whole request. With the kind UNPROCESSED it is
+     * always true, and may be only the server's claim. Ask {@link #provesUnprocessed()} before you repeat a write.
      */
     public boolean requestNotSent() {
         return requestNotSent;
+    }
+
+    /**
+     * Returns whether it is certain that no server has acted on the request, or will. Only then is it safe to repeat a
+     * write. True for {@link #afterGoAway} and {@link #refusedWhileSending}, and for {@link #requestNotSent()} with any
+     * kind but UNPROCESSED.
+     */
+    public boolean provesUnprocessed() {
+        return kind == Kind.UNPROCESSED ? isProvedRefusal : requestNotSent;
+    }
+
+    /**
+     * Returns whether {@link #afterGoAway} made this exception. Healthy servers cause it when they replace connections.
+     */
+    public boolean followsGoAway() {
+        return followsGoAway;
     }
 }

@@ -154,8 +154,8 @@ public final class SerialExchange implements Exchange {
      * Reports that the stack's exchange has failed, or has ended after {@link Stack#abort}. Ignored after an earlier
      * end.
      *
-     * @param failure what happened. Its {@link TransportException#requestNotSent()} counts even if the listener ended
-     *     the exchange before
+     * @param failure what happened. Its {@link TransportException#provesUnprocessed()} counts even if the listener
+     *     ended the exchange before
      */
     public void fail(TransportException failure) {
         end(failure);
@@ -332,7 +332,7 @@ public final class SerialExchange implements Exchange {
         TransportException early = decided.get();
         try {
             if (how instanceof TransportException failure) {
-                to.onFailure(early == null ? failure : ended(early, failure.requestNotSent(), failure));
+                to.onFailure(early == null ? failure : ended(early, failure.provesUnprocessed(), failure));
             } else if (early == null) {
                 to.onComplete();
             } else {

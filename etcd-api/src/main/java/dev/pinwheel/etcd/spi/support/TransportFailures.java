@@ -10,7 +10,8 @@ public final class TransportFailures {
     private TransportFailures() {}
 
     /**
-     * Creates the exception for an exchange that the HTTP stack had accepted.
+     * Creates the exception for an exchange that the HTTP stack had accepted. With the kind UNPROCESSED it proves
+     * nothing: use {@link #afterGoAway} or {@link #refused}.
      *
      * @param asked the URI of the request
      * @param maybeSent whether the server may have received the request
@@ -18,8 +19,35 @@ public final class TransportFailures {
      */
     public static TransportException failed(URI asked, Kind kind, boolean maybeSent, Throwable cause) {
         boolean notSent = !maybeSent || kind == Kind.UNPROCESSED;
-        return new TransportException(
-                kind, notSent, HttpUris.origin(asked) + ": " + describe(kind) + ": " + messageOf(cause), cause);
+        return new TransportException(kind, notSent, message(asked, describe(kind), cause), cause);
+    }
+
+    /**
+     * Creates the exception for a request that a GOAWAY has kept from the server: see
+     * {@link TransportException#afterGoAway}.
+     */
+    public static TransportException afterGoAway(URI asked, Throwable cause) {
+        return TransportException.afterGoAway(message(asked, describe(Kind.UNPROCESSED), cause), cause);
+    }
+
+    /**
+     * Creates the exception for a refused request, as after REFUSED_STREAM.
+     *
+     * @param maybeSent whether the whole request may have left, or any part of an open body. The refusal then proves
+     *     nothing
+     */
+    public static TransportException refused(URI asked, boolean maybeSent, Throwable cause) {
+        return maybeSent
+                ? new TransportException(
+                        Kind.UNPROCESSED,
+                        true,
+                        message(asked, "the request was refused after it was sent", cause),
+                        cause)
+                : TransportException.refusedWhileSending(message(asked, describe(Kind.UNPROCESSED), cause), cause);
+    }
+
+    private static String message(URI asked, String what, Throwable cause) {
+        return HttpUris.origin(asked) + ": " + what + ": " + messageOf(cause);
     }
 
     /**

@@ -6,9 +6,11 @@ import dev.pinwheel.etcd.internal.engine.Protocol;
 import dev.pinwheel.etcd.internal.engine.Settings;
 import dev.pinwheel.etcd.internal.engine.Timer;
 import dev.pinwheel.etcd.internal.failover.Rings;
+import dev.pinwheel.etcd.spi.Capability;
 import dev.pinwheel.etcd.spi.Transport;
 import dev.pinwheel.etcd.spi.TransportConfig;
 import dev.pinwheel.etcd.spi.TransportFactory;
+import dev.pinwheel.etcd.spi.UnsupportedOptionException;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -30,6 +32,12 @@ record ClientConfig(
         ThreadFactory threads) {
 
     Transport newTransport() {
+        if (transport.serverName().isPresent() && !factory.capabilities().contains(Capability.SERVER_NAME)) {
+            throw new UnsupportedOptionException(
+                    "serverName",
+                    "the transport \"" + factory.name() + "\" cannot apply Tls.withServerName;"
+                            + " choose another transport, or use the name of the certificate in the endpoints");
+        }
         return factory.create(transport);
     }
 

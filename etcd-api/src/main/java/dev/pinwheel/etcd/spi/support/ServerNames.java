@@ -1,0 +1,45 @@
+package dev.pinwheel.etcd.spi.support;
+
+import dev.pinwheel.etcd.spi.ServerText;
+import java.util.List;
+import javax.net.ssl.SNIHostName;
+import javax.net.ssl.SNIServerName;
+
+/**
+ * Chooses the server name indication (SNI) of a TLS handshake. The JDK by itself sends none for a name without a dot.
+ */
+public final class ServerNames {
+    private ServerNames() {}
+
+    /**
+     * Returns the value for {@link javax.net.ssl.SSLParameters#setServerNames}. It is empty for an address, and for a
+     * name that TLS does not allow, such as one with an underscore.
+     *
+     * @param name the configured server name, or else the host of the request's URI
+     */
+    public static List<SNIServerName> indication(String name) {
+        if (HttpUris.isAddress(name)) {
+            return List.of();
+        }
+        try {
+            return List.of(new SNIHostName(name.endsWith(".") ? name.substring(0, name.length() - 1) : name));
+        } catch (IllegalArgumentException notAllowed) {
+            return List.of();
+        }
+    }
+
+    /**
+     * Returns the name, if a certificate can have it.
+     *
+     * @throws IllegalArgumentException if it is neither a host name nor an IP address
+     */
+    public static String requireValid(String name) {
+        boolean isIpv6 = name.matches("[0-9A-Fa-f]{0,4}(:[0-9A-Fa-f]{0,4}){1,6}:[0-9A-Fa-f.]{0,15}");
+        if (name.length() > 254 || !(isIpv6 || name.matches("[\\w-]{1,63}(\\.[\\w-]{1,63})*\\.?"))) {
+            throw new IllegalArgumentException("the server name is \"" + ServerText.printable(name)
+                    + "\"; give a host name that the certificate is valid for, such as etcd.example.com,"
+                    + " without scheme, port or *");
+        }
+        return name;
+    }
+}
