@@ -25,23 +25,23 @@ public record ApiCall<T>(Request request, ResponseReader<T> reader) implements S
         return future;
     }
 
-    private void complete(CompletableFuture<T> future, CallResult result, CallOptions options) {
+    private void complete(CallFuture<T> future, CallResult result, CallOptions options) {
         if (!(result instanceof Response response)) {
-            future.completeExceptionally(
+            future.fail(
                     options.isInterrupted()
                             ? CallExceptions.interrupted(request, result)
                             : CallExceptions.of(request, result));
             return;
         }
         try {
-            future.complete(reader.read(request, response));
+            future.succeed(reader.read(request, response));
         } catch (UnreadableResponseException unreadable) {
             options.rings().moveOnFrom(response.endpoint()); // Later calls start at another endpoint (F8).
             Futures.onSuccess(
                     Diagnosis.of(response, unreadable, options),
                     invalid -> options.callbacks().execute(() -> complete(future, invalid, options)));
-        } catch (RuntimeException | Error refused) {
-            future.completeExceptionally(refused);
+        } catch (Throwable refused) {
+            future.fail(refused);
         }
     }
 }

@@ -70,15 +70,14 @@ public record BackgroundWork<A, R, T>(
                 started,
                 (value, failure) -> options.callbacks().execute(() -> {
                     if (failure != null) {
-                        future.completeExceptionally(exception(failure, options));
+                        future.fail(exception(failure, options));
                         return;
                     }
                     R acquired = take.apply(value);
-                    if (!future.complete(result.apply(acquired))) {
+                    if (!future.succeed(result.apply(acquired))) {
                         discard.accept(acquired);
                     }
                 }));
-        Futures.whenDone(future, (value, failure) -> started.cancel(true)); // For example, after orTimeout.
         return future;
     }
 

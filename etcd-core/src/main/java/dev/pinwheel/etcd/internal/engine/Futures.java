@@ -1,29 +1,36 @@
 package dev.pinwheel.etcd.internal.engine;
 
+import java.lang.System.Logger.Level;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Attaches actions to futures where no further stage follows. */
+/** Runs actions that no caller or further stage follows, and passes on what they throw. */
 public final class Futures {
 
     private Futures() {}
 
-    /** Runs an action after the end. It gets a failure as it was thrown, without a {@link CompletionException}. */
+    /**
+     * Runs an action after the end. It gets a failure as it was thrown, without a {@link CompletionException}.
+     *
+     * @param onFailure gets what the action throws, and has to end the work that waits for the action
+     */
     @SuppressWarnings("FutureReturnValueIgnored") // The new stage has no result, and cannot fail.
-    public static <T> void whenDone(CompletableFuture<T> future, BiConsumer<T, @Nullable Throwable> action) {
+    public static <T> void whenDone(
+            CompletableFuture<T> future, BiConsumer<T, @Nullable Throwable> action, Consumer<Throwable> onFailure) {
         future.handle((value, failure) -> {
-            try {
-                boolean isWrapped = failure instanceof CompletionException && failure.getCause() != null;
-                action.accept(value, isWrapped ? failure.getCause() : failure);
-            } catch (RuntimeException | Error thrown) {
-                // No warning, because background work ends like this when its client is closed.
-                System.getLogger(Futures.class.getName()).log(System.Logger.Level.DEBUG, "an action threw", thrown);
-            }
+            boolean isWrapped = failure instanceof CompletionException && failure.getCause() != null;
+            guard(() -> action.accept(value, isWrapped ? failure.getCause() : failure), onFailure);
             return null;
         });
+    }
+
+    /** Runs an action that no work waits for, or that only hands the result over. What it throws is logged. */
+    public static <T> void whenDone(CompletableFuture<T> future, BiConsumer<T, @Nullable Throwable> action) {
+        whenDone(future, action, Futures::log);
     }
 
     /** Runs an action after a success. */
@@ -57,5 +64,32 @@ public final class Futures {
     /** Returns the failure of a future as an exception that any method can throw. */
     public static RuntimeException unchecked(Throwable failure) {
         return failure instanceof RuntimeException known ? known : new IllegalStateException(failure);
+    }
+
+    /** Runs a task, and gives the handler whatever it throws: errors, and checked exceptions as Kotlin throws them. */
+    public static void guard(Runnable task, Consumer<Throwable> onFailure) {
+        try {
+            task.run();
+        } catch (Throwable thrown) {
+            try {
+                onFailure.accept(thrown);
+            } catch (Throwable ofHandler) {
+                log(thrown);
+                log(ofHandler);
+            }
+        }
+    }
+
+    /** Logs a failure that has no other receiver. Never throws. */
+    public static void log(Throwable thrown) {
+        try {
+            // Background work ends like this when its client is closed.
+            boolean isExpected = thrown instanceof IllegalStateException
+                    && Objects.equals(CallExceptions.clientClosed().getMessage(), thrown.getMessage());
+            System.getLogger("dev.pinwheel.etcd")
+                    .log(isExpected ? Level.DEBUG : Level.WARNING, "a task of the client threw", thrown);
+        } catch (Throwable ofLogger) {
+            // The heap or the stack is full. The caller still has to run its other tasks.
+        }
     }
 }

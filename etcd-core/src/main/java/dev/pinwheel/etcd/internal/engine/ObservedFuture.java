@@ -1,6 +1,8 @@
 package dev.pinwheel.etcd.internal.engine;
 
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,6 +51,23 @@ final class ObservedFuture<T> extends CompletableFuture<T> {
     @Override
     public boolean completeExceptionally(Throwable failure) {
         return ended(work.completeExceptionally(failure));
+    }
+
+    @Override
+    public CompletableFuture<T> completeAsync(Supplier<? extends T> value, Executor executor) {
+        return CallFuture.completeAsync(this, value, executor);
+    }
+
+    @Override
+    public void obtrudeValue(T value) {
+        work.obtrudeValue(value);
+        super.obtrudeValue(value);
+    }
+
+    @Override
+    public void obtrudeException(Throwable failure) {
+        work.obtrudeException(failure);
+        super.obtrudeException(failure);
     }
 
     @Override

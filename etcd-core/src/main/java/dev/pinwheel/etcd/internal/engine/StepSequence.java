@@ -19,7 +19,7 @@ final class StepSequence<T> {
     }
 
     private final CallOptions options;
-    private final CompletableFuture<T> result = new CallFuture<>(this::beforeCancel, () -> this.running.cancel(true));
+    private final CallFuture<T> result = new CallFuture<>(this::beforeCancel, () -> this.running.cancel(true));
     private volatile CompletableFuture<?> running = result;
 
     private StepSequence(CallOptions options) {
@@ -27,26 +27,25 @@ final class StepSequence<T> {
     }
 
     private <A> void run(Link<A, T> link) {
-        Futures.whenDone(start(link.first()), (value, failure) -> {
-            try {
-                if (failure == null) {
-                    goOn(link.next().apply(value));
-                } else if (failure instanceof EtcdException known) {
-                    goOn(link.orElse().apply(known));
-                } else {
-                    result.completeExceptionally(failure);
-                }
-            } catch (RuntimeException | Error thrown) {
-                result.completeExceptionally(thrown);
-            }
-        });
+        Futures.whenDone(
+                start(link.first()),
+                (value, failure) -> {
+                    if (failure == null) {
+                        goOn(link.next().apply(value));
+                    } else if (failure instanceof EtcdException known) {
+                        goOn(link.orElse().apply(known));
+                    } else {
+                        result.fail(failure);
+                    }
+                },
+                result::fail);
     }
 
     private void goOn(Steps<T> rest) {
         if (rest instanceof Link<?, T> link) {
             run(link); // Not as a sequence of its own: the ends of thousands of them would overflow the stack.
         } else {
-            Futures.forward(start(rest), result);
+            Futures.whenDone(start(rest), result::finish);
         }
     }
 

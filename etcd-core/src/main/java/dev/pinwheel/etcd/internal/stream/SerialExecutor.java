@@ -1,39 +1,55 @@
 package dev.pinwheel.etcd.internal.stream;
 
+import dev.pinwheel.etcd.internal.engine.Futures;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 
 /**
- * Runs tasks one after the other, in order. Each task sees the effects of those before it. Tasks must not throw.
- * Thread-safe.
+ * Runs tasks one after the other, in order. Each task sees the effects of those before it. Thread-safe.
+ *
+ * <p>If a task throws, the handler for failures runs in its place in the order, and the later tasks still run. The
+ * handler has to end the work that the task belongs to.
  */
 public final class SerialExecutor implements Executor {
     private static final long TURN = TimeUnit.MILLISECONDS.toNanos(10);
 
     private final Executor executor;
     private final long turn;
+    private final Consumer<Throwable> onFailure;
     private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
     private final AtomicInteger waiting = new AtomicInteger();
 
-    private SerialExecutor(Executor executor, long turn) {
+    private SerialExecutor(Executor executor, long turn, Consumer<Throwable> onFailure) {
         this.executor = executor;
         this.turn = turn;
+        this.onFailure = onFailure;
     }
 
     /** Runs all tasks that are waiting at once, on the given executor. */
+    public SerialExecutor(Executor executor, Consumer<Throwable> onFailure) {
+        this(executor, Long.MAX_VALUE, onFailure);
+    }
+
+    /** Only logs what a task throws. */
     public SerialExecutor(Executor executor) {
-        this(executor, Long.MAX_VALUE);
+        this(executor, Futures::log);
     }
 
     /**
      * Shares the threads of an executor with others: after some milliseconds, the tasks that are still waiting queue up
      * again.
      */
+    public static SerialExecutor sharing(Executor threads, Consumer<Throwable> onFailure) {
+        return new SerialExecutor(threads, TURN, onFailure);
+    }
+
+    /** Only logs what a task throws. */
     public static SerialExecutor sharing(Executor threads) {
-        return new SerialExecutor(threads, TURN);
+        return sharing(threads, Futures::log);
     }
 
     @Override
@@ -47,7 +63,7 @@ public final class SerialExecutor implements Executor {
     private void runAll() {
         long start = System.nanoTime();
         do {
-            tasks.remove().run();
+            Futures.guard(tasks.remove(), onFailure);
             if (waiting.decrementAndGet() == 0) {
                 return;
             }
