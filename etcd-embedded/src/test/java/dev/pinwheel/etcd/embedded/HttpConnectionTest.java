@@ -2,6 +2,7 @@ package dev.pinwheel.etcd.embedded;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pinwheel.etcd.embedded.request.Requests;
 import dev.pinwheel.etcd.embedded.wire.server.RawClient;
 import java.net.URI;
 import java.net.http.HttpResponse;
@@ -77,6 +78,33 @@ final class HttpConnectionTest {
     }
 
     @Test
+    void malformedChunk_refusesForm_andClosesConnection() throws Exception {
+        String brokenBody = String.join(
+                "\r\n",
+                "Host: x",
+                "Transfer-Encoding: chunked",
+                "Content-Type: application/x-www-form-urlencoded",
+                "",
+                "zz",
+                "");
+        try (RawClient connection = new RawClient(member)) {
+            connection.send("PUT /v2/keys/k HTTP/1.1\r\n" + brokenBody);
+            assertThat(connection.readResponse())
+                    .startsWith("HTTP/1.1 400 ")
+                    .contains("Connection: close")
+                    .contains("\"errorCode\":210,\"message\":\"Invalid POST form\",")
+                    .contains("\"cause\":\"malformed chunked encoding\"");
+            assertThat(connection.isClosed()).isTrue();
+        }
+        try (RawClient connection = new RawClient(member)) {
+            connection.send("GET /version HTTP/1.1\r\n" + brokenBody);
+            assertThat(connection.readResponse()).startsWith("HTTP/1.1 200 ").contains("Connection: close");
+            assertThat(connection.isClosed()).isTrue();
+        }
+        assertThat(etcd.journal().applied(Requests.any())).isEmpty();
+    }
+
+    @Test
     void targetWithoutPath_isRedirected_starIsRefused() throws Exception {
         try (RawClient connection = new RawClient(member)) {
             connection.get("http://some.where:99?x=/");
@@ -138,5 +166,48 @@ final class HttpConnectionTest {
         }
 
         assertThat(indexes).doesNotHaveDuplicates().contains("4", "203");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"GET", "PUT", "DELETE", "POST", "PATCH"})
+    void pathBelowUserOrRole_isInvalidWithAnyMethod(String method) throws Exception {
+        try (RawClient connection = new RawClient(member)) {
+            for (String path : List.of("users/x/y", "users/x/y/", "roles/x/y")) {
+                connection.send(method + " /v2/auth/" + path + " HTTP/1.1\r\nHost: x\r\n\r\n");
+                assertThat(connection.readResponse())
+                        .startsWith("HTTP/1.1 400 ")
+                        .contains("Invalid path");
+            }
+        }
+    }
+
+    @Test
+    void postToUserOrRole_isNotAllowed() throws Exception {
+        try (RawClient connection = new RawClient(member)) {
+            for (String path : List.of("users/x", "users/x/", "roles/x")) {
+                connection.send("POST /v2/auth/" + path + " HTTP/1.1\r\nHost: x\r\n\r\n");
+                assertThat(connection.readResponse())
+                        .startsWith("HTTP/1.1 405 ")
+                        .contains("Allow: GET,PUT,DELETE");
+            }
+        }
+    }
+
+    @Test
+    void metrics_countWritesAndExpirations() throws Exception {
+        try (RawClient connection = new RawClient(member)) {
+            connection.put("/v2/keys/k", "value=x");
+            assertThat(connection.readStatus()).isEqualTo(201);
+
+            connection.get("/metrics");
+
+            assertThat(connection.readResponse())
+                    .contains(
+                            "\netcd_debugging_store_writes_total{action=\"set\"} ",
+                            "\netcd_debugging_store_writes_total{action=\"delete\"} 0\n",
+                            "\netcd_debugging_store_expires_total 0\n",
+                            "\netcd_debugging_store_watchers 0\n",
+                            "\netcd_server_has_leader 1\n");
+        }
     }
 }

@@ -17,9 +17,6 @@ import org.junit.jupiter.api.TestFactory;
 
 /** Compares the responses of an embedded cluster with recorded ones of etcd. */
 final class GoldenTest {
-    /** These paths concern the process of a real server. */
-    private static final List<String> NOT_SERVED = List.of("/debug/vars", "/config/local/log");
-
     @TestFactory
     Stream<DynamicTest> everyRecordedScenario_isAnsweredAlike() throws IOException, URISyntaxException {
         URL folder = Objects.requireNonNull(GoldenTest.class.getResource("/golden"), "no goldens");
@@ -50,10 +47,6 @@ final class GoldenTest {
             List<?> steps = (List<?>) scenario.get("steps");
             for (int number = 1; number <= steps.size(); number++) {
                 Map<String, Object> step = Player.map(steps.get(number - 1));
-                if (step.get("request") instanceof Map<?, ?> request
-                        && NOT_SERVED.contains(String.valueOf(request.get("path")))) {
-                    continue;
-                }
                 assertThat(player.play(step))
                         .as("step %d: %s", number, step.get("request"))
                         .isEmpty();

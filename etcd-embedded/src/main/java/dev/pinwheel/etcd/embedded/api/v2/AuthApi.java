@@ -10,7 +10,7 @@ import dev.pinwheel.etcd.embedded.state.Bytes;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
+import java.util.function.BiFunction;
 
 /** Serves {@code /v2/auth}. */
 final class AuthApi {
@@ -76,31 +76,31 @@ final class AuthApi {
     }
 
     Response user(Request request, String path) {
-        Optional<String> name = name(path, USERS);
-        if (name.isEmpty()) {
-            return FullResponse.message(400, "Invalid path");
-        }
+        return withName(request, path, USERS, this::namedUser);
+    }
+
+    Response role(Request request, String path) {
+        return withName(request, path, ROLES, this::namedRole);
+    }
+
+    private Response namedUser(Request request, String name) {
         return switch (request.method()) {
-            case "GET" -> administer(request, () -> FullResponse.json(200, userWithRoles(name.get())));
+            case "GET" -> administer(request, () -> FullResponse.json(200, userWithRoles(name)));
             // etcd makes two attempts, which time out one after the other.
             case "PUT" ->
                 administer(
                         request,
-                        () -> putUser(AuthJson.userChange(JsonReader.first(request.body())), name.get()),
+                        () -> putUser(AuthJson.userChange(JsonReader.first(request.body())), name),
                         timeout(cluster.requestTimeout().multipliedBy(2)));
-            default -> administer(request, () -> emptyAfter(all -> all.deleteUser(name.get())));
+            default -> administer(request, () -> emptyAfter(all -> all.deleteUser(name)));
         };
     }
 
-    Response role(Request request, String path) {
-        Optional<String> name = name(path, ROLES);
-        if (name.isEmpty()) {
-            return FullResponse.message(400, "Invalid path");
-        }
+    private Response namedRole(Request request, String name) {
         return administer(request, () -> switch (request.method()) {
-            case "GET" -> FullResponse.json(200, AuthJson.ofRole(accounts.role(name.get())));
-            case "PUT" -> putRole(AuthJson.roleChange(JsonReader.first(request.body())), name.get());
-            default -> emptyAfter(all -> all.deleteRole(name.get()));
+            case "GET" -> FullResponse.json(200, AuthJson.ofRole(accounts.role(name)));
+            case "PUT" -> putRole(AuthJson.roleChange(JsonReader.first(request.body())), name);
+            default -> emptyAfter(all -> all.deleteRole(name));
         });
     }
 
@@ -196,10 +196,13 @@ final class AuthApi {
         return response.with("X-Etcd-Cluster-Id", cluster.hexId());
     }
 
-    /** Returns the last segment of a path; empty if there are several below {@code parent}. */
-    private static Optional<String> name(String path, String parent) {
+    /** Passes on the one segment below {@code parent}. Like etcd, checks the path before the method. */
+    private static Response withName(
+            Request request, String path, String parent, BiFunction<Request, String, Response> endpoint) {
         String below = path.substring(parent.length() + 1);
         String name = below.endsWith("/") ? below.substring(0, below.length() - 1) : below;
-        return name.contains("/") ? Optional.empty() : Optional.of(new Bytes(name).toString());
+        return name.contains("/")
+                ? FullResponse.message(400, "Invalid path")
+                : Route.exact(path, "GET,PUT,DELETE", endpoint).respond(request, new Bytes(name).toString());
     }
 }

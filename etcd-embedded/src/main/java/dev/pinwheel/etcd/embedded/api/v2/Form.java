@@ -101,6 +101,9 @@ final class Form {
             throw unreadable("mime: no media type");
         }
         if (type.group(1).equalsIgnoreCase(FORM_TYPE)) {
+            if (request.bodyError().isPresent()) {
+                throw unreadable(request.bodyError().get());
+            }
             String body = request.body().octets();
             if (body.length() > MAX_BODY) {
                 throw unreadable("http: POST too large");

@@ -91,6 +91,9 @@ final class MembersApi {
         if (!type.equals("application/json")) {
             return FullResponse.message(415, "Bad Content-Type " + type + ", accept application/json");
         }
+        if (request.bodyError().isPresent()) {
+            return FullResponse.message(400, request.bodyError().get());
+        }
         try {
             Json json = JsonReader.only(request.body());
             List<String> urls = json.field("peerURLs").texts().orElse(List.of());

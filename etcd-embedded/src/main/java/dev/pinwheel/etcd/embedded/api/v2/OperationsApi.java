@@ -7,12 +7,30 @@ import dev.pinwheel.etcd.embedded.state.v2.Key;
 import dev.pinwheel.etcd.embedded.version.EtcdVersion;
 import java.time.Duration;
 import java.util.Map;
+import java.util.regex.Pattern;
 
-/** Serves {@code /health} and {@code /metrics}. */
+/** Serves health, metrics, variables and the log level. */
 final class OperationsApi {
     private static final String METRICS_TYPE = "text/plain; version=0.0.4; charset=utf-8";
+    private static final String VARIABLES = """
+        {
+        "cmdline": ["etcd","--enable-v2"],
+        "file_descriptor_limit": 1024,
+        "memstats": {},
+        "raft.status": {}
+        }
+        """;
+    private static final Pattern LOG_LEVELS = Pattern.compile(
+            "CRITICAL|C|ERROR|0|E|WARNING|1|W|NOTICE|2|N|INFO|3|I|DEBUG|4|D|TRACE|5|T", Pattern.CASE_INSENSITIVE);
     private static final Get QUORUM_READ = new Get(Key.ROOT, false, false, true);
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(1);
+    private static final Map<String, Counter> WRITES = Map.of(
+            "set", Counter.SETS_SUCCESS,
+            "create", Counter.CREATE_SUCCESS,
+            "update", Counter.UPDATE_SUCCESS,
+            "delete", Counter.DELETE_SUCCESS,
+            "compareAndSwap", Counter.COMPARE_AND_SWAP_SUCCESS,
+            "compareAndDelete", Counter.COMPARE_AND_DELETE_SUCCESS);
 
     private final Replica replica;
     private final boolean givesReason;
@@ -44,7 +62,29 @@ final class OperationsApi {
         StringBuilder lines = new StringBuilder();
         write(lines, "etcd_server_has_leader", "gauge", replica.leader().isPresent() ? 1 : 0);
         write(lines, "etcd_debugging_store_watchers", "gauge", counts.getOrDefault(Counter.WATCHERS, 0L));
+        write(lines, "etcd_debugging_store_expires_total", "counter", counts.getOrDefault(Counter.EXPIRE_COUNT, 0L));
+        lines.append("# TYPE etcd_debugging_store_writes_total counter\n");
+        WRITES.forEach(
+                (action, counter) -> lines.append("etcd_debugging_store_writes_total{action=\"" + action + "\"} ")
+                        .append(counts.getOrDefault(counter, 0L))
+                        .append('\n'));
         return FullResponse.of(200, METRICS_TYPE, lines.toString());
+    }
+
+    Response variables(Request request, String path) {
+        return FullResponse.of(200, "application/json; charset=utf-8", VARIABLES);
+    }
+
+    /** Only checks the level, because members log nothing. */
+    Response logLevel(Request request, String path) {
+        try {
+            String level = JsonReader.first(request.body()).field("Level").text();
+            return LOG_LEVELS.matcher(level).matches()
+                    ? FullResponse.empty(204)
+                    : FullResponse.message(400, "Invalid log level " + level);
+        } catch (MalformedInputException malformed) {
+            return FullResponse.message(400, "Invalid json body");
+        }
     }
 
     private static void write(StringBuilder lines, String name, String type, long value) {

@@ -9,6 +9,7 @@ import java.util.Optional;
  *
  * @param target path and query, one character per byte
  * @param certificateName the common name in the client's certificate
+ * @param bodyError why the rest of the body cannot be read; empty for a valid body
  */
 record Request(
         String method,
@@ -17,11 +18,20 @@ record Request(
         Optional<String> authorization,
         Optional<String> certificateName,
         Bytes body,
+        Optional<String> bodyError,
         RequestRecord record) {
 
     /** A request that is not in the journal. */
     Request(String method, String target, Optional<String> contentType, Optional<String> authorization, Bytes body) {
-        this(method, target, contentType, authorization, Optional.empty(), body, RequestRecord.unrecorded());
+        this(
+                method,
+                target,
+                contentType,
+                authorization,
+                Optional.empty(),
+                body,
+                Optional.empty(),
+                RequestRecord.unrecorded());
     }
 
     boolean isHead() {

@@ -35,6 +35,7 @@ record RequestRecorder(String member, RequestJournal journal) {
                 received.headers().first("Authorization"),
                 connection.clientCertificate().flatMap(CommonName::of),
                 body,
+                received.bodyError(),
                 record);
     }
 

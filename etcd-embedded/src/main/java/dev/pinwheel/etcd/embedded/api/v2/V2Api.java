@@ -25,7 +25,9 @@ public final class V2Api {
         List<Route> common = List.of(
                 Route.exact("/version", "GET", (request, path) -> version()),
                 Route.exact("/health", "GET", operations::health),
-                Route.exact("/metrics", Route.ANY_METHOD, operations::metrics));
+                Route.exact("/metrics", Route.ANY_METHOD, operations::metrics),
+                Route.exact("/debug/vars", "GET", operations::variables),
+                Route.exact("/config/local/log", "PUT", operations::logLevel));
         this.routes = cluster.servesV2()
                 ? Stream.concat(v2(cluster, self, onRemoval), common.stream()).toList()
                 : common;
@@ -65,10 +67,10 @@ public final class V2Api {
                 Route.exact(AuthApi.ENABLE, "GET,PUT,DELETE", auth::enable),
                 Route.exact(AuthApi.USERS, "GET", auth::users),
                 Route.exact(AuthApi.USERS + "/", "GET", auth::users),
-                Route.tree(AuthApi.USERS, "GET,PUT,DELETE", auth::user),
+                Route.tree(AuthApi.USERS, Route.ANY_METHOD, auth::user),
                 Route.exact(AuthApi.ROLES, "GET", auth::roles),
                 Route.exact(AuthApi.ROLES + "/", "GET", auth::roles),
-                Route.tree(AuthApi.ROLES, "GET,PUT,DELETE", auth::role),
+                Route.tree(AuthApi.ROLES, Route.ANY_METHOD, auth::role),
                 Route.exact("/v2/stats/self", "GET", statistics::self),
                 Route.exact("/v2/stats/leader", "GET", statistics::leader),
                 Route.exact("/v2/stats/store", "GET", statistics::store));

@@ -11,7 +11,7 @@ import java.time.InstantSource;
  * The state that the v2 APIs of all members share.
  *
  * @param id shown in hexadecimal, never negative
- * @param servesV2 whether the members serve {@code /v2}, or only their version, health and metrics
+ * @param servesV2 whether the members serve {@code /v2}, or only the routes for operators, such as {@code /health}
  */
 public record V2Cluster(
         long id,

@@ -1,12 +1,18 @@
 package dev.pinwheel.etcd.embedded.wire.server;
 
 import java.nio.ByteBuffer;
+import java.util.Optional;
 
 /** Reads the body of one request. */
 interface BodyParser {
 
     /** Reads bytes up to the end of the body, and returns whether the body has ended. */
-    boolean parse(ByteBuffer in) throws RefusedException;
+    boolean parse(ByteBuffer in);
+
+    /** Returns why the rest of the body cannot be read, if it cannot. */
+    default Optional<String> error() {
+        return Optional.empty();
+    }
 
     /** Reads a body of a known length. */
     static BodyParser ofLength(RequestBody body, long length) {

@@ -1,6 +1,7 @@
 package dev.pinwheel.etcd.embedded.wire.server;
 
 import java.nio.ByteBuffer;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -20,7 +21,8 @@ final class ChunkedParser implements BodyParser {
         DATA,
         AFTER_DATA,
         TRAILER,
-        END
+        END,
+        MALFORMED
     }
 
     ChunkedParser(RequestBody body) {
@@ -28,15 +30,24 @@ final class ChunkedParser implements BodyParser {
     }
 
     @Override
-    public boolean parse(ByteBuffer in) throws RefusedException {
-        while (state != State.END && in.hasRemaining()) {
+    public boolean parse(ByteBuffer in) {
+        while (!hasEnded() && in.hasRemaining()) {
             if (state == State.DATA) {
                 readData(in);
             } else {
                 readLine(in);
             }
         }
-        return state == State.END;
+        return hasEnded();
+    }
+
+    @Override
+    public Optional<String> error() {
+        return state == State.MALFORMED ? Optional.of("malformed chunked encoding") : Optional.empty();
+    }
+
+    private boolean hasEnded() {
+        return state == State.END || state == State.MALFORMED;
     }
 
     private void readData(ByteBuffer in) {
@@ -48,26 +59,28 @@ final class ChunkedParser implements BodyParser {
         }
     }
 
-    private void readLine(ByteBuffer in) throws RefusedException {
+    private void readLine(ByteBuffer in) {
         boolean complete = line.append(in);
-        Syntax.require(line.length() <= MAX_LINE);
-        if (complete) {
+        if (line.length() > MAX_LINE) {
+            state = State.MALFORMED;
+        } else if (complete) {
             state = after(line.next());
         }
     }
 
-    private State after(String text) throws RefusedException {
-        Syntax.require(state != State.AFTER_DATA || text.isEmpty());
+    private State after(String text) {
         return switch (state) {
             case SIZE -> afterSize(text);
             case TRAILER -> text.isEmpty() ? State.END : State.TRAILER;
-            default -> State.SIZE;
+            default -> text.isEmpty() ? State.SIZE : State.MALFORMED;
         };
     }
 
-    private State afterSize(String text) throws RefusedException {
+    private State afterSize(String text) {
         Matcher size = SIZE.matcher(text);
-        Syntax.require(size.matches());
+        if (!size.matches()) {
+            return State.MALFORMED;
+        }
         long bytes = Long.parseUnsignedLong("0" + size.group(1), 16);
         left = bytes < 0 ? Long.MAX_VALUE : bytes;
         return left == 0 ? State.TRAILER : State.DATA;

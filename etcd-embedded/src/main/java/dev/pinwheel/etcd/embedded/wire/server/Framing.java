@@ -90,6 +90,7 @@ record Framing(String head, Shape shape, boolean keepsAlive) {
 
     private static Framing of(ServerRequest request, ResponseHead head, Headers headers, Shape shape) {
         boolean keepsAlive = shape != Shape.UNTIL_CLOSE
+                && request.bodyError().isEmpty()
                 && clientKeepsAlive(request)
                 && !head.headers().hasToken("Connection", "close");
         Headers all = withConnection(request, headers, keepsAlive);

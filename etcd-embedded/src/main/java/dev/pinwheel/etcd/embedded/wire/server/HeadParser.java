@@ -48,9 +48,9 @@ final class HeadParser {
                 if (start == null) {
                     start = start(text);
                 } else if (text.isEmpty()) {
-                    return Optional.of(RequestHead.of(start, new Headers(fields)));
+                    return Optional.of(RequestHead.of(start, new Headers(withNames())));
                 } else {
-                    fields.add(field(text));
+                    take(text);
                 }
             }
         }
@@ -62,7 +62,8 @@ final class HeadParser {
             throw new RefusedException(new Refusal.Reset());
         }
         if (bytesBefore + line.size() > maxHead) {
-            throw new RefusedException(new Refusal.WithResponse("431 Request Header Fields Too Large"));
+            throw new RefusedException(new Refusal.WithResponse(
+                    "431 Request Header Fields Too Large", "431 Request Header Fields Too Large"));
         }
     }
 
@@ -73,9 +74,39 @@ final class HeadParser {
         return RequestLine.parse(text);
     }
 
+    /** Parses the line of a header. Like Go, ignores a header without a name. */
+    private void take(String text) throws RefusedException {
+        if (!Syntax.isContinuation(text)) {
+            fields.add(field(text));
+        } else if (fields.isEmpty()) {
+            throw new RefusedException(Refusal.BAD_REQUEST);
+        } else {
+            Header previous = fields.remove(fields.size() - 1);
+            fields.add(
+                    new Header(previous.name(), checkedValue(Syntax.trim(previous.value() + " " + Syntax.trim(text)))));
+        }
+    }
+
+    private List<Header> withNames() {
+        return fields.stream().filter(field -> !field.name().isEmpty()).toList();
+    }
+
     private static Header field(String text) throws RefusedException {
-        String[] parts = text.split(":", 2);
-        Syntax.require(parts.length == 2 && Syntax.isToken(parts[0]) && Syntax.isHeaderValue(parts[1]));
-        return new Header(parts[0], parts[1].strip());
+        int colon = text.indexOf(':');
+        if (colon < 0) {
+            throw new RefusedException(Refusal.BAD_REQUEST);
+        }
+        String name = text.substring(0, colon);
+        if (!name.isEmpty() && !Syntax.isToken(name)) {
+            throw new RefusedException(Refusal.badRequest("invalid header name"));
+        }
+        return new Header(name, checkedValue(Syntax.trim(text.substring(colon + 1))));
+    }
+
+    private static String checkedValue(String value) throws RefusedException {
+        if (!Syntax.isHeaderValue(value)) {
+            throw new RefusedException(Refusal.badRequest("invalid header value"));
+        }
+        return value;
     }
 }

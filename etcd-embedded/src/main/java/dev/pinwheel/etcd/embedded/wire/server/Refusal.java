@@ -5,8 +5,8 @@ import java.nio.charset.StandardCharsets;
 /** How the server ends a connection after an invalid request. */
 sealed interface Refusal {
 
-    /** The response to any malformed request. */
-    Refusal BAD_REQUEST = new WithResponse("400 Bad Request");
+    /** A 400 without a reason, as in Go for most errors. */
+    Refusal BAD_REQUEST = new WithResponse("400 Bad Request", "400 Bad Request");
 
     /** Closes the connection without a response. */
     record Close() implements Refusal {}
@@ -15,13 +15,21 @@ sealed interface Refusal {
     record Reset() implements Refusal {}
 
     /** Sends a response with Go's text, then closes the connection. */
-    record WithResponse(String status) implements Refusal {
+    record WithResponse(String status, String body) implements Refusal {
 
         byte[] message() {
             // Like Go, omits Date and Content-Length.
             String head =
                     "HTTP/1.1 " + status + "\r\nContent-Type: text/plain; charset=utf-8\r\nConnection: close\r\n\r\n";
-            return (head + status).getBytes(StandardCharsets.ISO_8859_1);
+            return (head + body).getBytes(StandardCharsets.ISO_8859_1);
         }
+    }
+
+    static Refusal badRequest(String reason) {
+        return response("400 Bad Request: " + reason);
+    }
+
+    static Refusal response(String status) {
+        return new WithResponse(status, status);
     }
 }

@@ -2,31 +2,47 @@ package dev.pinwheel.etcd.embedded.wire.server;
 
 import dev.pinwheel.etcd.embedded.request.Headers;
 import java.util.List;
+import java.util.Optional;
 
 /** The valid head of a request. */
 record RequestHead(RequestLine line, Headers headers) {
 
     static RequestHead of(RequestLine line, Headers headers) throws RefusedException {
-        Syntax.require(
-                line.version() == HttpVersion.HTTP_1_0 || headers.all("Host").size() == 1);
+        List<String> hosts = headers.all("Host");
+        if (hosts.isEmpty() && line.version() == HttpVersion.HTTP_1_1) {
+            throw new RefusedException(Refusal.badRequest("missing required Host header"));
+        }
+        if (hosts.size() > 1) {
+            throw new RefusedException(Refusal.BAD_REQUEST);
+        }
+        if (!hosts.stream().allMatch(Syntax::isHost)) {
+            throw new RefusedException(Refusal.badRequest("malformed Host header"));
+        }
+        List<String> expectations = headers.all("Expect");
+        if (!expectations.isEmpty() && !headers.hasToken("Expect", "100-continue")) {
+            throw new RefusedException(Refusal.response("417 Expectation Failed"));
+        }
         return new RequestHead(line, headers);
     }
 
     boolean expectsContinue() {
-        return line.version() == HttpVersion.HTTP_1_1 && headers.hasToken("Expect", "100-continue");
+        return line.version() == HttpVersion.HTTP_1_1 && headers.contains("Expect");
     }
 
     /** Returns a parser for the body of this request. */
     BodyParser newBodyParser(RequestBody body) throws RefusedException {
         if (line.version() == HttpVersion.HTTP_1_1 && headers.contains("Transfer-Encoding")) {
-            Syntax.require(headers.all("Transfer-Encoding").stream().allMatch("chunked"::equalsIgnoreCase));
+            if (!headers.all("Transfer-Encoding").stream().allMatch("chunked"::equalsIgnoreCase)) {
+                throw new RefusedException(
+                        new Refusal.WithResponse("501 Not Implemented", "Unsupported transfer encoding"));
+            }
             return new ChunkedParser(body);
         }
         return BodyParser.ofLength(body, contentLength());
     }
 
-    ServerRequest withBody(String body) {
-        return new ServerRequest(line.method(), line.target(), line.version(), headers, body);
+    ServerRequest withBody(String body, Optional<String> error) {
+        return new ServerRequest(line.method(), line.target(), line.version(), headers, body, error);
     }
 
     private long contentLength() throws RefusedException {
@@ -34,7 +50,11 @@ record RequestHead(RequestLine line, Headers headers) {
         if (lengths.isEmpty() || lengths.equals(List.of(""))) {
             return 0;
         }
-        Syntax.require(lengths.size() == 1 && lengths.get(0).matches("[0-9]{1,18}"));
+        if (lengths.size() > 1
+                || !Syntax.isDigits(lengths.get(0))
+                || lengths.get(0).length() > 18) {
+            throw new RefusedException(Refusal.BAD_REQUEST);
+        }
         return Long.parseLong(lengths.get(0));
     }
 }

@@ -10,7 +10,20 @@ record RequestLine(String method, String target, HttpVersion version) {
 
     static RequestLine parse(String line) throws RefusedException {
         String[] parts = line.split(" ", -1);
-        Syntax.require(isHttp1(line) && Syntax.isToken(parts[0]) && Syntax.isTarget(parts[1]));
-        return new RequestLine(parts[0], parts[1], line.endsWith(".0") ? HttpVersion.HTTP_1_0 : HttpVersion.HTTP_1_1);
+        if (parts.length != 3 || !Syntax.isToken(parts[0]) || !Syntax.isTarget(parts[1])) {
+            throw new RefusedException(Refusal.BAD_REQUEST);
+        }
+        return new RequestLine(parts[0], parts[1], version(parts[2]));
+    }
+
+    private static HttpVersion version(String text) throws RefusedException {
+        if (!text.matches("HTTP/[0-9]\\.[0-9]")) {
+            throw new RefusedException(Refusal.BAD_REQUEST);
+        }
+        if (!text.startsWith("HTTP/1.")) {
+            throw new RefusedException(
+                    Refusal.response("505 HTTP Version Not Supported: unsupported protocol version"));
+        }
+        return text.endsWith(".0") ? HttpVersion.HTTP_1_0 : HttpVersion.HTTP_1_1;
     }
 }

@@ -53,14 +53,14 @@ final class RequestParser {
         return mustContinue ? new ParseResult.AwaitsContinue() : result;
     }
 
-    private ParseResult parseBody(ByteBuffer in, RequestHead found, BodyParser parser) throws RefusedException {
+    private ParseResult parseBody(ByteBuffer in, RequestHead found, BodyParser parser) {
         if (!parser.parse(in)) {
             return new ParseResult.Incomplete();
         }
         head = null;
         bodyParser = null;
         headParser = HeadParser.ofAny(maxHead);
-        ServerRequest request = found.withBody(body.text());
+        ServerRequest request = found.withBody(body.text(), parser.error());
         return body.isTooLarge() ? new ParseResult.BodyTooLarge(request) : new ParseResult.Complete(request);
     }
 }

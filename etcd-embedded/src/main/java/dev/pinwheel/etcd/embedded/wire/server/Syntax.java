@@ -2,18 +2,13 @@ package dev.pinwheel.etcd.embedded.wire.server;
 
 import java.util.regex.Pattern;
 
-/** The valid characters of a request head (RFC 9110). */
+/** The valid characters of a request head (RFC 9110, as strict as Go). */
 final class Syntax {
     private static final String TOKEN_MARKS = "!#$%&'*+-.^_`|~";
+    private static final String HOST_MARKS = "!$%&'()*+,-.:;=[]_~";
     private static final Pattern WITH_SCHEME = Pattern.compile("[A-Za-z][A-Za-z0-9+.-]*:");
 
     private Syntax() {}
-
-    static void require(boolean isValid) throws RefusedException {
-        if (!isValid) {
-            throw new RefusedException(Refusal.BAD_REQUEST);
-        }
-    }
 
     static boolean isToken(String text) {
         return !text.isEmpty() && text.chars().allMatch(Syntax::isTokenCharacter);
@@ -27,8 +22,38 @@ final class Syntax {
         return starts && text.chars().allMatch(c -> c > ' ' && c != 0x7f);
     }
 
+    static boolean isHost(String text) {
+        return text.chars().allMatch(c -> isAlphanumeric(c) || HOST_MARKS.indexOf(c) >= 0);
+    }
+
+    /** Returns whether a line continues the previous header. */
+    static boolean isContinuation(String line) {
+        return isBlank(line.charAt(0));
+    }
+
     static boolean isHeaderValue(String text) {
         return text.chars().allMatch(c -> c == '\t' || (c >= ' ' && c != 0x7f));
+    }
+
+    static boolean isDigits(String text) {
+        return !text.isEmpty() && text.chars().allMatch(c -> c >= '0' && c <= '9');
+    }
+
+    /** Removes surrounding spaces and tabs, but no other white space. */
+    static String trim(String text) {
+        int start = 0;
+        int end = text.length();
+        while (start < end && isBlank(text.charAt(start))) {
+            start++;
+        }
+        while (end > start && isBlank(text.charAt(end - 1))) {
+            end--;
+        }
+        return text.substring(start, end);
+    }
+
+    private static boolean isBlank(char c) {
+        return c == ' ' || c == '\t';
     }
 
     private static boolean isTokenCharacter(int c) {

@@ -15,6 +15,7 @@ import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 final class RequestParserTest {
@@ -80,14 +81,14 @@ final class RequestParserTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"x~", " 1~", "-1~", "2~ab~x~", "1~ab~", "fffffffffffffffff~"})
-    void malformedChunks_areRefused(String chunks) {
-        assertRefused(chunks.replace("~", "\r\n"));
+    @CsvSource({"x~, ''", "' 1~', ''", "-1~, ''", "2~ab~x~, ab", "1~ab~, a", "fffffffffffffffff~, ''"})
+    void malformedChunks_areABodyError(String chunks, String body) {
+        assertBodyError(chunks.replace("~", "\r\n"), body);
     }
 
     @Test
-    void tooLongChunkLine_isRefused() {
-        assertRefused("1;" + "x".repeat(5_000));
+    void tooLongChunkLine_isABodyError() {
+        assertBodyError("1;" + "x".repeat(5_000), "");
     }
 
     @Test
@@ -105,9 +106,6 @@ final class RequestParserTest {
                 "GET a HTTP/1.1\r\n",
                 "GET ** HTTP/1.1\r\n",
                 "GET /a HTTP/1.1\r\nno colon\r\n",
-                "GET /a HTTP/1.1\r\nName : x\r\n",
-                "GET /a HTTP/1.1\r\n\r\n",
-                "PUT /a HTTP/1.1\r\nHost: x\r\nTransfer-Encoding: gzip\r\n\r\n",
                 "GET /a HTTP/1.1\r\n folded\r\n",
                 "GET /a HTTP/1.1\r\nHost: x\r\nHost: x\r\n\r\n",
                 "PUT /a HTTP/1.1\r\nHost: x\r\nContent-Length: -1\r\n\r\n",
@@ -143,9 +141,50 @@ final class RequestParserTest {
     }
 
     @Test
+    void foldedHeader_isJoined_andNamelessHeaderIgnored() {
+        List<ParseResult> result = parse("GET /a HTTP/1.1\r\n" + HOST + ": x\r\nX-A: 1\r\n  2 \r\n\t3\r\n\r\n");
+
+        assertThat(result)
+                .containsExactly(new ParseResult.Complete(new ServerRequest(
+                        "GET",
+                        "/a",
+                        HttpVersion.HTTP_1_1,
+                        new Headers(List.of(new Header("Host", "x"), new Header("X-A", "1 2 3"))),
+                        "")));
+    }
+
+    @Test
     void emptyContentLength_isZero() {
         assertThat(bodies(parse("PUT /a HTTP/1.1\r\n" + HOST + "Content-Length:\r\n\r\n")))
                 .containsExactly("");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "GET /a HTTP/1.1                                                | 400 Bad Request: missing required"
+                        + " Host header",
+                "GET /a HTTP/1.1~Host: x y                                      | 400 Bad Request: malformed Host"
+                        + " header",
+                "GET /a HTTP/1.1~Name : x                                       | 400 Bad Request: invalid header name",
+                "GET / HTTP/1.1~Host: x~~GET /a HTTP/2.0~Host: x                | 505 HTTP Version Not Supported:"
+                        + " unsupported protocol version",
+                "PUT /a HTTP/1.1~Host: x~Expect: wonders                        | 417 Expectation Failed",
+                "PUT /a HTTP/1.1~Host: x~Transfer-Encoding: gzip                | 501 Not Implemented"
+            })
+    void unsupportedRequest_isRefusedWithAReason(String lines, String status) {
+        List<ParseResult> result = parse(lines.strip().replace("~", "\r\n") + "\r\n\r\n");
+
+        assertThat(result)
+                .last()
+                .isInstanceOfSatisfying(
+                        ParseResult.Refused.class,
+                        refused -> assertThat(refused.refusal())
+                                .isInstanceOfSatisfying(
+                                        Refusal.WithResponse.class,
+                                        response ->
+                                                assertThat(response.status()).isEqualTo(status)));
     }
 
     @Test
@@ -174,7 +213,8 @@ final class RequestParserTest {
                 .isInstanceOfSatisfying(
                         ParseResult.Refused.class,
                         refused -> assertThat(refused.refusal())
-                                .hasToString("WithResponse[status=431 Request Header Fields Too Large]"));
+                                .hasToString("WithResponse[status=431 Request Header Fields Too Large, body=431 Request"
+                                        + " Header Fields Too Large]"));
     }
 
     @Test
@@ -239,10 +279,13 @@ final class RequestParserTest {
         return Arbitraries.integers().between(1, 60).list().ofMaxSize(30);
     }
 
-    private static void assertRefused(String chunks) {
+    private static void assertBodyError(String chunks, String body) {
         List<ParseResult> results = parse("PUT /a HTTP/1.1\r\n" + HOST + "Transfer-Encoding: chunked\r\n\r\n" + chunks);
 
-        assertThat(results).containsExactly(new ParseResult.Refused(Refusal.BAD_REQUEST));
+        assertThat(requests(results)).first().satisfies(request -> {
+            assertThat(request.body()).isEqualTo(body);
+            assertThat(request.bodyError()).hasValue("malformed chunked encoding");
+        });
     }
 
     private static List<ParseResult> parse(String bytes) {
