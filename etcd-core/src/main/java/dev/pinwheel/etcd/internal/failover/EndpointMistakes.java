@@ -35,6 +35,7 @@ final class EndpointMistakes {
                     "SCHEME[^/?#]*[\\s\\p{Z};|].*",
                     "has a blank or a separator in it",
                     "separate endpoints with commas"),
+            mistake("SCHEME[^/?#]*,.*", "is a list in one URI", "give one URI for each endpoint"),
             mistake(
                     "SCHEME[^/?#\\[]*:[^/?#]*:.*",
                     "has several colons",

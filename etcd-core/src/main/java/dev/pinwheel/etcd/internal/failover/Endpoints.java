@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -37,17 +38,28 @@ public final class Endpoints {
      *     fix
      */
     public static List<URI> parse(Collection<? extends @Nullable String> texts, boolean usesTls) {
-        if (texts.isEmpty()) {
+        return parse(texts, Endpoints::items, usesTls);
+    }
+
+    /**
+     * Reads like {@link #parse(Collection, boolean)}, but each URI is one endpoint: its path keeps commas and quotes.
+     */
+    public static List<URI> parseUris(Collection<? extends @Nullable URI> uris, boolean usesTls) {
+        return parse(uris, List::of, usesTls);
+    }
+
+    private static List<URI> parse(Collection<?> given, Function<String, List<String>> split, boolean usesTls) {
+        if (given.isEmpty()) {
             throw new IllegalArgumentException("endpoints is empty; give at least one, such as http://localhost:2379");
         }
         try {
-            return texts.stream()
-                    .flatMap(text -> items(text).stream())
+            return given.stream()
+                    .flatMap(one -> split.apply(text(one)).stream())
                     .map(item -> read(item, usesTls ? "https" : "http"))
                     .distinct()
                     .toList();
         } catch (IllegalArgumentException refused) {
-            throw withoutPassword(texts.stream().map(String::valueOf).collect(Collectors.joining(",")), refused);
+            throw withoutPassword(given.stream().map(String::valueOf).collect(Collectors.joining(",")), refused);
         }
     }
 
@@ -74,10 +86,14 @@ public final class Endpoints {
         return text.contains("@") ? EndpointMistakes.userInfo(text) : refused;
     }
 
-    private static List<String> items(@Nullable String text) {
-        if (text == null) {
+    private static String text(@Nullable Object endpoint) {
+        if (endpoint == null) {
             throw new IllegalArgumentException("the endpoint is null; is the variable set?");
         }
+        return endpoint.toString();
+    }
+
+    private static List<String> items(String text) {
         String[] parts = text.contains("@") ? new String[] {text} : text.split(",", -1); // Passwords can have commas.
         List<String> items = new ArrayList<>();
         for (String part : parts) {

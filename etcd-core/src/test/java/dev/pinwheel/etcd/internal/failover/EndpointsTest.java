@@ -52,4 +52,25 @@ class EndpointsTest {
         assertThatThrownBy(() -> Endpoints.parse(URI.create("http://root:pw@a:2379")))
                 .hasMessageNotContaining("pw");
     }
+
+    @Test // F1
+    void uri_isNeverSplitOrTrimmed() {
+        List<URI> given = List.of(
+                URI.create("http://a:1/zones/a,b:2"), URI.create("http://a:1/team'"), URI.create("http://a:1/b,"));
+
+        assertThat(Endpoints.parseUris(given, false)).isEqualTo(given);
+    }
+
+    @Test // F1
+    void uriWithoutScheme_getsOne() {
+        assertThat(Endpoints.parseUris(List.of(URI.create("localhost:2379")), true))
+                .containsExactly(URI.create("https://localhost:2379"));
+    }
+
+    @Test // F1
+    void listInOneUri_isRefusedWithAFix() {
+        assertThatThrownBy(() -> Endpoints.parseUris(List.of(URI.create("http://a:1,http://b:1")), false))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageEndingWith("is a list in one URI; give one URI for each endpoint");
+    }
 }
