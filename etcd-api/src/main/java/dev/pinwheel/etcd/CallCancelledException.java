@@ -4,13 +4,13 @@ import java.io.Serial;
 import java.util.concurrent.CompletableFuture;
 
 /** The thread was interrupted (its interrupt flag stays set), or the client was closed during the call. */
-public final class CallCancelledException extends EtcdException {
+public final class CallCancelledException extends ContextException {
     @Serial
     private static final long serialVersionUID = 1L;
 
     /** Creates an exception whose message names the call and what ended it. */
     public CallCancelledException(String message, Outcome outcome) {
-        super(message, outcome, null);
+        super(message, outcome);
     }
 
     /** Creates an exception for a write with an unknown outcome, about which the client will learn more. */

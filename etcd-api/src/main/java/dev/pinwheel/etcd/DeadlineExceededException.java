@@ -4,13 +4,13 @@ import java.io.Serial;
 import java.util.concurrent.CompletableFuture;
 
 /** The call took longer than its deadline. Attempts that had failed before are attached as a suppressed exception. */
-public final class DeadlineExceededException extends EtcdException {
+public final class DeadlineExceededException extends ContextException {
     @Serial
     private static final long serialVersionUID = 1L;
 
     /** Creates an exception whose message names the call, its deadline, and what it was waiting for. */
     public DeadlineExceededException(String message, Outcome outcome) {
-        super(message, outcome, null);
+        super(message, outcome);
     }
 
     /** Creates an exception for a write with an unknown outcome, about which the client will learn more. */

@@ -13,9 +13,8 @@ import org.jspecify.annotations.Nullable;
  * before anything is sent.
  */
 public abstract sealed class EtcdException extends RuntimeException
-        permits CallCancelledException,
-                ClusterException,
-                DeadlineExceededException,
+        permits ClusterException,
+                ContextException,
                 DiscoveryException,
                 InvalidResponseException,
                 LockLostException,

@@ -54,7 +54,7 @@ final class TypeSignature {
         }
         if (type.isSealed()) {
             // Without a permits clause, the order depends on the order in which javac reads the files.
-            Stream<String> subtypes = Stream.of(type.getPermittedSubclasses()).map(Class::getName);
+            Stream<String> subtypes = cases(type).map(Class::getName).distinct();
             facts.put("permits " + list(subtypes.sorted()), "");
         }
         if (type.isEnum()) {
@@ -70,6 +70,13 @@ final class TypeSignature {
         supertypes(type)
                 .filter(supertype -> isAccessible(erase(supertype).getModifiers()))
                 .forEach(supertype -> facts.put("is a " + supertype, ""));
+    }
+
+    /** Returns the types that make a switch exhaustive. A sealed, abstract type between them adds no case. */
+    private static Stream<Class<?>> cases(Class<?> sealed) {
+        return Stream.of(sealed.getPermittedSubclasses())
+                .flatMap(each ->
+                        each.isSealed() && Modifier.isAbstract(each.getModifiers()) ? cases(each) : Stream.of(each));
     }
 
     private String kind() {
