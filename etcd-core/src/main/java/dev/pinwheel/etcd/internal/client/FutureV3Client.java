@@ -1,5 +1,7 @@
 package dev.pinwheel.etcd.internal.client;
 
+import dev.pinwheel.etcd.Outcome;
+import dev.pinwheel.etcd.internal.engine.BackgroundWork;
 import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.v3.kv.FutureKv;
 import dev.pinwheel.etcd.internal.v3.kv.KvView;
@@ -11,6 +13,7 @@ import dev.pinwheel.etcd.v3.EtcdClient;
 import dev.pinwheel.etcd.v3.kv.AsyncKv;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /** The v3 client with futures, or a view of it. Thread-safe. */
 final class FutureV3Client implements AsyncEtcdClient {
@@ -48,12 +51,12 @@ final class FutureV3Client implements AsyncEtcdClient {
 
     @Override
     public <T> CompletableFuture<T> call(Function<EtcdClient, T> call) {
-        return SeparateThread.run(() -> call.apply(blocking));
+        return onSeparateThread(() -> call.apply(blocking));
     }
 
     @Override
     public CompletableFuture<Void> close(AutoCloseable resource) {
-        return SeparateThread.run(() -> {
+        return onSeparateThread(() -> {
             try {
                 resource.close();
                 return null;
@@ -63,5 +66,9 @@ final class FutureV3Client implements AsyncEtcdClient {
                 throw new IllegalStateException(resource + " could not be closed", failure);
             }
         });
+    }
+
+    private <T> CompletableFuture<T> onSeparateThread(Supplier<T> work) {
+        return calls.start(BackgroundWork.of("the call", () -> SeparateThread.run(work), Outcome.UNKNOWN));
     }
 }

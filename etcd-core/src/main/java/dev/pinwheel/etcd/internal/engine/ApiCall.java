@@ -21,8 +21,18 @@ public record ApiCall<T>(Request request, ResponseReader<T> reader) implements S
         Call call = new Call(options, request);
         CallFuture<T> future = new CallFuture<>(() -> call.cancel("its future was cancelled"));
         options.onInterrupt(() -> call.cancel(Caller.INTERRUPTED));
-        call.start(result -> options.callbacks().execute(() -> complete(future, result, options)));
+        call.start(result -> deliver(future, result, options));
         return future;
+    }
+
+    private void deliver(CallFuture<T> future, CallResult result, CallOptions options) {
+        options.callbacks().execute(() -> {
+            try {
+                complete(future, result, options);
+            } catch (Throwable thrown) {
+                future.fail(thrown);
+            }
+        });
     }
 
     private void complete(CallFuture<T> future, CallResult result, CallOptions options) {
@@ -37,11 +47,16 @@ public record ApiCall<T>(Request request, ResponseReader<T> reader) implements S
             future.succeed(reader.read(request, response));
         } catch (UnreadableResponseException unreadable) {
             options.rings().moveOnFrom(response.endpoint()); // Later calls start at another endpoint (F8).
-            Futures.onSuccess(
+            Futures.whenDone(
                     Diagnosis.of(response, unreadable, options),
-                    invalid -> options.callbacks().execute(() -> complete(future, invalid, options)));
-        } catch (Throwable refused) {
-            future.fail(refused);
+                    (invalid, failure) -> {
+                        if (failure == null) {
+                            deliver(future, invalid, options);
+                        } else {
+                            options.callbacks().execute(() -> future.fail(failure));
+                        }
+                    },
+                    future::fail);
         }
     }
 }

@@ -6,6 +6,7 @@ import dev.pinwheel.etcd.EtcdException;
 import dev.pinwheel.etcd.Outcome;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -64,21 +65,35 @@ public record BackgroundWork<A, R, T>(
     @Override
     public CompletableFuture<T> start(CallOptions options) {
         CompletableFuture<A> started = work.get();
-        CallFuture<T> future = new CallFuture<>(() -> started.cancel(true));
+        AtomicBoolean isGivenUp = new AtomicBoolean();
+        CallFuture<T> future = new CallFuture<>(() -> isGivenUp.set(true), () -> started.cancel(true));
         options.onInterrupt(() -> started.cancel(true));
         Futures.whenDone(
                 started,
-                (value, failure) -> options.callbacks().execute(() -> {
-                    if (failure != null) {
-                        future.fail(exception(failure, options));
-                        return;
-                    }
-                    R acquired = take.apply(value);
-                    if (!future.succeed(result.apply(acquired))) {
-                        discard.accept(acquired);
-                    }
-                }));
+                (value, failure) -> {
+                    Runnable end = failure == null
+                            ? () -> deliver(take.apply(value), future, isGivenUp)
+                            : () -> future.fail(exception(failure, options));
+                    options.callbacks().execute(() -> Futures.guard(end, future::fail));
+                },
+                future::fail);
         return future;
+    }
+
+    /** If only a derived future has ended early, this one is still open. But no stage would release what it brings. */
+    private void deliver(R acquired, CallFuture<T> future, AtomicBoolean isGivenUp) {
+        boolean isDelivered = false;
+        try {
+            T value = result.apply(acquired);
+            isDelivered = !isGivenUp.get() && future.succeed(value);
+        } finally {
+            if (!isDelivered) {
+                discard.accept(acquired);
+            }
+        }
+        if (!isDelivered) {
+            future.fail(new CancellationException());
+        }
     }
 
     private Throwable exception(Throwable failure, CallOptions options) {

@@ -2,9 +2,15 @@ package dev.pinwheel.etcd.internal.engine;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.pinwheel.etcd.internal.callback.Work;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -14,9 +20,8 @@ import org.jspecify.annotations.Nullable;
  * <p>The work ends it with {@link #succeed} or {@link #fail}. All inherited ways to end it belong to the application.
  * {@code orTimeout} and {@code completeOnTimeout} use those.
  */
-public final class CallFuture<T> extends CompletableFuture<T> {
-    private final Runnable beforeCancel;
-    private final Runnable abort;
+public sealed class CallFuture<T> extends CompletableFuture<T> permits ObservedFuture {
+    private volatile Work work;
 
     /**
      * An incomplete future.
@@ -33,8 +38,15 @@ public final class CallFuture<T> extends CompletableFuture<T> {
      * @param beforeCancel runs before any thread can see the early end, and so before it can start other calls
      */
     public CallFuture(Runnable beforeCancel, Runnable abort) {
-        this.beforeCancel = beforeCancel;
-        this.abort = abort;
+        this(new Work(beforeCancel, abort));
+    }
+
+    CallFuture(Work work) {
+        this.work = work;
+    }
+
+    Work work() {
+        return work;
     }
 
     /** Delivers the result of the work. Returns false if the future has ended before. */
@@ -70,17 +82,11 @@ public final class CallFuture<T> extends CompletableFuture<T> {
 
     @Override
     public CompletableFuture<T> completeAsync(Supplier<? extends T> value, Executor executor) {
-        return completeAsync(this, value, executor);
-    }
-
-    /** Does what the inherited method does, but through the methods that a subclass overrides. */
-    static <T> CompletableFuture<T> completeAsync(
-            CompletableFuture<T> future, Supplier<? extends T> value, Executor executor) {
-        CompletableFuture<T> supplied = new CompletableFuture<>();
-        Futures.forward(supplied, future);
-        Futures.whenDone(future, (result, failure) -> supplied.cancel(false)); // The supplier is no longer needed.
+        CompletableFuture<T> supplied = new CompletableFuture<>(); // The inherited method would bypass complete().
+        Futures.forward(supplied, this);
+        Futures.whenDone(this, (result, failure) -> supplied.cancel(false)); // The supplier is no longer needed.
         var unused = supplied.completeAsync(value, executor);
-        return future;
+        return this;
     }
 
     @Override
@@ -104,23 +110,94 @@ public final class CallFuture<T> extends CompletableFuture<T> {
         if (isDone()) {
             return end.getAsBoolean();
         }
-        beforeCancel.run();
+        work.beforeCancel();
         // The stage that was added last runs first. So a stage of the application that blocks cannot delay the abort.
-        Futures.whenDone(this, (value, failure) -> abort.run());
+        Futures.whenDone(this, (value, failure) -> work.abort());
         boolean wasFirst = end.getAsBoolean();
-        abort.run(); // A thread that waits for this future may have taken that stage, and not have run it yet.
+        work.abort(); // A thread that waits for this future may have taken that stage, and not have run it yet.
         return wasFirst;
     }
 
-    /** Prepares for an early end of this future, or of one that depends on it. */
+    /** Prepares for an early end of a future that depends on this one. */
     void beforeCancel() {
         if (!isDone()) {
-            beforeCancel.run();
+            work.beforeCancel();
+        }
+    }
+
+    @Override
+    public T join() {
+        beforeWait();
+        return super.join();
+    }
+
+    @Override
+    public T get() throws InterruptedException, ExecutionException {
+        beforeWait();
+        return super.get();
+    }
+
+    @Override
+    public T get(long timeout, TimeUnit unit) throws InterruptedException, ExecutionException, TimeoutException {
+        beforeWait();
+        return super.get(timeout, unit);
+    }
+
+    private void beforeWait() {
+        if (!isDone()) {
+            work.awaited();
         }
     }
 
     @Override
     public <U> CompletableFuture<U> newIncompleteFuture() {
-        return new CallFuture<>(beforeCancel, abort);
+        return new CallFuture<>(work);
+    }
+
+    @Override
+    public <U> CompletableFuture<U> thenCompose(Function<? super T, ? extends CompletionStage<U>> next) {
+        return compose(next, linked -> super.thenCompose(linked));
+    }
+
+    @Override
+    public <U> CompletableFuture<U> thenComposeAsync(Function<? super T, ? extends CompletionStage<U>> next) {
+        return compose(next, linked -> super.thenComposeAsync(linked));
+    }
+
+    @Override
+    public <U> CompletableFuture<U> thenComposeAsync(
+            Function<? super T, ? extends CompletionStage<U>> next, Executor executor) {
+        return compose(next, linked -> super.thenComposeAsync(linked, executor));
+    }
+
+    @Override
+    public CompletableFuture<T> exceptionallyCompose(Function<Throwable, ? extends CompletionStage<T>> next) {
+        return compose(next, linked -> super.exceptionallyCompose(linked));
+    }
+
+    @Override
+    public CompletableFuture<T> exceptionallyComposeAsync(Function<Throwable, ? extends CompletionStage<T>> next) {
+        return compose(next, linked -> super.exceptionallyComposeAsync(linked));
+    }
+
+    @Override
+    public CompletableFuture<T> exceptionallyComposeAsync(
+            Function<Throwable, ? extends CompletionStage<T>> next, Executor executor) {
+        return compose(next, linked -> super.exceptionallyComposeAsync(linked, executor));
+    }
+
+    /** Makes a future that is also derived from the one that {@code next} returns. */
+    private <A, U> CompletableFuture<U> compose(
+            Function<? super A, ? extends CompletionStage<U>> next,
+            Function<Function<A, CompletionStage<U>>, CompletableFuture<U>> inherited) {
+        requireNonNull(next, "next");
+        Work both = work.composed();
+        CallFuture<U> composed = (CallFuture<U>) inherited.apply(value -> {
+            CompletionStage<U> stage = next.apply(value);
+            both.goOnWith(stage instanceof CallFuture<U> call ? call.work : null);
+            return stage;
+        });
+        composed.work = both;
+        return composed;
     }
 }

@@ -3,6 +3,8 @@ package dev.pinwheel.etcd.internal.engine;
 import dev.pinwheel.etcd.ClusterException;
 import dev.pinwheel.etcd.DeadlineExceededException;
 import dev.pinwheel.etcd.InvalidResponseException;
+import dev.pinwheel.etcd.internal.callback.Callbacks;
+import dev.pinwheel.etcd.internal.callback.Completions;
 import dev.pinwheel.etcd.internal.failover.EndpointRing;
 import dev.pinwheel.etcd.internal.failover.Rings;
 import java.net.URI;
@@ -29,9 +31,18 @@ public record Calls(CallOptions options, Supplier<Optional<Deadline>> deadlines,
         this(CallOptions.of(engine), Optional::empty, true);
     }
 
-    /** Starts an operation. Cancelling its future, or a future derived from it, aborts the current call (TC6). */
+    /** Starts an operation. An early end of its future, or of one derived from it, aborts the current call (TC6). */
     public <T> CompletableFuture<T> start(Steps<T> operation) {
-        return operation.start(options.until(newDeadline()));
+        CallOptions limited = options.until(newDeadline());
+        if (!(options.callbacks() instanceof Callbacks callbacks)) {
+            return operation.start(limited);
+        }
+        Completions completions = callbacks.newOperation();
+        CompletableFuture<T> future = operation.start(limited.on(completions, options.caller()));
+        if (future instanceof CallFuture<T> call) {
+            call.work().onWait(completions::awaited);
+        }
+        return future;
     }
 
     /** Starts an operation in the same way, and waits for its result. This thread does the work meanwhile. */
@@ -174,7 +185,7 @@ public record Calls(CallOptions options, Supplier<Optional<Deadline>> deadlines,
         return options.engine();
     }
 
-    /** The executor that completes the futures. */
+    /** The executor for callbacks. Futures that the application gets come from {@link #start}. */
     public Executor callbacks() {
         return options.callbacks();
     }

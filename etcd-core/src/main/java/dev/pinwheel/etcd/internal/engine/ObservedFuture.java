@@ -1,8 +1,7 @@
 package dev.pinwheel.etcd.internal.engine;
 
+import dev.pinwheel.etcd.internal.callback.Work;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,30 +10,27 @@ import org.jspecify.annotations.Nullable;
  * <p>It passes every attempt to end it on to the future of the work, which alone decides. Otherwise a cancellation
  * could succeed here after the work has acquired a lock, and the lock would never be released.
  */
-final class ObservedFuture<T> extends CompletableFuture<T> {
+final class ObservedFuture<T> extends CallFuture<T> {
     private final CompletableFuture<T> work;
     private final ObservedCall call;
 
     ObservedFuture(CompletableFuture<T> work, ObservedCall call) {
+        super(work instanceof CallFuture<T> own ? own.work() : new Work(() -> {}, () -> work.cancel(true)));
         this.work = work;
         this.call = call;
-        Futures.whenDone(work, this::finish);
+        Futures.whenDone(work, this::end);
     }
 
-    private void finish(T value, @Nullable Throwable failure) {
+    private void end(T value, @Nullable Throwable failure) {
         call.end(value, failure);
-        if (failure == null) {
-            super.complete(value);
-        } else {
-            super.completeExceptionally(failure);
-        }
+        finish(value, failure);
     }
 
     /**
      * A future has to be done after an attempt to end it, also if another thread was first and is still in an observer.
      */
     private boolean ended(boolean wasFirst) {
-        Futures.whenDone(work, this::finish);
+        Futures.whenDone(work, this::end);
         return wasFirst;
     }
 
@@ -54,11 +50,6 @@ final class ObservedFuture<T> extends CompletableFuture<T> {
     }
 
     @Override
-    public CompletableFuture<T> completeAsync(Supplier<? extends T> value, Executor executor) {
-        return CallFuture.completeAsync(this, value, executor);
-    }
-
-    @Override
     public void obtrudeValue(T value) {
         work.obtrudeValue(value);
         super.obtrudeValue(value);
@@ -68,10 +59,5 @@ final class ObservedFuture<T> extends CompletableFuture<T> {
     public void obtrudeException(Throwable failure) {
         work.obtrudeException(failure);
         super.obtrudeException(failure);
-    }
-
-    @Override
-    public <U> CompletableFuture<U> newIncompleteFuture() {
-        return work.newIncompleteFuture();
     }
 }

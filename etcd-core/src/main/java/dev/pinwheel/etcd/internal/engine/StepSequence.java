@@ -1,6 +1,7 @@
 package dev.pinwheel.etcd.internal.engine;
 
 import dev.pinwheel.etcd.EtcdException;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
@@ -21,6 +22,7 @@ final class StepSequence<T> {
     private final CallOptions options;
     private final CallFuture<T> result = new CallFuture<>(this::beforeCancel, () -> this.running.cancel(true));
     private volatile CompletableFuture<?> running = result;
+    private volatile boolean isGivenUp;
 
     private StepSequence(CallOptions options) {
         this.options = options;
@@ -50,15 +52,19 @@ final class StepSequence<T> {
     }
 
     private <A> CompletableFuture<A> start(Steps<A> step) {
+        if (isGivenUp) {
+            return CompletableFuture.failedFuture(new CancellationException());
+        }
         CompletableFuture<A> started = step.start(options);
         running = started;
-        if (result.isDone()) {
-            started.cancel(true); // The sequence was cancelled between two steps.
+        if (isGivenUp) {
+            started.cancel(true); // The sequence has ended early while the step began.
         }
         return started;
     }
 
     private void beforeCancel() {
+        isGivenUp = true;
         if (running instanceof CallFuture<?> call) {
             call.beforeCancel();
         }

@@ -1,4 +1,4 @@
-package dev.pinwheel.etcd.internal.engine;
+package dev.pinwheel.etcd.internal.callback;
 
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -18,11 +18,11 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /** The threads that run a client's callbacks (E13). */
-class CallbackThreadsTest {
+class ThreadPoolTest {
     private static final int MOST = 64;
 
     private final Queue<Thread> started = new ConcurrentLinkedQueue<>();
-    private final CallbackThreads callbacks = new CallbackThreads(this::newThread);
+    private final ThreadPool callbacks = new ThreadPool(MOST, this::newThread);
     private final CountDownLatch end = new CountDownLatch(1);
 
     private Thread newThread(Runnable task) {
@@ -125,18 +125,20 @@ class CallbackThreadsTest {
     void taskWhileAnotherThreadFailsToStart_runsOnTheIdleOne() {
         CountDownLatch isReleased = new CountDownLatch(1);
         CountDownLatch last = new CountDownLatch(1);
-        AtomicReference<CallbackThreads> tested = new AtomicReference<>();
-        CallbackThreads few = new CallbackThreads(task -> started.isEmpty()
-                ? newThread(task)
-                : new Thread(task) {
-                    @Override
-                    public synchronized void start() {
-                        isReleased.countDown();
-                        await().until(() -> started.element().getState() == State.TIMED_WAITING);
-                        requireNonNull(tested.get()).execute(last::countDown);
-                        throw new OutOfMemoryError("unable to create native thread");
-                    }
-                });
+        AtomicReference<ThreadPool> tested = new AtomicReference<>();
+        ThreadPool few = new ThreadPool(
+                MOST,
+                task -> started.isEmpty()
+                        ? newThread(task)
+                        : new Thread(task) {
+                            @Override
+                            public synchronized void start() {
+                                isReleased.countDown();
+                                await().until(() -> started.element().getState() == State.TIMED_WAITING);
+                                requireNonNull(tested.get()).execute(last::countDown);
+                                throw new OutOfMemoryError("unable to create native thread");
+                            }
+                        });
         tested.set(few);
         CountDownLatch begun = new CountDownLatch(1);
         few.execute(() -> {
@@ -151,7 +153,7 @@ class CallbackThreadsTest {
 
     @Test
     void processWithoutThreads_runsTheTaskOnTheCaller() {
-        CallbackThreads none = new CallbackThreads(task -> new Thread(task) {
+        ThreadPool none = new ThreadPool(MOST, task -> new Thread(task) {
             @Override
             public synchronized void start() {
                 throw new OutOfMemoryError("unable to create native thread");

@@ -1,0 +1,97 @@
+package dev.pinwheel.etcd.internal.callback;
+
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs the callbacks of one client and completes its futures, on the application's executor or on threads of its own
+ * (E13). It refuses no task: {@link SpareThreads} run those that the executor does not. Thread-safe.
+ */
+public final class Callbacks implements Executor, AutoCloseable {
+    private static final int MOST_THREADS = 64;
+
+    @SuppressWarnings("ThreadLocalUsage") // Each client has its own tasks.
+    private final ThreadLocal<@Nullable Task> current = new ThreadLocal<>();
+
+    private final ThreadPool own;
+    private final Executor executor;
+    private final SpareThreads spare;
+
+    /** Has no thread until there is a task. */
+    public Callbacks(Optional<Executor> given, ThreadFactory threads) {
+        this.own = new ThreadPool(MOST_THREADS, threads);
+        this.executor = given.orElse(own);
+        this.spare =
+                new SpareThreads(threads, () -> executor instanceof ExecutorService service && service.isShutdown());
+    }
+
+    /** Runs a callback. It waits for the executor as long as that takes, unless the executor is shut down. */
+    @Override
+    public void execute(Runnable callback) {
+        submit(callback, null);
+    }
+
+    /** Returns the executor for the futures of an operation that the current thread starts. */
+    public Completions newOperation() {
+        return new Completions(this);
+    }
+
+    void submit(Runnable action, @Nullable Completions operation) {
+        Task task = new Task(action, operation, current);
+        try {
+            if (runsOnCallerIfFull()) {
+                executeElsewhere(task);
+            } else {
+                executor.execute(task);
+            }
+        } catch (Throwable refused) {
+            if (task.hasBegun()) {
+                throw refused; // The task itself has thrown, on this thread.
+            }
+            spare.takeRefused(task, refused);
+            return;
+        }
+        boolean canBeLost = operation != null || executor instanceof ExecutorService;
+        if (canBeLost && !task.hasBegun()) {
+            spare.watch(task);
+        }
+    }
+
+    private boolean runsOnCallerIfFull() {
+        return executor instanceof ThreadPoolExecutor pool
+                && pool.getRejectedExecutionHandler() instanceof ThreadPoolExecutor.CallerRunsPolicy;
+    }
+
+    /** This thread may be the timer or belong to the transport, so a callback must not block it. */
+    private void executeElsewhere(Task task) {
+        AtomicReference<@Nullable Thread> submitting = new AtomicReference<>(Thread.currentThread());
+        executor.execute(() -> {
+            if (Thread.currentThread().equals(submitting.get())) {
+                spare.take(task);
+            } else {
+                task.run();
+            }
+        });
+        submitting.set(null);
+    }
+
+    /** Returns the task that the current thread runs. */
+    @Nullable
+    Task current() {
+        return current.get();
+    }
+
+    /**
+     * Ends the client's own threads after their tasks. Later tasks still run: futures end when the client is closed.
+     */
+    @Override
+    public void close() {
+        own.close();
+        spare.close();
+    }
+}

@@ -1,0 +1,180 @@
+package dev.pinwheel.etcd.internal.callback;
+
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs the tasks that the executor for callbacks does not get to, so that futures end whatever the callbacks do (E13).
+ * Thread-safe.
+ *
+ * <p>A larger pool alone would not help: the stages of a future run on the thread that completes it, and can block that
+ * one, too. So futures that somebody waits for have threads apart from the others. A blocked callback gets one of them
+ * at a time, so their number does not grow with the number of tasks in the queue.
+ */
+final class SpareThreads implements AutoCloseable {
+    /** How often to look at the waiting tasks, and so about how long a blocked callback waits for its future. */
+    private static final long INTERVAL = Duration.ofMillis(10).toNanos();
+
+    private static final long OVERDUE = Duration.ofSeconds(1).toNanos();
+    private static final int MOST_FOR_OTHERS = 64;
+    private static final int MOST_FOR_AWAITED = 512;
+
+    private final ThreadPool monitor;
+    private final ThreadPool forAwaited;
+    private final ThreadPool forOthers;
+    private final BooleanSupplier isExecutorShutDown;
+    private final Queue<Watched> watched = new ConcurrentLinkedQueue<>();
+    private final Set<Task> helped = ConcurrentHashMap.newKeySet();
+    private final AtomicBoolean isMonitoring = new AtomicBoolean();
+    private final AtomicBoolean hasWarned = new AtomicBoolean();
+    private volatile boolean isClosed;
+
+    /** Only the monitor's thread uses the flag. */
+    private static final class Watched {
+        final Task task;
+        boolean isWithOthers;
+
+        Watched(Task task) {
+            this.task = task;
+        }
+    }
+
+    SpareThreads(ThreadFactory threads, BooleanSupplier isExecutorShutDown) {
+        this.monitor = new ThreadPool(1, threads);
+        this.forAwaited = new ThreadPool(MOST_FOR_AWAITED, threads);
+        this.forOthers = new ThreadPool(MOST_FOR_OTHERS, threads);
+        this.isExecutorShutDown = isExecutorShutDown;
+    }
+
+    /** Runs a task for which the executor has thrown. */
+    void takeRefused(Task task, Throwable refusal) {
+        warn("the callbackExecutor refuses tasks", refusal);
+        take(task);
+    }
+
+    /** Runs a task that the executor does not have. */
+    void take(Task task) {
+        forOthers.execute(task);
+        if (task.operation() != null) {
+            watch(task); // These threads can all be blocked, too.
+        }
+    }
+
+    /** Runs a task that the executor has, if it does not begin in time. */
+    void watch(Task task) {
+        watched.add(new Watched(task));
+        if (!isMonitoring.get() && isMonitoring.compareAndSet(false, true)) {
+            startMonitor();
+        }
+    }
+
+    /** Not on the timer: that ends with the client, before its last futures do. */
+    private void startMonitor() {
+        Thread caller = Thread.currentThread();
+        monitor.execute(() -> {
+            if (Thread.currentThread().equals(caller)) {
+                isMonitoring.set(false); // The process can start no thread, and this one must not sleep.
+            } else {
+                checkAfterInterval();
+            }
+        });
+    }
+
+    private void checkAfterInterval() {
+        LockSupport.parkNanos(this, INTERVAL);
+        try {
+            check();
+        } finally {
+            if (!watched.isEmpty() || isNeededAgain()) {
+                monitor.execute(this::checkAfterInterval);
+            }
+        }
+    }
+
+    private boolean isNeededAgain() {
+        isMonitoring.set(false);
+        return !watched.isEmpty() && isMonitoring.compareAndSet(false, true);
+    }
+
+    private void check() {
+        long now = System.nanoTime();
+        Map<Task, List<Task>> byWaiter = new HashMap<>();
+        watched.removeIf(one -> {
+            Completions operation = one.task.operation();
+            long age = one.task.ageInNanos(now);
+            if (one.task.hasBegun()) {
+                return true;
+            } else if (operation == null) {
+                return age >= OVERDUE && endsWatchOfCallback(one.task);
+            }
+            Task waiter = operation.waiter();
+            if (age >= INTERVAL && waiter != null && waiter.isBlocked() && !helped.contains(waiter)) {
+                byWaiter.computeIfAbsent(waiter, first -> new ArrayList<>()).add(one.task);
+            }
+            return age >= OVERDUE && endsWatchOfFuture(one, operation);
+        });
+        byWaiter.forEach(this::help);
+    }
+
+    /** A callback stays with a busy executor, because the application may rely on its threads. */
+    private boolean endsWatchOfCallback(Task task) {
+        if (!isExecutorShutDown.getAsBoolean()) {
+            return isClosed;
+        }
+        warn("the callbackExecutor was shut down", null);
+        forOthers.execute(task);
+        return true;
+    }
+
+    private boolean endsWatchOfFuture(Watched one, Completions operation) {
+        warn("a result has waited for a second, because the threads for callbacks are busy or gone", null);
+        if (operation.isAwaited()) {
+            forAwaited.execute(one.task);
+            return true;
+        }
+        if (!one.isWithOthers) {
+            forOthers.execute(one.task);
+            one.isWithOthers = true;
+        }
+        return false; // Somebody may still begin to wait for it.
+    }
+
+    private void help(Task waiter, List<Task> tasks) {
+        helped.add(waiter);
+        forAwaited.execute(() -> {
+            try {
+                tasks.forEach(Task::run);
+            } finally {
+                helped.remove(waiter);
+            }
+        });
+    }
+
+    private void warn(String reason, @Nullable Throwable cause) {
+        if (!isClosed && !hasWarned.get() && hasWarned.compareAndSet(false, true)) {
+            System.getLogger("dev.pinwheel.etcd")
+                    .log(Level.WARNING, reason + "; spare threads of the client step in. This is logged once", cause);
+        }
+    }
+
+    @Override
+    public void close() {
+        isClosed = true;
+        monitor.close();
+        forAwaited.close();
+        forOthers.close();
+    }
+}

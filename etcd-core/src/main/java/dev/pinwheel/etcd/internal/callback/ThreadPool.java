@@ -1,0 +1,209 @@
+package dev.pinwheel.etcd.internal.callback;
+
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs tasks on a limited number of threads. A task waits only while all of them are busy. Thread-safe.
+ *
+ * <p>Most callbacks are short, and waking a thread costs more than they do. So one thread is woken at a time: if it
+ * takes a task and leaves others, it wakes the next one first. The thread that became idle last is woken first, so that
+ * the others can end. The executors of the JDK that queue tasks wake a thread for each, and all in turn.
+ */
+final class ThreadPool implements Executor, AutoCloseable {
+    private static final Duration LONGEST_IDLE = Duration.ofSeconds(5);
+
+    private final int most;
+    private final ThreadFactory factory;
+    private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
+
+    /** Whether a thread was woken that has not looked for a task yet. */
+    private final AtomicBoolean isWaking = new AtomicBoolean();
+
+    // The lock guards the fields below. No task runs while it is held.
+    private final ReentrantLock lock = new ReentrantLock();
+    private final Deque<Worker> idle = new ArrayDeque<>();
+    private int count;
+    private volatile boolean isClosed;
+
+    /** Has no thread until there is a task. */
+    ThreadPool(int most, ThreadFactory factory) {
+        this.most = most;
+        this.factory = factory;
+    }
+
+    /** Runs a task soon, also after {@link #close}: the last futures of a client complete when it is closed. */
+    @Override
+    public void execute(Runnable task) {
+        tasks.add(task);
+        wakeNext();
+    }
+
+    private void wakeNext() {
+        if (isWaking.get() || !isWaking.compareAndSet(false, true)) {
+            return; // The thread that was woken sees the task.
+        }
+        Worker next = nextWorker();
+        if (next == null) {
+            noneWoken(); // All are busy, and look for tasks afterwards.
+        } else {
+            next.wake();
+        }
+    }
+
+    /** No thread was woken. One that became idle meanwhile has relied on it, and so left tasks in the queue. */
+    private void noneWoken() {
+        isWaking.set(false);
+        if (!tasks.isEmpty() && isAnyIdle()) {
+            wakeNext();
+        }
+    }
+
+    private boolean isAnyIdle() {
+        lock.lock();
+        try {
+            return !idle.isEmpty();
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private @Nullable Worker nextWorker() {
+        lock.lock();
+        try {
+            Worker next = idle.pollLast();
+            if (next != null) {
+                next.isIdle = false;
+            } else if (count < most) {
+                count++;
+                next = new Worker();
+            }
+            return next;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private void run(Runnable task) {
+        try {
+            task.run();
+        } catch (Throwable thrown) {
+            Thread thread = Thread.currentThread();
+            thread.getUncaughtExceptionHandler().uncaughtException(thread, thrown);
+        }
+    }
+
+    /** Ends the idle threads now, and the others after their tasks. */
+    @Override
+    public void close() {
+        isClosed = true;
+        lock.lock();
+        try {
+            idle.forEach(worker -> LockSupport.unpark(worker.thread));
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** One thread. */
+    private final class Worker implements Runnable {
+        private final Thread thread = factory.newThread(this);
+        private volatile boolean isIdle; // Written under the lock.
+
+        void wake() {
+            if (thread.getState() != Thread.State.NEW) {
+                LockSupport.unpark(thread);
+                return;
+            }
+            try {
+                thread.start();
+            } catch (OutOfMemoryError tooManyThreads) {
+                notStarted();
+            }
+        }
+
+        /** If the client has no other thread, its tasks run on this one: better here than never. */
+        private void notStarted() {
+            boolean isLast = leave();
+            noneWoken();
+            for (Runnable task = isLast ? tasks.poll() : null; task != null; task = tasks.poll()) {
+                ThreadPool.this.run(task);
+            }
+        }
+
+        @Override
+        public void run() {
+            do {
+                isWaking.set(false);
+                for (Runnable task = tasks.poll(); task != null; task = tasks.poll()) {
+                    if (!tasks.isEmpty()) {
+                        wakeNext();
+                    }
+                    ThreadPool.this.run(task);
+                    Thread.interrupted(); // Concerns only the callback that has left it behind.
+                }
+            } while (isWokenAgain());
+        }
+
+        private boolean isWokenAgain() {
+            becomeIdle();
+            if (!tasks.isEmpty()) {
+                wakeNext(); // The task came when no thread was idle.
+            }
+            long since = System.nanoTime();
+            while (isIdle) {
+                long left = isClosed ? 0 : LONGEST_IDLE.toNanos() - (System.nanoTime() - since);
+                if (left > 0) {
+                    LockSupport.parkNanos(this, left);
+                } else if (stopsWaiting()) {
+                    return false;
+                }
+            }
+            return true;
+        }
+
+        private void becomeIdle() {
+            lock.lock();
+            try {
+                isIdle = true;
+                idle.addLast(this);
+            } finally {
+                lock.unlock();
+            }
+        }
+
+        /** Returns false if the thread was woken in the meantime. */
+        private boolean stopsWaiting() {
+            lock.lock();
+            try {
+                boolean wasIdle = idle.remove(this);
+                if (wasIdle) {
+                    leave();
+                }
+                return wasIdle;
+            } finally {
+                lock.unlock();
+            }
+        }
+
+        /** Returns whether no other thread is left. */
+        private boolean leave() {
+            lock.lock();
+            try {
+                count--;
+                return count == 0;
+            } finally {
+                lock.unlock();
+            }
+        }
+    }
+}
