@@ -2,9 +2,11 @@ package dev.pinwheel.etcd.transport.jdk;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.pinwheel.etcd.spi.Route;
 import dev.pinwheel.etcd.spi.TransportConfig;
 import dev.pinwheel.etcd.spi.TransportException.Kind;
 import dev.pinwheel.etcd.spi.support.Timeouts;
+import dev.pinwheel.etcd.transport.jdk.Output.End;
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
@@ -30,6 +32,7 @@ final class Connection {
     private static final int INPUT = 64 * 1024;
 
     private final URI server;
+    private final Route route;
     private final TransportConfig config;
     private final ConnectionPool pool;
     private final Map<Integer, Stream> streams = new ConcurrentHashMap<>();
@@ -39,13 +42,15 @@ final class Connection {
     final ReadingTurn turn;
     private volatile @Nullable Selector selector;
     private volatile @Nullable Wire wire;
+    private volatile @Nullable IOException goAway;
     private volatile boolean isLeaving;
     private volatile boolean isEnded;
     private final AtomicInteger news = new AtomicInteger(); // How many batches of frames a listener has heard of.
     private ByteBuffer input = ByteBuffer.allocate(0); // Only for the thread that reads.
 
-    Connection(URI server, TransportConfig config, ConnectionPool pool) {
+    Connection(URI server, Route route, TransportConfig config, ConnectionPool pool) {
         this.server = server;
+        this.route = route;
         this.config = config;
         this.pool = pool;
         output = new Output(Connector.isTls(server), streams, this::awaitWritable);
@@ -87,16 +92,13 @@ final class Connection {
 
     /** The response has arrived. */
     void complete(Stream stream) {
-        if (remove(stream) && !output.endRequest(stream)) {
-            output.reset(stream);
-        }
+        remove(stream, End.RESPONSE);
     }
 
-    /** The listener wants no response. Returns whether the server may have received the whole request. */
-    boolean cancel(Stream stream) {
-        boolean wasSent = output.endRequest(stream);
-        if (remove(stream)) {
-            if (!output.reset(stream)) {
+    /** The listener wants no response. */
+    void cancel(Stream stream) {
+        if (remove(stream, End.CANCELLATION)) {
+            if (output.isUnread()) {
                 fail(new IOException("the server does not read its requests"));
             }
             output.flush();
@@ -104,18 +106,28 @@ final class Connection {
                 wakeUp(); // The own thread may wait for a response, without a timeout.
             }
         }
-        return wasSent || stream.request.hasOpenBody();
     }
 
-    void fail(Stream stream, Kind kind, Throwable cause) {
-        boolean wasSent = output.endRequest(stream);
-        if (remove(stream)) {
-            stream.fail(kind, wasSent || stream.request.hasOpenBody(), cause);
+    void fail(Stream stream, Failure failure) {
+        if (remove(stream, End.FAILURE)) {
+            stream.fail(failure, stream.maybeSent());
         }
     }
 
-    private boolean remove(Stream stream) {
-        if (!streams.remove(stream.body.stream, stream)) {
+    /** The server has announced that it processes no stream above an id. */
+    void goAway(int lastStream, IOException reason) {
+        goAway = reason;
+        leave();
+        Failure failure = new Failure(Kind.CONNECTION_LOST, reason, true);
+        streams.forEach((id, stream) -> {
+            if (id > lastStream && remove(stream, End.FAILURE)) {
+                stream.fail(failure, stream.hasHead()); // A response shows that the id is wrong.
+            }
+        });
+    }
+
+    private boolean remove(Stream stream, End end) {
+        if (!output.remove(stream, end)) {
             return false;
         }
         turn.ended(stream);
@@ -141,7 +153,7 @@ final class Connection {
     private void connect(Selector opened) throws IOException {
         long started = System.nanoTime();
         input = ByteBuffer.allocateDirect(INPUT);
-        Wire connected = new Connector(server, config, opened, () -> isEnded).connect();
+        Wire connected = new Connector(server, route.address(), config, opened, () -> isEnded).connect();
         wire = connected;
         connected.channel().register(opened, SelectionKey.OP_READ);
         output.begin(connected);
@@ -171,7 +183,10 @@ final class Connection {
             long idle = (System.nanoTime() - usedAt) / 1_000_000;
             if (!streams.isEmpty() || seen != news.get()) {
                 usedAt = System.nanoTime();
-            } else if ((isLeaving || (idleTimeout > 0 && idle >= idleTimeout)) && output.closeIfIdle()) {
+                idle = 0;
+            }
+            boolean isDue = isLeaving || pool.isRetired() || (idleTimeout > 0 && idle >= idleTimeout);
+            if (isDue && output.closeIfIdle()) {
                 fail(new EOFException("the connection was idle"));
                 return;
             }
@@ -263,17 +278,21 @@ final class Connection {
     // The end.
 
     /** Takes no more requests, and ends with the last open stream. */
-    void leave() {
+    private void leave() {
         isLeaving = true;
         output.close();
         pool.left(this);
+    }
+
+    boolean isEnded() {
+        return isEnded;
     }
 
     void close() {
         fail(new IOException("the transport was closed"));
     }
 
-    private void fail(Throwable failure) {
+    private void fail(Throwable cause) {
         isLeaving = true;
         isEnded = true;
         output.close();
@@ -281,9 +300,9 @@ final class Connection {
         closeSocket();
         wakeUp();
         turn.wakeOwnThread(); // It closes the selector, and only then the system closes the socket.
-        Kind kind = Connector.kindOf(failure, isConnected);
-        streams.values().forEach(stream -> fail(stream, kind, failure));
-        pool.ended(this, kind, failure);
+        Failure failure = new Failure(Connector.kindOf(cause, isConnected), cause, goAway != null);
+        streams.values().forEach(stream -> fail(stream, failure));
+        pool.ended(this, failure);
     }
 
     private void closeSocket() {

@@ -1,5 +1,6 @@
 package dev.pinwheel.etcd.transport.jdk;
 
+import dev.pinwheel.etcd.spi.Route;
 import dev.pinwheel.etcd.spi.TransportConfig;
 import dev.pinwheel.etcd.spi.TransportException.Kind;
 import java.net.URI;
@@ -9,15 +10,18 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The connections to one server. Usually there is one, which carries all exchanges. Others follow if it takes no more.
- * Thread-safe.
+ * The connections of one {@link Destination}. Usually there is one, which carries all exchanges. Others follow if it
+ * takes no more. Thread-safe.
  */
 final class ConnectionPool {
     private final URI server;
+    private final Route route;
     private final TransportConfig config;
+    private final Consumer<ConnectionPool> whenDiscarded;
     private final ReentrantLock lock = new ReentrantLock();
 
     // Guarded by the lock.
@@ -26,23 +30,56 @@ final class ConnectionPool {
     private @Nullable Connection connecting;
     private long connectingSince;
     private boolean isClosed;
+    private boolean isDiscarded;
 
     private volatile @Nullable Connection latest;
     private volatile boolean hasWaiting;
+    private volatile boolean isRetired;
 
-    ConnectionPool(URI server, TransportConfig config) {
+    /**
+     * Creates a pool.
+     *
+     * @param whenDiscarded called when neither a connection nor a request is left. The pool then takes no more requests
+     */
+    ConnectionPool(URI server, Route route, TransportConfig config, Consumer<ConnectionPool> whenDiscarded) {
         this.server = server;
+        this.route = route;
         this.config = config;
+        this.whenDiscarded = whenDiscarded;
     }
 
-    /** Sends a request as soon as a connection takes it. */
-    void submit(Stream stream) {
+    /** Sends a request as soon as a connection takes it. Returns false if the pool was discarded. */
+    boolean submit(Stream stream) {
         Connection open = latest;
         if (open != null && !hasWaiting && open.open(stream)) {
             open.flush();
-            return;
+            return true;
         }
-        change(() -> waiting.put(stream, System.nanoTime()));
+        boolean[] isTaken = new boolean[1];
+        change(() -> {
+            isTaken[0] = !isDiscarded;
+            if (isTaken[0]) {
+                waiting.put(stream, System.nanoTime());
+            }
+        });
+        return isTaken[0];
+    }
+
+    /** Lets each connection close as soon as it is idle, because there is a newer generation. */
+    void retire() {
+        List<Connection> open;
+        lock.lock();
+        try {
+            isRetired = true;
+            open = List.copyOf(connected);
+        } finally {
+            lock.unlock();
+        }
+        open.forEach(Connection::wakeUp);
+    }
+
+    boolean isRetired() {
+        return isRetired;
     }
 
     /** Sends a part of an open request, or keeps it until the request is sent. */
@@ -96,7 +133,7 @@ final class ConnectionPool {
     }
 
     /** A connection has ended. If it was never made, fails the exchanges that have waited for it from its start. */
-    void ended(Connection connection, Kind kind, Throwable failure) {
+    void ended(Connection connection, Failure failure) {
         List<Stream> failed = new ArrayList<>();
         change(() -> {
             connected.remove(connection);
@@ -111,7 +148,7 @@ final class ConnectionPool {
                 failed.forEach(waiting::remove);
             }
         });
-        failed.forEach(stream -> stream.fail(kind, false, failure));
+        failed.forEach(stream -> stream.fail(failure, false));
     }
 
     void close() {
@@ -131,6 +168,7 @@ final class ConnectionPool {
         List<Connection> changed = new ArrayList<>();
         Connection started = null;
         Connection givenUp = null;
+        boolean isEmpty;
         lock.lock();
         try {
             change.run();
@@ -146,12 +184,17 @@ final class ConnectionPool {
                 givenUp = connecting;
                 connecting = null;
             } else if (hasWaiting && connecting == null && !isClosed && hasRoom()) {
-                started = new Connection(server, config, this);
+                started = new Connection(server, route, config, this);
                 connecting = started;
                 connectingSince = System.nanoTime();
             }
+            isEmpty = !hasWaiting && connected.isEmpty() && !isClosed;
+            isDiscarded |= isEmpty;
         } finally {
             lock.unlock();
+        }
+        if (isEmpty) {
+            whenDiscarded.accept(this);
         }
         changed.forEach(Connection::flush);
         if (givenUp != null) {
@@ -181,7 +224,8 @@ final class ConnectionPool {
         try {
             connection.start();
         } catch (RuntimeException | OutOfMemoryError noThread) {
-            ended(connection, Kind.CAPACITY, new IllegalStateException("no thread for a connection", noThread));
+            Exception cause = new IllegalStateException("no thread for a connection", noThread);
+            ended(connection, new Failure(Kind.CAPACITY, cause));
         }
     }
 }

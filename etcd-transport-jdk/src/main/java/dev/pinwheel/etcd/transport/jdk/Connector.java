@@ -5,6 +5,7 @@ import dev.pinwheel.etcd.spi.TransportConfig;
 import dev.pinwheel.etcd.spi.TransportException.Kind;
 import dev.pinwheel.etcd.spi.support.CertificateNames;
 import dev.pinwheel.etcd.spi.support.HttpUris;
+import dev.pinwheel.etcd.spi.support.ServerNames;
 import dev.pinwheel.etcd.spi.support.TransportFailures;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -18,6 +19,7 @@ import java.nio.channels.Selector;
 import java.nio.channels.SocketChannel;
 import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
@@ -25,8 +27,8 @@ import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLParameters;
 
 /**
- * Connects to a server: looks up its name, tries its addresses one after the other, and runs the TLS handshake. All of
- * it happens on one thread, which a wake-up of the selector interrupts.
+ * Connects to a server: looks up its name unless the address is given, tries its addresses one after the other, and
+ * runs the TLS handshake. All of it happens on one thread, which a wake-up of the selector interrupts.
  */
 final class Connector {
     private static final String HTTP2 = "h2";
@@ -40,6 +42,7 @@ final class Connector {
     }
 
     private final URI server;
+    private final Optional<InetAddress> address;
     private final TransportConfig config;
     private final Selector selector;
     private final BooleanSupplier isGivenUp;
@@ -50,8 +53,14 @@ final class Connector {
      *
      * @param isGivenUp asked before and after each wait
      */
-    Connector(URI server, TransportConfig config, Selector selector, BooleanSupplier isGivenUp) {
+    Connector(
+            URI server,
+            Optional<InetAddress> address,
+            TransportConfig config,
+            Selector selector,
+            BooleanSupplier isGivenUp) {
         this.server = server;
+        this.address = address;
         this.config = config;
         this.selector = selector;
         this.isGivenUp = isGivenUp;
@@ -67,7 +76,9 @@ final class Connector {
         boolean isTls = isTls(server);
         int given = HttpUris.port(server);
         int port = given >= 0 ? given : isTls ? 443 : 80;
-        SocketChannel channel = connect(InetAddress.getAllByName(hostOf(server)), port);
+        InetAddress[] addresses =
+                address.isPresent() ? new InetAddress[] {address.get()} : InetAddress.getAllByName(hostOf(server));
+        SocketChannel channel = connect(addresses, port);
         try {
             channel.setOption(StandardSocketOptions.TCP_NODELAY, true);
             return isTls ? secure(channel, port) : new PlainWire(channel);
@@ -129,11 +140,13 @@ final class Connector {
 
     private Wire secure(SocketChannel channel, int port) throws IOException {
         boolean verifiesHost = config.tls().map(TlsConfig::verifyHostname).orElse(true);
+        String name = config.serverName().orElse(hostOf(server));
         try {
-            SSLEngine engine = context().createSSLEngine(hostOf(server), port);
+            SSLEngine engine = context().createSSLEngine(name, port);
             engine.setUseClientMode(true);
             SSLParameters parameters = engine.getSSLParameters();
             parameters.setApplicationProtocols(new String[] {HTTP2});
+            parameters.setServerNames(ServerNames.indication(name));
             engine.setSSLParameters(parameters);
             TlsWire wire = new TlsWire(channel, engine);
             long deadline = System.nanoTime() + left().toNanos();
@@ -142,7 +155,7 @@ final class Connector {
                 throw new SSLException("the server does not offer HTTP/2 on this port");
             }
             if (verifiesHost) {
-                CertificateNames.verify(hostOf(server), engine.getSession());
+                CertificateNames.verify(name, engine.getSession());
             }
             return wire;
         } catch (SocketTimeoutException | ClosedChannelException late) {

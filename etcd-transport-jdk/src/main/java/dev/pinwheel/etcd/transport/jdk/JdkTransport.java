@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import dev.pinwheel.etcd.spi.Headers;
 import dev.pinwheel.etcd.spi.HttpRequest;
 import dev.pinwheel.etcd.spi.ResponseListener;
+import dev.pinwheel.etcd.spi.Route;
 import dev.pinwheel.etcd.spi.Transport;
 import dev.pinwheel.etcd.spi.TransportConfig;
 import dev.pinwheel.etcd.spi.support.ExchangeThread;
@@ -13,23 +14,25 @@ import dev.pinwheel.etcd.spi.support.OpenExchanges;
 import dev.pinwheel.etcd.spi.support.SerialExchange;
 import dev.pinwheel.etcd.spi.support.TransportFailures;
 import java.net.URI;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /** Sends each request over a connection to its server. */
 final class JdkTransport implements Transport {
-    private final TransportConfig config;
     private final OpenExchanges exchanges = new OpenExchanges();
-    private final Map<String, ConnectionPool> pools = new ConcurrentHashMap<>(); // By scheme and authority.
-    private volatile boolean isClosed;
-    private volatile @Nullable Route lastRoute;
+    private final ConnectionPools pools;
+    private volatile @Nullable Checked last;
 
-    private record Route(URI uri, Headers headers, ConnectionPool pool) {}
+    /** The parts of a request that can be sent, and its pool. */
+    private record Checked(URI uri, Headers headers, Route route, ConnectionPool pool) {
+
+        boolean matches(HttpRequest request) {
+            return uri.equals(request.uri()) && headers.equals(request.headers()) && route.equals(request.route());
+        }
+    }
 
     JdkTransport(TransportConfig config) {
-        this.config = config;
+        pools = new ConnectionPools(config);
     }
 
     @Override
@@ -60,9 +63,10 @@ final class JdkTransport implements Transport {
     private @Nullable Stream send(
             HttpRequest request, SerialExchange exchange, Executor signals, @Nullable Thread reader) {
         try {
-            ConnectionPool pool = route(request).pool();
-            Stream stream = new Stream(request, exchange, signals, reader, pool);
-            pool.submit(stream);
+            Stream stream = new Stream(request, exchange, signals, reader, poolFor(request));
+            while (!stream.submit()) {
+                stream = new Stream(request, exchange, signals, reader, lookUp(request));
+            }
             exchange.attach(stream);
             return stream;
         } catch (RuntimeException refused) {
@@ -72,36 +76,27 @@ final class JdkTransport implements Transport {
     }
 
     /** Checks a request and finds its pool, unless it differs from the last one only in its body. */
-    private Route route(HttpRequest request) {
-        Route route = lastRoute;
-        if (route == null
-                || !route.uri().equals(request.uri())
-                || !route.headers().equals(request.headers())) {
-            HttpUris.requireHttp(request.uri());
-            HeaderEncoder.requireSendable(request);
-            route = new Route(request.uri(), request.headers(), poolFor(request.uri()));
-            lastRoute = route;
-        }
-        return route;
+    private ConnectionPool poolFor(HttpRequest request) {
+        Checked checked = last;
+        return checked != null && checked.matches(request) ? checked.pool() : lookUp(request);
     }
 
-    private ConnectionPool poolFor(URI uri) {
-        String server = (Connector.isTls(uri) ? "https://" : "http://") + uri.getRawAuthority();
-        ConnectionPool known = pools.get(server);
-        if (known != null) {
-            return known;
-        }
-        ConnectionPool added = pools.computeIfAbsent(server, unknown -> new ConnectionPool(uri, config));
-        if (isClosed) { // Then close() may have missed it.
-            added.close();
-        }
-        return added;
+    private ConnectionPool lookUp(HttpRequest request) {
+        HttpUris.requireHttp(request.uri());
+        HeaderEncoder.requireSendable(request);
+        ConnectionPool pool = pools.poolFor(request);
+        last = new Checked(request.uri(), request.headers(), request.route(), pool);
+        return pool;
+    }
+
+    /** Returns how many destinations the transport keeps anything for. */
+    int destinations() {
+        return pools.size();
     }
 
     @Override
     public void close() {
-        isClosed = true;
         exchanges.close();
-        pools.values().forEach(ConnectionPool::close);
+        pools.close();
     }
 }

@@ -23,7 +23,7 @@ public final class JdkTransportFactory implements TransportFactory {
 
     @Override
     public Set<Capability> capabilities() {
-        return Set.of(Capability.CALLER_RUNS, Capability.GRPC);
+        return Set.of(Capability.CALLER_RUNS, Capability.GRPC, Capability.ROUTES, Capability.SERVER_NAME);
     }
 
     @Override

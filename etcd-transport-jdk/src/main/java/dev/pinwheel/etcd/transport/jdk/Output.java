@@ -92,7 +92,7 @@ final class Output {
         headers.encode(request, pending);
         pending.endBlock(frame, id);
         if (isEmpty) {
-            stream.body.end();
+            stream.body.sentWithHeaders();
         } else {
             bodies.send(stream.body, pending);
         }
@@ -116,20 +116,33 @@ final class Output {
         flush();
     }
 
-    /** Drops what is left of a request. Returns whether the server has been sent all of it. */
-    synchronized boolean endRequest(Stream stream) {
-        boolean wasSent = stream.body.isEnded();
-        if (stream.body.hasUnsent()) {
-            bodies.forget(stream.body);
-        }
-        stream.body.end();
-        return wasSent;
+    /** What ends a stream. */
+    enum End {
+        RESPONSE,
+        CANCELLATION,
+        FAILURE
     }
 
-    /** Tells the server that a stream has ended. Returns false if the server has stopped reading. */
-    synchronized boolean reset(Stream stream) {
-        pending.frame(Frames.RST_STREAM, stream.body.stream, Frames.CANCEL);
-        return pending.size() <= MAX_UNREAD;
+    /**
+     * Ends a stream, drops what is left of its request, and resets it if the server still counts it as open. That is
+     * one step, so that no request takes the stream's place before the reset.
+     *
+     * @return false if the stream had ended already
+     */
+    synchronized boolean remove(Stream stream, End end) {
+        if (!streams.remove(stream.body.stream, stream)) {
+            return false;
+        }
+        bodies.drop(stream.body);
+        if (end == End.CANCELLATION || (end == End.RESPONSE && !stream.body.isSent())) {
+            pending.frame(Frames.RST_STREAM, stream.body.stream, Frames.CANCEL);
+        }
+        return true;
+    }
+
+    /** Returns whether so much waits that the server must have stopped reading. */
+    synchronized boolean isUnread() {
+        return pending.size() > MAX_UNREAD;
     }
 
     /** Lets the server send more bytes, on a stream or, with 0, on the whole connection. */

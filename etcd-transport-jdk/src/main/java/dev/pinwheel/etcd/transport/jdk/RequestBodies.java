@@ -24,9 +24,12 @@ final class RequestBodies {
         }
     }
 
-    /** Drops a body that waits for the windows. */
-    void forget(RequestBody body) {
-        blocked.remove(body);
+    /** Drops what is left of a body. */
+    void drop(RequestBody body) {
+        if (body.hasUnsent()) {
+            blocked.remove(body);
+        }
+        body.drop();
     }
 
     void sendBlocked(FrameBuffer out) {

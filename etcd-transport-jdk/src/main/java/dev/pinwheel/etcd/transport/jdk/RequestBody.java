@@ -17,7 +17,8 @@ final class RequestBody {
     }
 
     private final Deque<Part> unsent = new ArrayDeque<>(2);
-    private boolean isEnded;
+    private boolean isSent;
+    private boolean isDropped;
 
     /** The stream of the request. */
     int stream;
@@ -27,19 +28,24 @@ final class RequestBody {
 
     /** Adds a part, which leaves with {@link #send}. */
     void add(byte[] bytes, boolean isLast) {
-        if (!isEnded) {
+        if (!isSent && !isDropped) {
             unsent.add(new Part(bytes, isLast));
         }
     }
 
-    /** Returns whether the last part has left, or the stream has ended. */
-    boolean isEnded() {
-        return isEnded;
+    /** Returns whether the last part has left. */
+    boolean isSent() {
+        return isSent;
     }
 
-    /** Forgets what has not been sent. */
-    void end() {
-        isEnded = true;
+    /** Notes that the headers were the whole request. */
+    void sentWithHeaders() {
+        isSent = true;
+    }
+
+    /** Forgets what has not been sent, and all later parts. */
+    void drop() {
+        isDropped = true;
         unsent.clear();
     }
 
@@ -55,7 +61,7 @@ final class RequestBody {
      */
     long send(long connectionWindow, FrameBuffer out) {
         long total = 0;
-        while (!unsent.isEmpty()) {
+        while (!unsent.isEmpty() && !isSent) {
             Part part = unsent.element();
             int left = part.bytes.length - part.sent;
             long allowed = Math.min(connectionWindow - total, window);
@@ -64,8 +70,8 @@ final class RequestBody {
                 break;
             }
             boolean isWhole = length == left;
-            isEnded = isWhole && part.isLast;
-            out.frame(Frames.DATA, isEnded ? Frames.END_STREAM : 0, stream, part.bytes, part.sent, length);
+            isSent = isWhole && part.isLast;
+            out.frame(Frames.DATA, isSent ? Frames.END_STREAM : 0, stream, part.bytes, part.sent, length);
             part.sent += length;
             window -= length;
             total += length;
@@ -73,7 +79,7 @@ final class RequestBody {
                 unsent.remove();
             }
         }
-        if (isEnded) {
+        if (isSent) {
             unsent.clear(); // Nothing comes after the last part.
         }
         return total;

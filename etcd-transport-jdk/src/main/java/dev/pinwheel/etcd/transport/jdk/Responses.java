@@ -87,7 +87,8 @@ final class Responses implements FrameReader.Handler {
         Stream stream = streams.get(id);
         if (stream != null) {
             Kind kind = code == Frames.REFUSED_STREAM && !stream.hasHead() ? Kind.UNPROCESSED : Kind.CONNECTION_LOST;
-            connection.fail(stream, kind, new IOException("the server has reset the stream with code " + code));
+            connection.fail(
+                    stream, new Failure(kind, new IOException("the server has reset the stream with code " + code)));
         }
     }
 
@@ -109,13 +110,7 @@ final class Responses implements FrameReader.Handler {
 
     @Override
     public void goAway(int lastStream, int code) {
-        connection.leave();
-        for (Map.Entry<Integer, Stream> open : streams.entrySet()) {
-            if (open.getKey() > lastStream) {
-                IOException reason = new IOException("the server takes no more requests; its reason is " + code);
-                connection.fail(open.getValue(), Kind.UNPROCESSED, reason);
-            }
-        }
+        connection.goAway(lastStream, new IOException("the server takes no more requests; its reason is " + code));
     }
 
     @Override

@@ -4,9 +4,7 @@ import dev.pinwheel.etcd.spi.Headers;
 import dev.pinwheel.etcd.spi.HttpRequest;
 import dev.pinwheel.etcd.spi.ResponseHead;
 import dev.pinwheel.etcd.spi.TransportException;
-import dev.pinwheel.etcd.spi.TransportException.Kind;
 import dev.pinwheel.etcd.spi.support.SerialExchange;
-import dev.pinwheel.etcd.spi.support.TransportFailures;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -63,6 +61,11 @@ final class Stream implements SerialExchange.Stack {
         this.signals = signals;
         this.reader = reader;
         this.pool = pool;
+    }
+
+    /** Hands the request to its pool. Returns false if the pool was discarded. */
+    boolean submit() {
+        return pool.submit(this);
     }
 
     /** Returns the connection that carries the exchange; null as long as it waits for one. */
@@ -185,8 +188,13 @@ final class Stream implements SerialExchange.Stack {
     }
 
     /** Ends the exchange with a failure. */
-    void fail(Kind kind, boolean maybeSent, Throwable cause) {
-        exchange.fail(TransportFailures.failed(request.uri(), kind, maybeSent, cause));
+    void fail(Failure failure, boolean maybeSent) {
+        exchange.fail(failure.of(request.uri(), maybeSent));
+    }
+
+    /** Returns whether a server may act on the request. Call this after {@link Output#remove}. */
+    boolean maybeSent() {
+        return body.isSent() || request.hasOpenBody();
     }
 
     // What the client asks for.
@@ -196,7 +204,8 @@ final class Stream implements SerialExchange.Stack {
         boolean maybeSent = !pool.withdraw(this);
         Connection on = connection;
         if (maybeSent && on != null) {
-            maybeSent = on.cancel(this);
+            on.cancel(this);
+            maybeSent = maybeSent();
         }
         exchange.fail(new TransportException(
                 reason.kind(), !maybeSent, String.valueOf(reason.getMessage()), reason.getCause()));

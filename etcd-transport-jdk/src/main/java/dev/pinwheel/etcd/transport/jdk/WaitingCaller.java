@@ -36,6 +36,10 @@ final class WaitingCaller implements ExchangeThread.Waiting {
     }
 
     private boolean mayRead(Connection connection) {
+        if (connection.isEnded()) { // The response is complete, and waits for demand.
+            stopReading();
+            return false;
+        }
         if (reading == null) {
             return connection.turn.take();
         }

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
 import dev.pinwheel.etcd.spi.Http2;
 import dev.pinwheel.etcd.spi.HttpRequest;
+import dev.pinwheel.etcd.spi.Route;
 import dev.pinwheel.etcd.spi.TransportConfig;
 import dev.pinwheel.etcd.spi.support.OpenExchanges;
 import dev.pinwheel.etcd.spi.support.SerialExchange;
@@ -18,7 +19,7 @@ class WaitingCallerTest {
 
     private final TransportConfig config =
             TransportConfig.builder().http2(Http2.PRIOR_KNOWLEDGE).build();
-    private final ConnectionPool pool = new ConnectionPool(SERVER, config);
+    private final ConnectionPool pool = new ConnectionPool(SERVER, Route.DEFAULT, config, empty -> {});
 
     private Stream stream(WaitingCaller caller, boolean canRead) {
         HttpRequest request = HttpRequest.builder("POST", SERVER).build();
@@ -31,7 +32,7 @@ class WaitingCallerTest {
     @Test
     void wokenBeforeItStopsReading_doesNotWait() {
         assertTimeoutPreemptively(Duration.ofSeconds(5), () -> {
-            Connection connection = new Connection(SERVER, config, pool); // Never started.
+            Connection connection = new Connection(SERVER, Route.DEFAULT, config, pool); // Never started.
             connection.turn.giveBack();
             WaitingCaller caller = new WaitingCaller();
             Stream own = stream(caller, true);

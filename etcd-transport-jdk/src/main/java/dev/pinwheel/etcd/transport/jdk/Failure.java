@@ -1,0 +1,32 @@
+package dev.pinwheel.etcd.transport.jdk;
+
+import dev.pinwheel.etcd.spi.TransportException;
+import dev.pinwheel.etcd.spi.TransportException.Kind;
+import dev.pinwheel.etcd.spi.support.TransportFailures;
+import java.net.URI;
+
+/**
+ * Why a stream or a connection has ended early.
+ *
+ * @param followsGoAway whether the server has announced the end of the connection
+ */
+record Failure(Kind kind, Throwable cause, boolean followsGoAway) {
+
+    Failure(Kind kind, Throwable cause) {
+        this(kind, cause, false);
+    }
+
+    /**
+     * Returns what this means for one request.
+     *
+     * @param maybeSent whether the server may have accepted the request
+     */
+    TransportException of(URI asked, boolean maybeSent) {
+        if (followsGoAway && !maybeSent) {
+            return TransportFailures.afterGoAway(asked, cause);
+        }
+        return kind == Kind.UNPROCESSED
+                ? TransportFailures.refused(asked, maybeSent, cause)
+                : TransportFailures.failed(asked, kind, maybeSent, cause);
+    }
+}

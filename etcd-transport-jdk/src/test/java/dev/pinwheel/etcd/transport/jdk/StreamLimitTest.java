@@ -1,0 +1,56 @@
+package dev.pinwheel.etcd.transport.jdk;
+
+import static dev.pinwheel.etcd.transport.jdk.Scripted.config;
+import static dev.pinwheel.etcd.transport.jdk.Scripted.post;
+import static dev.pinwheel.etcd.transport.jdk.Scripted.start;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pinwheel.etcd.embedded.wire.http2.Frame;
+import dev.pinwheel.etcd.spi.Transport;
+import dev.pinwheel.etcd.tck.fixture.RecordingListener;
+import dev.pinwheel.etcd.tck.server.Http2Peer;
+import dev.pinwheel.etcd.tck.server.RawServer;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The client keeps the server's limit of concurrent streams. */
+class StreamLimitTest {
+
+    /** The stream ends with a cancellation, or with a response while its request is still open. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void reset_leavesBeforeNextRequest(boolean isCancelled) throws Exception {
+        List<String> seen = new CopyOnWriteArrayList<>();
+        CountDownLatch isWaiting = new CountDownLatch(1);
+        try (RawServer server = RawServer.plain(Http2Peer.speaking(1, peer -> {
+                    peer.head(peer.awaitRequest(), 0);
+                    isWaiting.await();
+                    if (!isCancelled) {
+                        peer.data(1, Http2Peer.END_STREAM, "");
+                    }
+                    while (seen.size() < 2) {
+                        Frame frame = peer.next();
+                        if (frame.type() == Frame.RST_STREAM || frame.type() == Frame.HEADERS) {
+                            seen.add((frame.type() == Frame.HEADERS ? "request " : "reset ") + frame.stream());
+                        }
+                    }
+                    peer.emptyResponse(3);
+                    peer.stall();
+                }));
+                Transport transport =
+                        new JdkTransport(config().maxConnectionsPerEndpoint(1).build())) {
+            RecordingListener first = start(transport, post(server).openBody());
+            first.awaitHead();
+            RecordingListener second = start(transport, post(server));
+            isWaiting.countDown();
+            if (isCancelled) {
+                first.cancel();
+            }
+            second.awaitBody("");
+            assertThat(seen).containsExactly("reset 1", "request 3");
+        }
+    }
+}
