@@ -17,6 +17,10 @@ public abstract sealed class ContextException extends EtcdException
         super(message, outcome, null);
     }
 
+    ContextException(String message, Outcome outcome, Throwable cause) {
+        super(message, outcome, cause);
+    }
+
     ContextException(String message, CompletableFuture<Boolean> wasApplied) {
         super(message, wasApplied);
     }
