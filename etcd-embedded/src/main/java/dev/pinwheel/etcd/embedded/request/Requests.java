@@ -31,8 +31,7 @@ public final class Requests {
 
     /** Matches the requests with one method, such as {@code PUT}. */
     public static Requests method(String method) {
-        Objects.requireNonNull(method, "method");
-        return ANY.and("method " + method, request -> request.method().equals(method));
+        return ANY.withMethod(method);
     }
 
     /**
@@ -53,6 +52,12 @@ public final class Requests {
      */
     public static Requests pathBelow(String path) {
         return ANY.withPathBelow(path);
+    }
+
+    /** Also requires a method, see {@link #method}. */
+    public Requests withMethod(String method) {
+        Objects.requireNonNull(method, "method");
+        return and("method " + method, request -> request.method().equals(method));
     }
 
     /** Also requires a path, see {@link #path}. */

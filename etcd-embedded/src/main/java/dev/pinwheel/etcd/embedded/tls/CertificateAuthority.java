@@ -27,7 +27,7 @@ import javax.net.ssl.X509TrustManager;
  *
  * <p>Immutable and thread-safe. Methods throw an {@link IllegalStateException} if the JDK lacks a necessary module.
  */
-public final class CertificateAuthority {
+public final class CertificateAuthority implements OldServerTlsSource {
     private static final int NAME_BITS = 64;
 
     private final Issuer issuer;
@@ -101,11 +101,13 @@ public final class CertificateAuthority {
      * Creates a server configuration with a new certificate for this machine, see {@link CertificateSpec#server()}.
      * Clients need no certificate.
      */
+    @Override
     public ServerTls serverTls() {
         return new ServerTls(serverContext(issue(CertificateSpec.server())), ServerTls.ClientAuth.NONE);
     }
 
     /** Creates a server configuration like {@link #serverTls()}, but clients need a certificate of this authority. */
+    @Override
     public ServerTls mutualTls() {
         return new ServerTls(serverContext(issue(CertificateSpec.server())), ServerTls.ClientAuth.REQUIRED);
     }

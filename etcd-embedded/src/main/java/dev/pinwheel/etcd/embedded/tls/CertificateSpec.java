@@ -79,6 +79,11 @@ public final class CertificateSpec {
         return new CertificateSpec(purpose, commonName, hosts, DAY.multipliedBy(-2), DAY.negated());
     }
 
+    /** Returns a copy that is valid from tomorrow. */
+    public CertificateSpec notYetValid() {
+        return new CertificateSpec(purpose, commonName, hosts, DAY, YEAR);
+    }
+
     /** Returns a copy with the host only in the common name, which clients must not accept. */
     public CertificateSpec withoutAlternativeNames() {
         return new CertificateSpec(purpose, commonName, List.of(), validFrom, validUntil);

@@ -10,7 +10,9 @@ import org.jspecify.annotations.Nullable;
  *
  * @param context with the server's key and the trusted certificates
  */
-public record ServerTls(SSLContext context, ClientAuth clientAuth) {
+@SuppressWarnings({"deprecation", "SameNameButDifferent"}) // Programs of the first versions use the interface.
+public record ServerTls(SSLContext context, ClientAuth clientAuth)
+        implements dev.pinwheel.etcd.embedded.server.ServerTls {
     /** Whether clients need a certificate. */
     public enum ClientAuth {
         /** Clients need no certificate. */
