@@ -20,6 +20,7 @@ final class CurrentApi {
     private static final Pattern MODULE_FACT =
             Pattern.compile("(?m)(?<=^|^    )(module|exports|requires( static)? transitive) [\\w.]+(?=;| \\{)");
     private static final Pattern AUTOMATIC_MODULE = Pattern.compile("(?<=<Automatic-Module-Name>)[^<]+");
+    private static final Pattern CLASSIFIER = Pattern.compile("(?<=<shadedClassifierName>)[^<]+");
     private static final Pattern BUILT_MODULE = Pattern.compile("(?<=build_once )\\S+");
     private static final Pattern OPTION = Pattern.compile("(?<![\\w-])--[a-z][a-z-]*");
     private static final Pattern OPTION_IN_JAVA = Pattern.compile("(?<=\")--[a-z-]+(?=\")");
@@ -44,7 +45,9 @@ final class CurrentApi {
         Path descriptor = sources.resolve("module-info.java");
         List<String> facts =
                 Files.exists(descriptor) ? matches(MODULE_FACT, read(descriptor)) : automaticModule(pom, sources);
-        add("artifact " + String.join(":", matches(COORDINATE, pom).subList(0, 2)), facts.stream());
+        add(
+                "artifact " + String.join(":", matches(COORDINATE, pom).subList(0, 2)),
+                Stream.concat(facts.stream(), matches(CLASSIFIER, pom).stream().map(name -> "classifier " + name)));
         for (String fact : facts) {
             if (fact.startsWith("exports ")) {
                 addPackage(sources, fact.substring("exports ".length()));

@@ -13,7 +13,7 @@ class PublicApiTest {
     private static final Path RELEASED = Path.of("src/test/resources/released/api.txt");
     private static final Path CURRENT = Path.of("target/api.txt");
 
-    /** A release records its API: copy {@link #CURRENT} to {@link #RELEASED}. */
+    /** A release records its API from {@link #CURRENT}. */
     @Test
     void publicApi_hasAllThatReleasedProgramsUse() throws IOException {
         PublicApi current = CurrentApi.collect();
@@ -94,7 +94,9 @@ class PublicApiTest {
         default void close() {}
 
         sealed interface Result {
-            record Found(String value) implements Extended.Result {
+            sealed interface Group extends Extended.Result {}
+
+            record Found(String value) implements Group {
                 String upperCase() {
                     return value;
                 }

@@ -3,6 +3,8 @@ package dev.pinwheel.etcd.tests.released;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.net.URL;
+import java.net.URLClassLoader;
 import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
@@ -13,22 +15,55 @@ import javax.tools.JavaCompiler;
 import javax.tools.StandardJavaFileManager;
 import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledForJreRange;
+import org.junit.jupiter.api.condition.JRE;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Programs of a released version, with their class files as they were compiled against it. Other tests run these:
- * {@code LaunchTest} and {@code ProgramsTest}.
+ * Programs of released versions. Each jar has their sources, and their class files as they were compiled against that
+ * version. {@code LaunchTest} and {@code ProgramsTest} run those of 0.1.0-SNAPSHOT, which are in {@code programs.jar}.
  */
 class ReleasedProgramsTest {
-    private static final Path PROGRAMS = Path.of("src/test/resources/released/programs.jar");
+    private static final Path RELEASED = Path.of("src/test/resources/released");
 
+    @TempDir
+    private Path dir;
+
+    @ParameterizedTest
+    @ValueSource(strings = {"programs.jar", "programs-0.2.0.jar"})
+    void sources_compile(String jar) throws IOException {
+        assertCompiles(jar);
+    }
+
+    /** The program checks its own results, so that no change of the tests can change what it expects. */
     @Test
-    void sources_compile(@TempDir Path classes) throws IOException {
+    void classFiles_getTheResultsOfTheirVersion() throws Exception {
+        run("programs-0.2.0.jar", "Service", dir.toString());
+    }
+
+    /** The class file is the same for 0.1.0-SNAPSHOT and 0.2.0-SNAPSHOT. Neither has {@code ContextException}. */
+    @Test
+    @EnabledForJreRange(min = JRE.JAVA_21)
+    void exhaustiveSwitchOfExceptions_compilesAndRuns() throws Exception {
+        assertCompiles("programs-java21.jar");
+        run("programs-java21.jar", "Switch");
+    }
+
+    private static void run(String jar, String program, String... arguments) throws Exception {
+        URL[] path = {RELEASED.resolve(jar).toUri().toURL()};
+        try (URLClassLoader loader = new URLClassLoader(path, ReleasedProgramsTest.class.getClassLoader())) {
+            loader.loadClass(program).getMethod("main", String[].class).invoke(null, (Object) arguments);
+        }
+    }
+
+    private void assertCompiles(String name) throws IOException {
         JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
-        try (FileSystem jar = FileSystems.newFileSystem(PROGRAMS);
+        try (FileSystem jar = FileSystems.newFileSystem(RELEASED.resolve(name));
                 Stream<Path> sources = Files.list(jar.getPath("source"));
                 StandardJavaFileManager files = compiler.getStandardFileManager(null, null, null)) {
-            List<String> options = List.of("-proc:none", "-d", classes.toString());
+            List<String> options = List.of("-proc:none", "-d", dir.toString());
 
             boolean hasCompiled = compiler.getTask(
                             null, files, null, options, null, files.getJavaFileObjectsFromPaths(sources.toList()))

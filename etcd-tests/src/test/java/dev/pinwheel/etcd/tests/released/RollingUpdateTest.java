@@ -33,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("real-etcd")
 @Tag("full")
 class RollingUpdateTest {
-    private static final String RELEASED = System.getProperty("released.commit", "dd86beab");
+    private static final String RELEASED = System.getProperty("released.commit", "b7d5b806");
 
     @TempDir
     private Path dir;

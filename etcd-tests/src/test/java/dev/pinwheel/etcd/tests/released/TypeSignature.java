@@ -1,5 +1,6 @@
 package dev.pinwheel.etcd.tests.released;
 
+import dev.pinwheel.etcd.spi.Capability;
 import java.lang.reflect.AnnotatedType;
 import java.lang.reflect.Executable;
 import java.lang.reflect.Field;
@@ -24,6 +25,9 @@ import java.util.stream.Stream;
 final class TypeSignature {
     private static final String ROOT = "dev.pinwheel.etcd.";
     private static final Set<String> OF_OBJECT = Set.of("equals", "hashCode", "toString");
+
+    /** Transports declare a set of these, and nothing has to handle them all. */
+    private static final Set<Class<?>> GROWING_ENUMS = Set.of(Capability.class);
 
     private final Class<?> type;
     private final Map<String, String> facts = new TreeMap<>();
@@ -58,7 +62,7 @@ final class TypeSignature {
             facts.put("permits " + list(subtypes.sorted()), "");
         }
         if (type.isEnum()) {
-            facts.put("constants " + list(Stream.of(type.getEnumConstants()).map(each -> ((Enum<?>) each).name())), "");
+            describeConstants();
         }
         if (type.isRecord()) {
             facts.put(
@@ -70,6 +74,16 @@ final class TypeSignature {
         supertypes(type)
                 .filter(supertype -> isAccessible(erase(supertype).getModifiers()))
                 .forEach(supertype -> facts.put("is a " + supertype, ""));
+    }
+
+    /** A new constant breaks an exhaustive switch, so all are one fact, unless the enum is meant to grow. */
+    private void describeConstants() {
+        Stream<String> constants = Stream.of(type.getEnumConstants()).map(each -> ((Enum<?>) each).name());
+        if (GROWING_ENUMS.contains(type)) {
+            constants.forEach(constant -> facts.put("constant " + constant, ""));
+        } else {
+            facts.put("constants " + list(constants), "");
+        }
     }
 
     /** Returns the types that make a switch exhaustive. A sealed, abstract type between them adds no case. */
