@@ -29,6 +29,11 @@ final class Batches implements Iterator<Txn> {
         return !batch.isEmpty() || puts.hasNext();
     }
 
+    /** Returns whether the last batch had no room for a put. Unlike {@link #hasNext}, this asks no iterator. */
+    boolean hasLeftOver() {
+        return !batch.isEmpty();
+    }
+
     @Override
     public Txn next() {
         while (puts.hasNext()) {

@@ -1,8 +1,6 @@
 package dev.pinwheel.etcd.internal.v3.kv;
 
 import dev.pinwheel.etcd.Bytes;
-import dev.pinwheel.etcd.RefusedException;
-import dev.pinwheel.etcd.RefusedException.Reason;
 import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.v3.kv.Delete;
 import dev.pinwheel.etcd.v3.kv.Get;
@@ -10,7 +8,6 @@ import dev.pinwheel.etcd.v3.kv.KeyRange;
 import dev.pinwheel.etcd.v3.kv.KeyValue;
 import dev.pinwheel.etcd.v3.kv.Kv;
 import dev.pinwheel.etcd.v3.kv.OnceOption;
-import dev.pinwheel.etcd.v3.kv.Operation;
 import dev.pinwheel.etcd.v3.kv.Put;
 import dev.pinwheel.etcd.v3.kv.Scan;
 import dev.pinwheel.etcd.v3.kv.Txn;
@@ -18,7 +15,6 @@ import dev.pinwheel.etcd.v3.lock.Lock;
 import dev.pinwheel.etcd.v3.watch.Mirror;
 import dev.pinwheel.etcd.v3.watch.WatchOptions;
 import dev.pinwheel.etcd.v3.watch.Watcher;
-import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 
@@ -57,24 +53,7 @@ public record BlockingKv(Calls calls, KvView view) implements Kv {
 
     @Override
     public void putAll(Iterable<Put> puts) {
-        calls.observeAction(
-                "KV/PutAll",
-                "put many keys",
-                on -> new Batches(puts).forEachRemaining(batch -> putBatch(on, batch.thenBranch())));
-    }
-
-    /** Divides the batch if the servers accept less than usual. */
-    private void putBatch(Calls on, List<Operation> batch) {
-        try {
-            on.await(view.commit(Txn.when().then(batch.toArray(Operation[]::new))));
-        } catch (RefusedException refused) {
-            if (refused.reason() != Reason.TOO_LARGE || batch.size() == 1) {
-                throw refused;
-            }
-            int middle = batch.size() / 2;
-            putBatch(on, batch.subList(0, middle));
-            putBatch(on, batch.subList(middle, batch.size()));
-        }
+        calls.observeAction("KV/PutAll", "put many keys", on -> new PutAll(on, view, puts).run());
     }
 
     @Override

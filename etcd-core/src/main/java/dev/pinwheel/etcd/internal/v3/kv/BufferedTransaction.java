@@ -122,6 +122,11 @@ final class BufferedTransaction implements Transaction {
         return writes.isEmpty();
     }
 
+    /** Returns whether it has read a key that was missing. That condition can fail, and hold again later. */
+    boolean hasReadMissingKey() {
+        return reads.values().stream().anyMatch(Optional::isEmpty);
+    }
+
     /** Gives the keys with a time to live their leases. */
     void lease(TimedKeys timed) {
         writes.replaceAll((key, put) -> put.map(timed::lease));
@@ -143,12 +148,13 @@ final class BufferedTransaction implements Transaction {
     }
 
     /**
-     * Returns the transaction as a write that can be repeated. Empty if it does not write any key that it has read.
+     * Returns the transaction as a write that can be repeated. Empty if it does not change any key that it has read.
      * Prefers a key that existed, because its revision never comes back.
      */
     Optional<ConditionalWrite> repeatable() {
         return writes.entrySet().stream()
                 .filter(write -> reads.containsKey(write.getKey()))
+                .filter(write -> write.getValue().isPresent() || isExisting(write.getKey()))
                 .min(Comparator.comparing(write -> !isExisting(write.getKey())))
                 .map(write -> new ConditionalWrite(
                         txn(), write.getKey(), reads.getOrDefault(write.getKey(), Optional.empty()), write.getValue()));

@@ -2,7 +2,6 @@ package dev.pinwheel.etcd.internal.v3.kv;
 
 import dev.pinwheel.etcd.Bytes;
 import dev.pinwheel.etcd.ClusterException;
-import dev.pinwheel.etcd.EtcdException;
 import dev.pinwheel.etcd.Outcome;
 import dev.pinwheel.etcd.RefusedException;
 import dev.pinwheel.etcd.internal.engine.ApiCall;
@@ -16,6 +15,7 @@ import dev.pinwheel.etcd.v3.kv.Put;
 import dev.pinwheel.etcd.v3.kv.Txn;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
@@ -28,7 +28,12 @@ import java.util.function.Function;
  */
 record ConditionalWrite(Txn txn, Bytes key, Optional<KeyValue> before, Optional<Put> put) {
 
-    private record Answer(Txn.Result result, boolean isRepeated) {}
+    /**
+     * How the last copy of the transaction has ended.
+     *
+     * @param isRepeated whether an earlier copy was not answered
+     */
+    record Answer(Txn.Result result, boolean isRepeated) {}
 
     static ConditionalWrite putIfAbsent(Put put) {
         if (put.keepsValue()) {
@@ -51,7 +56,7 @@ record ConditionalWrite(Txn txn, Bytes key, Optional<KeyValue> before, Optional<
     }
 
     /** Returns how to apply the transaction. The result says whether it wrote. */
-    Steps<Txn.Result> steps(KvOperations operations) {
+    Steps<Answer> steps(KvOperations operations) {
         ApiCall<Txn.Result> commit = operations.commitRepeatably(txn);
         ApiCall<Answer> answered = new ApiCall<>(commit.request(), (request, response) -> {
             try {
@@ -60,24 +65,23 @@ record ConditionalWrite(Txn txn, Bytes key, Optional<KeyValue> before, Optional<
                 throw response.isRepeated() ? inDoubt("the next one was refused", refused) : refused;
             }
         });
-        return answered.then(answer -> {
-            Steps<Txn.Result> result = Steps.done(answer.result());
-            return answer.result().succeeded() || !answer.isRepeated()
-                    ? result
-                    : firstChange(operations, answer.result().header().revision())
-                            .then(wrote -> result);
-        });
+        return answered.then(answer -> answer.result().succeeded() || !answer.isRepeated()
+                ? Steps.done(answer)
+                : proveNotWritten(operations, answer.result().header().revision())
+                        .map(wrote -> answer));
     }
 
     /**
      * Looks for the first change of the key since it was read, and proves that the transaction did not write, or fails.
      *
-     * @param changed a revision at which it had changed
+     * @param changed the last revision to look at
      */
-    private Steps<Boolean> firstChange(KvOperations operations, long changed) {
+    Steps<Boolean> proveNotWritten(KvOperations operations, long changed) {
         return stateAt(operations, changed, state -> {
             if (before.isPresent()) {
-                return search(operations, before.get(), before.get().modRevision(), changed, state);
+                return isAsRead(state, before.get())
+                        ? Steps.done(false) // The condition of another key has failed.
+                        : search(operations, before.get(), before.get().modRevision(), changed, state);
             }
             return state.isPresent() && state.get().version() > 1
                     ? stateAt(operations, state.get().createRevision(), this::judge)
@@ -97,23 +101,35 @@ record ConditionalWrite(Txn txn, Bytes key, Optional<KeyValue> before, Optional<
         if (state.isPresent() && state.get().createRevision() > read.createRevision()) {
             return search(operations, read, same, state.get().createRevision() - 1, Optional.empty());
         }
-        boolean isFirst = state.isPresent() ? state.get().version() == read.version() + 1 : changed == same + 1;
+        boolean isFirst =
+                changed <= same + 1 || (state.isPresent() && state.get().version() == read.version() + 1);
         if (isFirst) {
             return judge(state);
         }
         long middle = same + (changed - same) / 2;
-        return stateAt(operations, middle, found -> {
-            boolean isSame = found.isPresent() && found.get().modRevision() == read.modRevision();
-            return isSame
-                    ? search(operations, read, middle, changed, state)
-                    : search(operations, read, same, middle, found);
-        });
+        return stateAt(
+                operations,
+                middle,
+                found -> isAsRead(found, read)
+                        ? search(operations, read, middle, changed, state)
+                        : search(operations, read, same, middle, found));
+    }
+
+    private static boolean isAsRead(Optional<KeyValue> state, KeyValue read) {
+        return state.isPresent() && state.get().modRevision() == read.modRevision();
     }
 
     private Steps<Boolean> stateAt(
             KvOperations operations, long revision, Function<Optional<KeyValue>, Steps<Boolean>> then) {
         Get get = Get.range(KeyRange.key(key)).atRevision(revision);
-        return operations.get(get).then(result -> then.apply(result.first()), failure -> {
+        Steps<Get.Result> read = options -> {
+            try {
+                return operations.get(get).start(options);
+            } catch (IllegalStateException closed) { // That would say that nothing was sent.
+                return CompletableFuture.failedFuture(inDoubt("the client was closed", closed));
+            }
+        };
+        return read.then(result -> then.apply(result.first()), failure -> {
             throw inDoubt("the history of " + key + " cannot be read", failure);
         });
     }
@@ -133,7 +149,7 @@ record ConditionalWrite(Txn txn, Bytes key, Optional<KeyValue> before, Optional<
         return entry.valueBytes().equals(put.valueBytes()) && (put.keepsLease() || entry.leaseId() == put.leaseId());
     }
 
-    private ClusterException inDoubt(String why, EtcdException failure) {
+    private ClusterException inDoubt(String why, RuntimeException failure) {
         ClusterException inDoubt = inDoubt(why);
         inDoubt.addSuppressed(failure);
         return inDoubt;
@@ -141,8 +157,7 @@ record ConditionalWrite(Txn txn, Bytes key, Optional<KeyValue> before, Optional<
 
     private ClusterException inDoubt(String why) {
         return new ClusterException(
-                txn + " may have been applied: an attempt was not answered, and " + why + "; read the key before you"
-                        + " repeat the call",
+                txn + " may have been applied: an attempt was not answered, and " + why + "; exactlyOnce() avoids this",
                 List.of(),
                 Outcome.UNKNOWN);
     }

@@ -8,6 +8,7 @@ import dev.pinwheel.etcd.internal.v3.GrpcCalls;
 import dev.pinwheel.etcd.internal.v3.watch.WatchedRange;
 import dev.pinwheel.etcd.internal.v3.wire.KvRequests;
 import dev.pinwheel.etcd.internal.v3.wire.KvResponses;
+import dev.pinwheel.etcd.internal.v3.wire.MergedTxn;
 import dev.pinwheel.etcd.internal.v3.wire.Namespace;
 import dev.pinwheel.etcd.v3.kv.Delete;
 import dev.pinwheel.etcd.v3.kv.Get;
@@ -16,6 +17,7 @@ import dev.pinwheel.etcd.v3.kv.Operation;
 import dev.pinwheel.etcd.v3.kv.OperationResult;
 import dev.pinwheel.etcd.v3.kv.Put;
 import dev.pinwheel.etcd.v3.kv.Txn;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -24,23 +26,25 @@ public final class KvOperations {
     private final Namespace namespace;
     private final KvRequests requests;
     private final KvResponses responses;
-    private final Optional<Guard> guard;
+    private final List<Guard> locks;
 
-    private KvOperations(Namespace namespace, Optional<Guard> guard) {
+    private KvOperations(Namespace namespace, List<Guard> locks) {
         this.namespace = namespace;
         this.requests = new KvRequests(namespace);
         this.responses = new KvResponses(namespace);
-        this.guard = guard;
+        this.locks = locks;
     }
 
     /** Returns the calls of a namespace. */
     public static KvOperations of(String namespace) {
-        return new KvOperations(Namespace.of(namespace), Optional.empty());
+        return new KvOperations(Namespace.of(namespace), List.of());
     }
 
-    /** Returns calls whose writes are applied only while a lock is held (L4). */
+    /** Returns calls whose writes are applied only while this lock is held, too (L4). */
     KvOperations guardedBy(Guard lock) {
-        return new KvOperations(namespace, Optional.of(lock));
+        return new KvOperations(
+                namespace,
+                Stream.concat(locks.stream(), Stream.of(lock)).distinct().toList());
     }
 
     /** Returns the namespace of the keys. */
@@ -48,9 +52,18 @@ public final class KvOperations {
         return namespace;
     }
 
-    /** Returns the lock that must be held for the writes, if there is one. */
-    public Optional<Guard> lock() {
-        return guard;
+    /** Returns the locks that must be held for the writes. */
+    public List<Guard> locks() {
+        return locks;
+    }
+
+    /**
+     * Returns the conditions for a write that begins now.
+     *
+     * @throws dev.pinwheel.etcd.LockLostException if a lock is known to be lost
+     */
+    public LockConditions lockConditions() {
+        return new LockConditions(locks);
     }
 
     /** Returns what a watch of the range needs. */
@@ -67,19 +80,19 @@ public final class KvOperations {
 
     /** Writes a key. */
     public ApiCall<Put.Result> put(Put put) {
-        return guard.isPresent()
-                ? guarded(guard.get(), put, Put.Result.class)
+        return !locks.isEmpty()
+                ? guarded(put, Put.Result.class)
                 : GrpcCalls.of("KV/Put", requests.put(put), CallKind.WRITE, put, responses::put);
     }
 
     ApiCall<Delete.Result> delete(Delete delete) {
-        return guard.isPresent()
-                ? guarded(guard.get(), delete, Delete.Result.class)
+        return !locks.isEmpty()
+                ? guarded(delete, Delete.Result.class)
                 : GrpcCalls.of("KV/DeleteRange", requests.delete(delete), CallKind.WRITE, delete, responses::delete);
     }
 
-    private <R extends OperationResult> ApiCall<R> guarded(Guard lock, Operation write, Class<R> type) {
-        return guarded(lock, Txn.when().then(write), CallKind.WRITE, write)
+    private <R extends OperationResult> ApiCall<R> guarded(Operation write, Class<R> type) {
+        return guarded(List.of(write), CallKind.WRITE, write)
                 .map(result -> type.cast(result.results().get(0)));
     }
 
@@ -98,12 +111,12 @@ public final class KvOperations {
     }
 
     private ApiCall<Txn.Result> commit(Txn txn, CallKind kind) {
-        if (guard.isEmpty()) {
+        if (locks.isEmpty()) {
             return unguarded(txn, kind);
         }
         return txn.conditions().isEmpty()
-                ? guarded(guard.get(), txn, kind, txn)
-                : guarded(guard.get(), Txn.when().then(txn), kind, txn)
+                ? guarded(txn.thenBranch(), kind, txn)
+                : guarded(List.of(txn), kind, txn)
                         .map(result -> (Txn.Result) result.results().get(0));
     }
 
@@ -111,23 +124,32 @@ public final class KvOperations {
         return GrpcCalls.of("KV/Txn", requests.commit(txn), kind, txn, message -> responses.commit(txn, message));
     }
 
-    /** Adds the condition that the lock is held to a transaction without conditions. */
-    private ApiCall<Txn.Result> guarded(Guard lock, Txn txn, CallKind kind, Object subject) {
-        byte[] message = requests.commitWhile(lock.guardKey(), lock.fencingToken(), txn);
-        ApiCall<Txn.Result> commit =
-                GrpcCalls.of("KV/Txn", message, kind, subject, answer -> responses.commit(txn, answer));
+    /** Applies the operations if all locks are held, and none of them otherwise. */
+    private ApiCall<Txn.Result> guarded(List<Operation> operations, CallKind kind, Object subject) {
+        LockConditions held = lockConditions();
+        MergedTxn merged = new MergedTxn(
+                Txn.when(held.conditions()).otherwise(held.reads()),
+                Optional.empty(),
+                Txn.when().then(operations.toArray(Operation[]::new)));
+        ApiCall<MergedTxn.Result> commit = GrpcCalls.of(
+                "KV/Txn", merged.request(namespace), kind, subject, message -> merged.response(namespace, message));
         return new ApiCall<>(commit.request(), (request, response) -> {
-            Txn.Result result = commit.reader().read(request, response);
-            if (!result.succeeded()) {
-                throw lock.lost(response.isRepeated() ? Outcome.UNKNOWN : Outcome.NOT_APPLIED);
+            MergedTxn.Result result = commit.reader().read(request, response);
+            if (!result.own().succeeded()) {
+                throw held.lost(result.own().results(), response.isRepeated() ? Outcome.UNKNOWN : Outcome.NOT_APPLIED);
             }
-            return result;
+            return result.callers();
         });
     }
 
     /** Returns whether a transaction changes nothing, whatever its conditions. */
     static boolean isReadOnly(Txn txn) {
-        return Stream.concat(txn.thenBranch().stream(), txn.otherwiseBranch().stream())
+        return isReadOnly(txn.thenBranch()) && isReadOnly(txn.otherwiseBranch());
+    }
+
+    /** Returns whether a branch of a transaction changes nothing. */
+    public static boolean isReadOnly(List<Operation> branch) {
+        return branch.stream()
                 .allMatch(
                         operation -> operation instanceof Get || (operation instanceof Txn inner && isReadOnly(inner)));
     }

@@ -7,7 +7,6 @@ import dev.pinwheel.etcd.v3.kv.Delete;
 import dev.pinwheel.etcd.v3.kv.Get;
 import dev.pinwheel.etcd.v3.kv.KeyRange;
 import dev.pinwheel.etcd.v3.kv.OnceOption;
-import dev.pinwheel.etcd.v3.kv.Operation;
 import dev.pinwheel.etcd.v3.kv.OperationResult;
 import dev.pinwheel.etcd.v3.kv.Put;
 import dev.pinwheel.etcd.v3.kv.Txn;
@@ -45,44 +44,49 @@ public record KvView(KvServices services, KvOperations operations, boolean isOnc
 
     Steps<Put.Result> put(Put put) {
         services.requireLease(put);
-        if (put.ttl().isPresent()) {
-            TimedKeys timed = new TimedKeys(services.leases());
-            return timed.write(put(timed.lease(put)), written -> true);
+        if (!isOnce && put.ttl().isEmpty()) {
+            return operations.put(put);
         }
-        if (joinsPuts && !put.returnsPrevious()) {
-            return only(services.once().join(operations, put), Put.Result.class);
+        TimedKeys timed = new TimedKeys(services.leases());
+        Put leased = timed.lease(put);
+        if (!isOnce) {
+            return timed.afterGrants(timed.using(operations.put(leased), written -> true));
         }
-        return isOnce ? once(put, Put.Result.class) : operations.put(put);
+        Steps<Txn.Result> write = joinsPuts
+                ? services.once().join(operations, leased, timed.grants())
+                : services.once().commit(operations, Txn.when().then(leased), leased, timed.grants());
+        return only(timed.using(write, written -> true), Put.Result.class);
     }
 
     Steps<Boolean> putIfAbsent(Put put) {
+        if (isOnce) {
+            return tryWrite(ConditionalWrite.putIfAbsent(put));
+        }
         TimedKeys timed = new TimedKeys(services.leases());
-        return timed.write(tryWrite(ConditionalWrite.putIfAbsent(timed.lease(put))), wrote -> wrote);
+        return timed.afterGrants(timed.using(tryWrite(ConditionalWrite.putIfAbsent(timed.lease(put))), wrote -> wrote));
     }
 
     Steps<Delete.Result> delete(Delete delete) {
-        return isOnce ? once(delete, Delete.Result.class) : operations.delete(delete);
+        if (!isOnce) {
+            return operations.delete(delete);
+        }
+        Txn txn = Txn.when().then(delete);
+        return only(services.once().commit(operations, txn, delete, Steps.done(true)), Delete.Result.class);
     }
 
     Steps<Txn.Result> commit(Txn txn) {
         TimedKeys timed = new TimedKeys(services.leases());
         Txn leased = timed.lease(txn);
-        boolean needsGuard = isOnce && !KvOperations.isReadOnly(txn);
-        return timed.commit(
-                leased, needsGuard ? services.once().commit(operations, leased, leased) : operations.commit(leased));
-    }
-
-    Steps<Txn.Result> commit(ConditionalWrite write) {
-        return isOnce ? commit(write.txn()) : write.steps(operations);
+        return isOnce && !KvOperations.isReadOnly(txn)
+                ? timed.using(leased, services.once().commit(operations, leased, leased, timed.grants()))
+                : timed.afterGrants(timed.using(leased, operations.commit(leased)));
     }
 
     /** Writes if the condition holds. The result says whether it did. */
     Steps<Boolean> tryWrite(ConditionalWrite write) {
-        return commit(write).map(Txn.Result::succeeded);
-    }
-
-    private <R extends OperationResult> Steps<R> once(Operation write, Class<R> type) {
-        return only(services.once().commit(operations, Txn.when().then(write), write), type);
+        return isOnce
+                ? commit(write.txn()).map(Txn.Result::succeeded)
+                : write.steps(operations).map(answer -> answer.result().succeeded());
     }
 
     private static <R extends OperationResult> Steps<R> only(Steps<Txn.Result> write, Class<R> type) {

@@ -12,14 +12,15 @@ public interface OnceWrites {
      *
      * @param view has the namespace and the lock
      * @param subject what messages call the transaction, by its {@code toString}
+     * @param grants grants the leases that the transaction needs. The write has its place in the order meanwhile
      * @throws IllegalArgumentException if the transaction has too many operations
      */
-    Steps<Txn.Result> commit(KvOperations view, Txn txn, Object subject);
+    Steps<Txn.Result> commit(KvOperations view, Txn txn, Object subject, Steps<?> grants);
 
     /**
      * Returns how to write a key, together with others if several puts wait.
      *
-     * @param put must not return the previous entry
+     * @param grants see {@link #commit}
      */
-    Steps<Txn.Result> join(KvOperations view, Put put);
+    Steps<Txn.Result> join(KvOperations view, Put put, Steps<?> grants);
 }

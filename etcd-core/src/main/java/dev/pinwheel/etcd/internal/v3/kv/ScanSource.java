@@ -16,7 +16,7 @@ final class ScanSource implements Source {
     private final Calls calls;
     private final KvOperations operations;
     private final Listener<KeyValue> listener;
-    private final SerialExecutor steps = new SerialExecutor(Runnable::run);
+    private final SerialExecutor steps = new SerialExecutor(Runnable::run, this::broken);
 
     // Only the steps use the fields below.
     private Iterator<KeyValue> page = Collections.emptyIterator();
@@ -36,7 +36,7 @@ final class ScanSource implements Source {
     @Override
     public void start() {
         steps.execute(() -> {
-            if (!isBegun) { // A request can come before the start.
+            if (!isBegun && !isEnded) { // A request can come before the start.
                 next.ifPresent(this::read); // So a failure is reported without a request.
             }
         });
@@ -77,14 +77,10 @@ final class ScanSource implements Source {
     private void read(Page.Request request) {
         String name = isBegun ? Page.LATER : Page.FIRST;
         isBegun = true;
-        try {
-            CompletableFuture<Page> started =
-                    calls.observeFuture(name, request.rest(), on -> on.start(request.steps(operations)));
-            reading = Optional.of(started);
-            Futures.whenDone(started, (read, failure) -> steps.execute(() -> pageEnded(read, failure)));
-        } catch (IllegalStateException closed) {
-            fail(closed);
-        }
+        CompletableFuture<Page> started =
+                calls.observeFuture(name, request.rest(), on -> on.start(request.steps(operations)));
+        reading = Optional.of(started);
+        Futures.whenDone(started, (read, failure) -> steps.execute(() -> pageEnded(read, failure)));
     }
 
     private void pageEnded(@Nullable Page read, @Nullable Throwable failure) {
@@ -95,6 +91,16 @@ final class ScanSource implements Source {
             deliver();
         } else if (failure != null && !isEnded) {
             fail(Futures.unchecked(failure));
+        }
+    }
+
+    /** A step has thrown, for example because the client is closed. */
+    private void broken(Throwable cause) {
+        if (isEnded) {
+            Futures.log(cause);
+        } else {
+            fail(Futures.unchecked(cause));
+            reading.ifPresent(read -> read.cancel(true));
         }
     }
 

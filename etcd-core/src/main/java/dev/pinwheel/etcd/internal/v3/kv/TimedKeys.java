@@ -1,11 +1,6 @@
 package dev.pinwheel.etcd.internal.v3.kv;
 
-import dev.pinwheel.etcd.CallCancelledException;
-import dev.pinwheel.etcd.ClusterException;
-import dev.pinwheel.etcd.DeadlineExceededException;
 import dev.pinwheel.etcd.EtcdException;
-import dev.pinwheel.etcd.Outcome;
-import dev.pinwheel.etcd.RefusedException;
 import dev.pinwheel.etcd.internal.engine.Futures;
 import dev.pinwheel.etcd.internal.engine.Steps;
 import dev.pinwheel.etcd.v3.kv.Condition;
@@ -20,17 +15,19 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Gives the keys of one call that have a time to live a lease each. Revokes the leases of those that were not written,
- * or perhaps not: a late write then fails.
+ * Gives the keys of one call that have a time to live a lease each. Revokes only the leases that are proved unused,
+ * because a revocation deletes the key of a write that was applied. The others expire by themselves.
  */
 final class TimedKeys {
     private final KeyLeases leases;
     private final Map<Long, Duration> needed = new LinkedHashMap<>();
+    private final AtomicBoolean isDiscarded = new AtomicBoolean();
 
     TimedKeys(KeyLeases leases) {
         this.leases = leases;
@@ -76,78 +73,68 @@ final class TimedKeys {
         return operation instanceof Txn txn ? lease(txn) : operation;
     }
 
-    /** Returns steps that grant the leases, and then write all keys or none. */
-    <T> Steps<T> write(Steps<T> write, Predicate<T> isWritten) {
-        return withLeases(write, result -> isWritten.test(result) ? needed.keySet() : Set.of());
-    }
-
-    /** Returns steps that grant the leases, and then commit a transaction. */
-    Steps<Txn.Result> commit(Txn leased, Steps<Txn.Result> commit) {
-        return withLeases(commit, result -> written(leased, result));
-    }
-
-    private <T> Steps<T> withLeases(Steps<T> write, Function<T, Set<Long>> written) {
+    /** Returns steps that grant the leases. The write must be sent only after they have succeeded. */
+    Steps<Boolean> grants() {
         if (needed.isEmpty()) {
-            return write;
+            return Steps.done(true);
         }
+        Steps<Boolean> grants = LeaseGrants.all(needed.entrySet().stream()
+                .map(lease -> leases.grant(lease.getKey(), lease.getValue()))
+                .toList());
         return options -> {
-            CompletableFuture<T> result = afterGrants(write).start(options);
-            Futures.whenDone(result, (value, failure) -> {
-                if (failure == null) {
-                    discardExcept(written.apply(value));
-                } else {
-                    discardAfter(failure);
+            CompletableFuture<Boolean> granted = grants.start(options);
+            Futures.whenDone(granted, (done, failure) -> {
+                if (failure != null) {
+                    discardAll();
                 }
             });
-            return result;
+            return granted;
         };
     }
 
-    private <T> Steps<T> afterGrants(Steps<T> write) {
-        Steps<T> steps = write;
-        for (Map.Entry<Long, Duration> lease : needed.entrySet()) {
-            Steps<T> next = steps;
-            steps = leases.grant(lease.getKey(), lease.getValue()).then(granted -> next, failure -> {
-                throw notWritten(failure);
-            });
-        }
-        return steps;
+    /** Returns steps that grant the leases, and then write. */
+    <T> Steps<T> afterGrants(Steps<T> write) {
+        return needed.isEmpty() ? write : grants().then(granted -> write);
     }
 
-    /** Only the lease may exist after a failed grant: the write itself was not sent. */
-    private static EtcdException notWritten(EtcdException failure) {
-        String text = "nothing was written, because a lease was not granted";
-        EtcdException known = failure;
-        if (failure.outcome() == Outcome.UNKNOWN) {
-            if (failure instanceof RefusedException refused) {
-                known = new RefusedException(refused.reason(), text);
-            } else if (failure instanceof ClusterException cluster) {
-                known = new ClusterException(text, cluster.failures(), Outcome.NOT_APPLIED);
-            } else if (failure instanceof DeadlineExceededException) {
-                known = new DeadlineExceededException(text + " within the deadline", Outcome.NOT_APPLIED);
-            } else if (failure instanceof CallCancelledException) {
-                known = new CallCancelledException(text + " before the call was cancelled", Outcome.NOT_APPLIED);
-            }
-        }
-        if (known != failure) {
-            known.addSuppressed(failure);
-        }
-        return known;
+    /** Returns a write of all keys or none, which revokes their leases if it turns out to have written none. */
+    <T> Steps<T> using(Steps<T> write, Predicate<T> mayBeWritten) {
+        return discardingUnused(write, result -> mayBeWritten.test(result) ? needed.keySet() : Set.of());
     }
 
-    /** Keeps the leases of a write that turns out to have been applied. */
-    private void discardAfter(Throwable failure) {
-        CompletableFuture<Boolean> wasApplied =
-                failure instanceof EtcdException known ? known.wasApplied() : CompletableFuture.completedFuture(false);
-        Futures.whenDone(wasApplied, (applied, unknown) -> {
-            if (unknown != null || !applied) {
+    /** Returns the commit of a transaction, which revokes the leases of the branches that were not applied. */
+    Steps<Txn.Result> using(Txn leased, Steps<Txn.Result> commit) {
+        return discardingUnused(commit, result -> written(leased, result));
+    }
+
+    private <T> Steps<T> discardingUnused(Steps<T> write, Function<T, Set<Long>> used) {
+        if (needed.isEmpty()) {
+            return write;
+        }
+        // As a later step, this sees only how the write has ended, and no value that the application gives its future.
+        return write.then(
+                result -> {
+                    discardExcept(used.apply(result));
+                    return Steps.done(result);
+                },
+                failure -> {
+                    discardIfNotApplied(failure);
+                    throw failure;
+                });
+    }
+
+    private void discardIfNotApplied(EtcdException failure) {
+        Futures.onSuccess(failure.wasApplied(), wasApplied -> {
+            if (!wasApplied) {
                 discardAll();
             }
         });
     }
 
     private void discardAll() {
-        needed.keySet().forEach(id -> leases.discard(id, false));
+        if (!isDiscarded.getAndSet(true)) {
+            needed.keySet().forEach(id -> leases.discard(id, false));
+        }
     }
 
     private void discardExcept(Set<Long> used) {

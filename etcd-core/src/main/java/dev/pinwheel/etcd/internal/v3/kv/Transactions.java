@@ -7,19 +7,30 @@ import dev.pinwheel.etcd.RefusedException.Reason;
 import dev.pinwheel.etcd.WatchPosition;
 import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.engine.Deadline;
-import dev.pinwheel.etcd.internal.engine.Steps;
+import dev.pinwheel.etcd.internal.v3.kv.ConditionalWrite.Answer;
 import dev.pinwheel.etcd.v3.kv.Kv.Transacted;
 import dev.pinwheel.etcd.v3.kv.Kv.Transaction;
 import dev.pinwheel.etcd.v3.kv.Txn;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
-/**
- * Runs the work of {@code Kv.transact} until its transaction succeeds.
- *
- * @param calls all runs share their deadline
- */
-record Transactions(Calls calls, KvView view) {
+/** One call of {@code Kv.transact}: runs the work until its transaction succeeds. For one thread. */
+final class Transactions {
+    private final Calls calls;
+    private final KvView view;
+
+    /** The commits of earlier runs that have an unanswered copy, whose conditions may hold again. */
+    private final List<ConditionalWrite> open = new ArrayList<>();
+
+    /** All runs share the deadline of {@code calls}. */
+    Transactions(Calls calls, KvView view) {
+        this.calls = calls;
+        this.view = view;
+    }
+
     <T> Transacted<T> run(Function<Transaction, T> work) {
         try (ConflictPauses pauses = new ConflictPauses(
                 () -> calls.newDeadline().map(Deadline::left), view.services().turns())) {
@@ -49,15 +60,31 @@ record Transactions(Calls calls, KvView view) {
 
     /** Returns the position after the transaction; empty if another client has changed a key that it had read. */
     private Optional<WatchPosition> write(BufferedTransaction transaction) {
+        // If this run has seen what a late copy wrote, it would do the work a second time.
+        long seen = transaction.position().revision();
+        if (seen > 0) {
+            open.forEach(earlier -> calls.await(earlier.proveNotWritten(view.operations(), seen)));
+        }
         if (transaction.isReadOnly()) {
             return Optional.of(transaction.position()); // All reads belong to one revision.
         }
+        Txn.Result result = view.isOnce() || transaction.repeatable().isEmpty()
+                ? calls.await(view.commit(transaction.txn()))
+                : commitRepeatably(transaction);
+        return result.succeeded() ? Optional.of(result.position()) : Optional.empty();
+    }
+
+    private Txn.Result commitRepeatably(BufferedTransaction transaction) {
         TimedKeys timed = new TimedKeys(view.services().leases());
         transaction.lease(timed);
-        Steps<Txn.Result> write =
-                transaction.repeatable().map(view::commit).orElseGet(() -> view.commit(transaction.txn()));
-        Txn.Result result = calls.await(timed.write(write, Txn.Result::succeeded));
-        return result.succeeded() ? Optional.of(result.position()) : Optional.empty();
+        ConditionalWrite write = transaction.repeatable().orElseThrow();
+        Predicate<Answer> isOpen = answer -> answer.isRepeated() && transaction.hasReadMissingKey();
+        Answer answer = calls.await(timed.afterGrants(timed.using(
+                write.steps(view.operations()), isOpen.or(last -> last.result().succeeded()))));
+        if (isOpen.test(answer)) {
+            open.add(write);
+        }
+        return answer.result();
     }
 
     private static DeadlineExceededException explained(DeadlineExceededException late, int conflicts) {

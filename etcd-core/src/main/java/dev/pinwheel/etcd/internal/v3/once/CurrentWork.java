@@ -23,10 +23,6 @@ final class CurrentWork implements Interruptible {
         this.steps = steps;
     }
 
-    boolean isRunning() {
-        return current != null;
-    }
-
     /** Passes on the end of the work, in a step of the write. */
     <T> void follow(CompletableFuture<T> work, Runnable cancelWork, BiConsumer<T, @Nullable Throwable> whenEnded) {
         begin(work, cancelWork);

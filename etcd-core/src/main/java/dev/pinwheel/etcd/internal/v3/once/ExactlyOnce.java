@@ -22,7 +22,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executor;
 
 /** The exactly-once writes of a client. They share guards, and end with the client. Thread-safe. */
 public final class ExactlyOnce implements OnceWrites {
@@ -36,10 +35,7 @@ public final class ExactlyOnce implements OnceWrites {
     private final GuardPool pool = new GuardPool();
     private final JoinedPuts joinedPuts = new JoinedPuts(this);
     private final Set<OnceWrite> running = ConcurrentHashMap.newKeySet();
-
-    /** The writes whose callers have given up before it was known whether they were applied. */
-    private final Set<PendingWrite> unsettled = ConcurrentHashMap.newKeySet();
-
+    private final WriteOrder order = new WriteOrder();
     private volatile boolean isClosed;
 
     /** Sends nothing yet. */
@@ -52,24 +48,25 @@ public final class ExactlyOnce implements OnceWrites {
     }
 
     @Override
-    public Steps<Txn.Result> commit(KvOperations view, Txn txn, Object subject) {
+    public Steps<Txn.Result> commit(KvOperations view, Txn txn, Object subject, Steps<?> grants) {
         DeletedRanges ranges = new DeletedRanges(guards, view.namespace());
         OnceRequests requests = OnceRequests.of(view, ranges.without(txn), subject);
         return new OnceWork(
                 this,
                 subject,
+                grants,
                 options -> newWrite(requests, options.deadline(), options.caller(), options.observed()),
                 result -> ranges.merge(txn, result));
     }
 
     @Override
-    public Steps<Txn.Result> join(KvOperations view, Put put) {
+    public Steps<Txn.Result> join(KvOperations view, Put put, Steps<?> grants) {
         OnceRequests requests = OnceRequests.of(view, Txn.when().then(put), put);
-        return new OnceWork(this, put, options -> new JoinedPut(joinedPuts, requests, put, options), result -> result);
+        return new OnceWork(
+                this, put, grants, options -> new JoinedPut(joinedPuts, requests, put, options), result -> result);
     }
 
     void requireOpen() {
-
         if (isClosed) {
             throw CallExceptions.clientClosed();
         }
@@ -94,11 +91,6 @@ public final class ExactlyOnce implements OnceWrites {
         return calls.engine().timer();
     }
 
-    /** The executor that runs what depends on the futures of users. */
-    Executor callbacks() {
-        return calls.callbacks();
-    }
-
     GuardKeys guards() {
         return guards;
     }
@@ -115,24 +107,8 @@ public final class ExactlyOnce implements OnceWrites {
         running.remove(write);
     }
 
-    /**
-     * Lets later writes wait until a write is settled: it must not overwrite them. Called before its caller learns that
-     * the outcome is unknown.
-     */
-    void givenUp(PendingWrite write) {
-        unsettled.add(write);
-        Futures.whenDone(write.settled(), (known, unknown) -> unsettled.remove(write));
-    }
-
-    /** Runs {@code start} when all writes are settled whose callers have given up. */
-    void whenEarlierAreSettled(Runnable start) {
-        if (unsettled.isEmpty()) {
-            start.run();
-            return;
-        }
-        CompletableFuture<?>[] earlier =
-                unsettled.stream().map(PendingWrite::settled).toArray(CompletableFuture[]::new);
-        Futures.whenDone(CompletableFuture.allOf(earlier), (known, unknown) -> start.run());
+    WriteOrder order() {
+        return order;
     }
 
     /**

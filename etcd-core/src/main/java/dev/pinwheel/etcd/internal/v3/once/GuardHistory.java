@@ -26,28 +26,31 @@ final class GuardHistory implements Source.Listener<WatchEvent> {
 
     private GuardHistory() {}
 
-    /** Starts to look. The future does not fail; cancel it to stop. */
+    /** Starts to look. The future fails only if a step throws; cancel it to stop. */
     static CompletableFuture<Reply> read(Calls calls, Watches watches, String guard, long revision) {
         GuardHistory history = new GuardHistory();
         Get known = Get.key(guard).atRevision(revision);
-        Futures.whenDone(calls.start(OPERATIONS.get(known)), (found, failure) -> {
-            if (failure != null) {
-                history.end(Refusals.is(failure, Reason.COMPACTED) ? Plain.COMPACTED : Plain.UNANSWERED);
-            } else if (found.first()
-                    .filter(entry -> entry.modRevision() == revision)
-                    .isEmpty()) {
-                history.end(Plain.RESTORED);
-            } else {
-                history.watch(calls, watches, guard, revision);
-            }
-        });
+        Futures.whenDone(
+                calls.start(OPERATIONS.get(known)),
+                (found, failure) -> {
+                    if (failure != null) {
+                        history.end(Refusals.is(failure, Reason.COMPACTED) ? Plain.COMPACTED : Plain.UNANSWERED);
+                    } else if (found.first()
+                            .filter(entry -> entry.modRevision() == revision)
+                            .isEmpty()) {
+                        history.end(Plain.RESTORED);
+                    } else {
+                        history.watch(calls, watches, guard, revision);
+                    }
+                },
+                history.answer::completeExceptionally);
         return history.answer;
     }
 
     private void watch(Calls calls, Watches watches, String guard, long revision) {
         Source watch = watches.open(OPERATIONS.watched(KeyRange.key(guard), calls), WatchOptions.after(revision), this);
-        watch.request(1);
         Futures.whenDone(answer, (done, cancelled) -> watch.cancel());
+        watch.request(1);
     }
 
     private void end(Answer found) {

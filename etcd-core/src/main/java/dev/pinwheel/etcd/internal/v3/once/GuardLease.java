@@ -48,7 +48,7 @@ final class GuardLease {
             }
             CompletableFuture<KeptLease> next = new CompletableFuture<>();
             if (current.compareAndSet(now, next)) {
-                Futures.forward(leases.grant(calls, TTL), next);
+                Futures.guard(() -> Futures.forward(leases.grant(calls, TTL), next), next::completeExceptionally);
                 return next;
             }
         }

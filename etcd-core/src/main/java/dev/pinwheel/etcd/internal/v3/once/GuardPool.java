@@ -1,9 +1,12 @@
 package dev.pinwheel.etcd.internal.v3.once;
 
+import dev.pinwheel.etcd.internal.engine.Futures;
+import dev.pinwheel.etcd.internal.stream.SerialExecutor;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.LinkedHashSet;
 import java.util.Optional;
-import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 
@@ -15,10 +18,13 @@ import java.util.function.Consumer;
 final class GuardPool {
     private static final int MOST_WRITES = 256;
 
+    /** A write whose time is up releases its guard at once. With thousands of them, direct calls overflow the stack. */
+    private final SerialExecutor handovers = new SerialExecutor(Runnable::run, Futures::log);
+
     // The lock guards the fields below. Nothing else is called while it is held.
     private final ReentrantLock lock = new ReentrantLock();
     private final Deque<GuardKey> free = new ArrayDeque<>();
-    private final Queue<Consumer<Optional<GuardKey>>> waiting = new ArrayDeque<>();
+    private final Set<Consumer<Optional<GuardKey>>> waiting = new LinkedHashSet<>();
     private int used;
 
     /** Passes a guard to a write as soon as there is one. If it gets none, the write has to make one. */
@@ -38,6 +44,16 @@ final class GuardPool {
         write.accept(guard);
     }
 
+    /** Forgets a write that has ended while it waited. It may still get a guard, which it has to release. */
+    void leave(Consumer<Optional<GuardKey>> write) {
+        lock.lock();
+        try {
+            waiting.remove(write);
+        } finally {
+            lock.unlock();
+        }
+    }
+
     /** Ends a write, and returns its guard unless that was lost. */
     void release(Optional<GuardKey> guard) {
         Consumer<Optional<GuardKey>> next;
@@ -45,16 +61,17 @@ final class GuardPool {
         lock.lock();
         try {
             guard.ifPresent(free::push);
-            next = waiting.poll();
-            if (next == null) {
+            if (waiting.isEmpty()) {
                 used--;
                 return;
             }
+            next = waiting.iterator().next();
+            waiting.remove(next);
             its = pollAlive();
         } finally {
             lock.unlock();
         }
-        next.accept(its);
+        handovers.execute(() -> next.accept(its));
     }
 
     /** Guards disappear with their lease. */

@@ -18,31 +18,37 @@ import java.util.concurrent.CompletableFuture;
 final class JoinedPut implements PendingWrite, PutSelection.Candidate {
 
     /** What the puts of one transaction have in common. */
-    private record Scope(Namespace namespace, Optional<Guard> lock) {}
+    private record Scope(Namespace namespace, List<Guard> locks) {}
 
     private final JoinedPuts queue;
     private final OnceRequests requests;
     private final Put put;
     private final Bytes key;
-    private final Scope scope;
+    private final Object scope;
     private final CallOptions options;
     private final TimeLimits limits;
     private final CompletableFuture<Ending> result = new CompletableFuture<>();
     private final CompletableFuture<Boolean> settled = new CompletableFuture<>();
+
+    // Only the steps of the queue use the fields below.
+    private boolean isReady;
+    private Optional<String> whyGivenUp = Optional.empty();
 
     JoinedPut(JoinedPuts queue, OnceRequests requests, Put put, CallOptions options) {
         this.queue = queue;
         this.requests = requests;
         this.put = put;
         this.key = requests.view().namespace().outside(put.keyBytes());
-        this.scope = new Scope(requests.view().namespace(), requests.view().lock());
+        this.scope = isAlone()
+                ? this
+                : new Scope(requests.view().namespace(), requests.view().locks());
         this.options = options;
         this.limits = TimeLimits.of(options.deadline());
     }
 
     @Override
-    public void start() {
-        queue.add(this);
+    public void start(CompletableFuture<?> granted) {
+        queue.add(this, granted);
     }
 
     @Override
@@ -80,6 +86,28 @@ final class JoinedPut implements PendingWrite, PutSelection.Candidate {
         return limits.isTimeForTheFence();
     }
 
+    @Override
+    public boolean isReady() {
+        return isReady;
+    }
+
+    void markReady() {
+        isReady = true;
+    }
+
+    /** Whether it needs a transaction of its own, because many previous entries could make a response too large. */
+    boolean isAlone() {
+        return put.returnsPrevious();
+    }
+
+    Optional<String> whyGivenUp() {
+        return whyGivenUp;
+    }
+
+    void markGivenUp(String why) {
+        whyGivenUp = whyGivenUp.or(() -> Optional.of(why));
+    }
+
     Optional<Deadline> deadline() {
         return options.deadline();
     }
@@ -114,16 +142,16 @@ final class JoinedPut implements PendingWrite, PutSelection.Candidate {
         });
     }
 
-    /** The caller gives up before the put was sent. */
-    void endUnsent(OnceFailures failures) {
+    /** The put was not applied, and is not sent any more. */
+    void endUnsent(Ending why) {
         settled.complete(false);
-        result.complete(failures.givenUp(false));
+        result.complete(why);
     }
 
     /** The caller gives up while it is not known whether the put was applied. */
     void endOpen(OnceFailures failures, ExactlyOnce client) {
-        client.givenUp(this);
-        result.complete(failures.unsettled(settled, client.callbacks()));
+        client.order().givenUp(this);
+        result.complete(failures.unsettled(settled, client.calls()));
     }
 
     /** Returns the text for messages. */

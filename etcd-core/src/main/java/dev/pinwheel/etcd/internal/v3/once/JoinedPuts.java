@@ -18,6 +18,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 
 /**
  * Sends puts in shared transactions. While three of them are under way, further puts wait. Then the next transaction
@@ -31,14 +33,14 @@ final class JoinedPuts {
     private static final int MOST_TRANSACTIONS = 3;
 
     private final ExactlyOnce client;
-    private final SerialExecutor steps = new SerialExecutor(Runnable::run);
+    private final SerialExecutor steps = new SerialExecutor(Runnable::run, this::broken);
 
     // Only the steps use the fields below.
     private final Set<JoinedPut> waiting = new LinkedHashSet<>();
     private final Queue<JoinedPut> toSendAlone = new ArrayDeque<>();
     private final Map<JoinedPut, Transaction> sent = new HashMap<>();
     private final Set<Bytes> busyKeys = new HashSet<>(); // Of the puts that are sent, or have to be sent again.
-    private int underWay;
+    private final Set<OnceWrite> underWay = new HashSet<>(); // Except those of puts that are never joined.
     private boolean isClosed;
 
     private record Transaction(OnceWrite write, List<JoinedPut> puts) {
@@ -53,20 +55,30 @@ final class JoinedPuts {
         this.client = client;
     }
 
-    void add(JoinedPut put) {
+    /** Gives a put its place at once, so that later puts of its key also wait while its lease is being granted. */
+    void add(JoinedPut put, CompletableFuture<?> granted) {
         steps.execute(() -> {
             if (isClosed) {
-                put.endUnsent(failures(put, CLOSED));
+                endUnsent(put, CLOSED);
             } else if (!put.result().isDone()) { // Otherwise, its caller has given up already.
                 waiting.add(put);
-                sendNext();
             }
         });
+        Futures.whenDone(
+                granted,
+                (done, failure) -> steps.execute(() -> {
+                    if (failure == null) {
+                        put.markReady();
+                    } else {
+                        endUnsent(put, failures(put).notGranted(failure));
+                    }
+                    sendNext();
+                }));
     }
 
     private void sendNext() {
-        while (underWay < MOST_TRANSACTIONS) {
-            JoinedPut alone = toSendAlone.poll();
+        while (underWay.size() < MOST_TRANSACTIONS) {
+            JoinedPut alone = toSendAlone.peek();
             List<JoinedPut> puts = alone == null ? PutSelection.next(waiting, busyKeys) : List.of(alone);
             if (puts.isEmpty()) {
                 return;
@@ -82,14 +94,17 @@ final class JoinedPuts {
         puts.forEach(put -> observed.addAll(put.observed()));
         OnceWrite write = client.newWrite(first.requestsFor(puts), firstDeadline(puts), caller, observed);
         Transaction transaction = new Transaction(write, puts);
-        underWay++;
+        if (!first.isAlone()) {
+            underWay.add(write);
+        }
+        toSendAlone.remove(first);
         for (JoinedPut put : puts) {
             waiting.remove(put);
             busyKeys.add(put.key());
             sent.put(put, transaction);
         }
         Futures.onSuccess(write.result(), ending -> steps.execute(() -> ended(transaction, ending)));
-        write.start();
+        write.start(CompletableFuture.completedFuture(true));
     }
 
     /** A transaction has to be settled in time for the first of its callers. */
@@ -98,18 +113,21 @@ final class JoinedPuts {
     }
 
     private void ended(Transaction transaction, Ending ending) {
-        underWay--;
+        underWay.remove(transaction.write());
         List<JoinedPut> puts = transaction.puts();
         boolean isSentAgain = puts.size() > 1 && transaction.isNotApplied();
         for (int i = 0; i < puts.size(); i++) {
             JoinedPut put = puts.get(i);
-            sent.remove(put);
-            if (isSentAgain && !put.result().isDone()) {
-                toSendAlone.add(put);
-            } else {
+            if (!isSentAgain) {
                 busyKeys.remove(put.key());
                 put.ended(transaction.write(), ending, i);
+            } else if (put.whyGivenUp().isPresent()) {
+                busyKeys.remove(put.key());
+                put.endUnsent(failures(put).cancelled(put.whyGivenUp().get()).givenUp(true));
+            } else {
+                toSendAlone.add(put);
             }
+            sent.remove(put);
         }
         if (isClosed) {
             endWaiting();
@@ -120,6 +138,7 @@ final class JoinedPuts {
     /** The caller of a put does not wait any longer. The others of its transaction do. */
     void giveUp(JoinedPut put, String why) {
         steps.execute(() -> {
+            put.markGivenUp(why);
             Transaction transaction = sent.get(put);
             if (transaction == null) {
                 endUnsent(put, why);
@@ -134,17 +153,35 @@ final class JoinedPuts {
     }
 
     private void endUnsent(JoinedPut put, String why) {
+        endUnsent(put, failures(put).cancelled(why).givenUp(false));
+    }
+
+    private void endUnsent(JoinedPut put, Ending why) {
         waiting.remove(put);
         if (toSendAlone.remove(put)) {
             busyKeys.remove(put.key());
         }
         if (!put.result().isDone()) {
-            put.endUnsent(failures(put, why));
+            put.endUnsent(why);
         }
     }
 
-    private OnceFailures failures(JoinedPut put, String why) {
-        return new OnceFailures(put, client.guards(), put.deadline()).cancelled(why);
+    private OnceFailures failures(JoinedPut put) {
+        return new OnceFailures(put, client.guards(), put.deadline());
+    }
+
+    /** A step has thrown. Ends the puts that wait for a further step. The transactions that are under way go on. */
+    private void broken(Throwable cause) {
+        Futures.log(cause);
+        unsent().forEach(put -> endUnsent(put, failures(put).notApplied(cause)));
+        Map.copyOf(sent).forEach((put, transaction) -> {
+            if (transaction.write().result().isDone()) {
+                put.ended(
+                        transaction.write(),
+                        transaction.write().result().join(),
+                        transaction.puts().indexOf(put));
+            }
+        });
     }
 
     /** Sends no more puts. The client settles the transactions that are under way. */
@@ -156,8 +193,10 @@ final class JoinedPuts {
     }
 
     private void endWaiting() {
-        List<JoinedPut> all = new ArrayList<>(waiting);
-        all.addAll(toSendAlone);
-        all.forEach(put -> endUnsent(put, CLOSED));
+        unsent().forEach(put -> endUnsent(put, CLOSED));
+    }
+
+    private List<JoinedPut> unsent() {
+        return Stream.concat(waiting.stream(), toSendAlone.stream()).toList();
     }
 }

@@ -7,14 +7,17 @@ import dev.pinwheel.etcd.EtcdException;
 import dev.pinwheel.etcd.Outcome;
 import dev.pinwheel.etcd.RefusedException;
 import dev.pinwheel.etcd.RefusedException.Reason;
+import dev.pinwheel.etcd.internal.engine.CallFuture;
+import dev.pinwheel.etcd.internal.engine.CallOptions;
+import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.engine.Deadline;
-import dev.pinwheel.etcd.internal.v3.kv.Guard;
+import dev.pinwheel.etcd.internal.engine.Futures;
 import dev.pinwheel.etcd.internal.v3.kv.GuardKeys;
 import dev.pinwheel.etcd.internal.v3.once.WriteTask.Request;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /** Makes the exceptions of one write. Not thread-safe. */
@@ -26,6 +29,7 @@ final class OnceFailures {
     private @Nullable EtcdException last;
     private @Nullable RefusedException refusal; // Of the write itself, or of its guard.
     private boolean isGuardRefused;
+    private @Nullable Throwable thrown; // By a step of the client itself.
 
     /**
      * No failure yet.
@@ -46,6 +50,13 @@ final class OnceFailures {
             refusal = refused;
             isGuardRefused = request == Request.MAKE_GUARD;
         }
+    }
+
+    /** A step of the client itself has thrown. Returns false if one has before. */
+    boolean broke(Throwable cause) {
+        boolean isFirst = thrown == null;
+        thrown = isFirst ? cause : thrown;
+        return isFirst;
     }
 
     /** The caller does not wait any longer. The reason follows "because "; empty if the deadline has passed. */
@@ -108,10 +119,9 @@ final class OnceFailures {
         };
     }
 
-    Ending lockLost(Guard lock) {
-        return () -> {
-            throw lock.lost(Outcome.NOT_APPLIED);
-        };
+    /** The leases of the write's keys were not granted, so it was not sent. */
+    Ending notGranted(Throwable failure) {
+        return failure instanceof EtcdException known ? failing(known) : notApplied(failure);
     }
 
     /**
@@ -120,6 +130,9 @@ final class OnceFailures {
      * @param hasBegun false if it has waited for earlier writes all the time
      */
     Ending givenUp(boolean hasBegun) {
+        if (thrown != null && cancellation.isEmpty()) {
+            return notApplied(thrown);
+        }
         EtcdException failure = last;
         String text = subject + ended() + ", and was not applied"
                 + (hasBegun
@@ -139,9 +152,9 @@ final class OnceFailures {
      *
      * @param wasApplied completes when it is
      */
-    Ending unsettled(CompletableFuture<Boolean> wasApplied, Executor callbacks) {
+    Ending unsettled(CompletableFuture<Boolean> wasApplied, Calls calls) {
         EtcdException failure = last;
-        CompletableFuture<Boolean> told = wasApplied.whenCompleteAsync((known, unknown) -> {}, callbacks);
+        CompletableFuture<Boolean> told = calls.start(options -> forApplication(wasApplied, options));
         String text = subject + ended() + ", and may have been applied, outcome UNKNOWN: wasApplied() of this exception"
                 + " completes when the client has found out";
         return () -> {
@@ -151,6 +164,16 @@ final class OnceFailures {
                             ? new DeadlineExceededException(text, told)
                             : new CallCancelledException(text, told));
         };
+    }
+
+    /** Each call of {@code wasApplied()} derives a future from this one. A timeout of one must not end the others. */
+    private static CompletableFuture<Boolean> forApplication(CompletableFuture<Boolean> settled, CallOptions options) {
+        CallFuture<Boolean> told = new CallFuture<>(() -> {});
+        Futures.whenDone(
+                settled,
+                (known, unknown) -> options.callbacks().execute(() -> told.finish(known, unknown)),
+                told::fail);
+        return told;
     }
 
     private String ended() {
@@ -164,37 +187,51 @@ final class OnceFailures {
     /** The client cannot find out whether the write was applied. */
     Ending unknown(CompletableFuture<Boolean> wasApplied, String guard) {
         String text = subject + " may have been applied, outcome UNKNOWN: its guard " + guard
-                + " was deleted, and the cluster has compacted the revisions that would show it; read the key before you"
-                + " repeat the write, and do not delete keys below "
+                + " was deleted, and the cluster has compacted the revisions that would show it; do not delete keys below "
                 + guards.prefix().utf8();
         return () -> {
             throw new ClusterException(text, wasApplied);
         };
     }
 
-    /** The write was applied, but the answer with its result was lost. */
-    Ending withoutResult(long revision, CompletableFuture<Boolean> wasApplied, @Nullable Throwable failure) {
-        String text = subject + " was applied at revision " + revision
-                + ", but its result was lost, and cannot be read from the history; do not repeat the write";
+    /** The transaction was applied, but the answer with its result was lost. */
+    Ending withoutResult(long revision, boolean hasWritten, @Nullable Throwable failure) {
+        String lost = " at revision " + revision + ", but its result was lost, and cannot be read from the history";
         return () -> {
-            ClusterException exception = new ClusterException(text, wasApplied);
-            if (failure != null) {
-                exception.addSuppressed(failure);
-            }
-            throw exception;
+            throw with(
+                    failure,
+                    hasWritten
+                            ? new ClusterException(
+                                    subject + " was applied" + lost + "; do not repeat the write",
+                                    CompletableFuture.completedFuture(true))
+                            : new ClusterException(
+                                    subject + " took a branch without writes" + lost, List.of(), Outcome.NOT_APPLIED));
         };
     }
 
-    /** The write cannot go on, for example because the client was closed. */
-    Ending broken(Throwable cause) {
+    /** A step has thrown, and the write is certain not to be applied. */
+    Ending notApplied(Throwable cause) {
         return () -> {
-            throw cause instanceof RuntimeException known
-                    ? known
-                    : new IllegalStateException(subject + " broke", cause);
+            throw cause instanceof IllegalArgumentException wrongUse
+                    ? wrongUse
+                    : new ClusterException(
+                            subject + " was not applied, because the client has failed: " + cause,
+                            Outcome.NOT_APPLIED,
+                            cause);
         };
     }
 
-    private static <E extends EtcdException> E with(@Nullable EtcdException cause, E exception) {
+    /** A step has thrown, and the write may have been applied. */
+    Ending broken(Throwable cause, CompletableFuture<Boolean> wasApplied) {
+        return () -> {
+            ClusterException broken = new ClusterException(
+                    subject + " may have been applied, outcome UNKNOWN: the client has failed: " + cause, wasApplied);
+            broken.initCause(cause);
+            throw broken;
+        };
+    }
+
+    private static <E extends EtcdException> E with(@Nullable Throwable cause, E exception) {
         if (cause != null) {
             exception.addSuppressed(cause);
         }

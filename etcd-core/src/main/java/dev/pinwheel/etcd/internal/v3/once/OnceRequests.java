@@ -4,11 +4,12 @@ import dev.pinwheel.etcd.RefusedException;
 import dev.pinwheel.etcd.internal.engine.ApiCall;
 import dev.pinwheel.etcd.internal.failover.CallKind;
 import dev.pinwheel.etcd.internal.v3.GrpcCalls;
-import dev.pinwheel.etcd.internal.v3.kv.Guard;
 import dev.pinwheel.etcd.internal.v3.kv.KvOperations;
+import dev.pinwheel.etcd.internal.v3.kv.LockConditions;
 import dev.pinwheel.etcd.internal.v3.once.Answer.Changed;
 import dev.pinwheel.etcd.internal.v3.once.Answer.FirstChange;
 import dev.pinwheel.etcd.internal.v3.once.Answer.Found;
+import dev.pinwheel.etcd.internal.v3.once.WriteTask.Applied;
 import dev.pinwheel.etcd.internal.v3.wire.KvRequests;
 import dev.pinwheel.etcd.internal.v3.wire.KvResponses;
 import dev.pinwheel.etcd.internal.v3.wire.MergedTxn;
@@ -28,39 +29,42 @@ import java.util.function.Function;
  * The requests for one write. Each can be sent any number of times.
  *
  * @param txn what the caller writes
- * @param lockToken the create revision of the lock's key, if there is a lock
  * @param subject what messages call the write
  */
-record OnceRequests(KvOperations view, Txn txn, long lockToken, Object subject) {
+record OnceRequests(KvOperations view, Txn txn, LockConditions locks, Object subject) {
     private static final Txn NOTHING = Txn.when();
 
     static OnceRequests of(KvOperations view, Txn txn, Object subject) {
-        long token = view.lock().map(Guard::fencingToken).orElse(0L);
-        return new OnceRequests(view, txn, token, subject);
+        return new OnceRequests(view, txn, view.lockConditions(), subject);
     }
 
-    /** Returns the requests that apply another transaction, which has no conditions, with the same view and lock. */
+    /** Returns the requests that apply another transaction, which has no conditions, with the same view and locks. */
     OnceRequests with(Txn other) {
-        return new OnceRequests(view, other, lockToken, other);
+        return new OnceRequests(view, other, locks, other);
     }
 
     /**
      * Whether the guard changes in both cases. Needed if both branches write, and if the conditions of the caller must
-     * not be mistaken for that of the lock.
+     * not be mistaken for those of the locks.
      */
     boolean isNested() {
         return txn.otherwiseBranch().stream().anyMatch(operation -> !(operation instanceof Get))
-                || (view.lock().isPresent() && !txn.conditions().isEmpty());
+                || (!locks.isEmpty() && !txn.conditions().isEmpty());
+    }
+
+    /** Whether the branch that was applied has any of the caller's writes. The guard changes also if it has none. */
+    boolean writes(Applied applied) {
+        return !KvOperations.isReadOnly(applied.isOtherwise() ? txn.otherwiseBranch() : txn.thenBranch());
     }
 
     /** Changes the guard and applies the caller's operations, if the guard is as the client knows it. */
     ApiCall<Reply> write(String guard, long revision) {
         List<Condition> conditions = new ArrayList<>();
         conditions.add(Condition.modRevision(guard).is(revision));
-        view.lock()
-                .ifPresent(lock ->
-                        conditions.add(Condition.createRevision(lock.guardKey()).is(lockToken)));
-        Txn own = Txn.when(conditions.toArray(Condition[]::new)).otherwise(Get.key(guard));
+        conditions.addAll(List.of(locks.conditions()));
+        Txn own = Txn.when(conditions.toArray(Condition[]::new))
+                .otherwise(Get.key(guard))
+                .otherwise(locks.reads());
         // The guard comes first, so that the history shows its change even if the caller deletes all keys.
         MergedTxn merged = isNested()
                 ? new MergedTxn(
@@ -99,10 +103,10 @@ record OnceRequests(KvOperations view, Txn txn, long lockToken, Object subject) 
                 CallKind.EXACTLY_ONCE,
                 subject,
                 new KvResponses(Namespace.NONE)::delete);
-        return replying(
-                call,
-                deleted -> deletion(deleted, revision),
-                deleted -> new Txn.Result(deleted.header(), true, List.of()));
+        return replying(call, deleted -> deletion(deleted, revision), deleted -> {
+            Txn.Result nothing = new Txn.Result(deleted.header(), true, List.of());
+            return new MergedTxn.Result(nothing, nothing);
+        });
     }
 
     private static Answer deletion(Delete.Result deleted, long known) {
@@ -131,18 +135,20 @@ record OnceRequests(KvOperations view, Txn txn, long lockToken, Object subject) 
                 CallKind.EXACTLY_ONCE,
                 subject,
                 message -> merged.response(view.namespace(), message));
-        return replying(call, result -> answer(merged, result, mark), MergedTxn.Result::callers);
+        return replying(call, result -> answer(merged, result, mark), result -> result);
     }
 
     private static <T> ApiCall<Reply> replying(
-            ApiCall<T> call, Function<T, Answer> answer, Function<T, Txn.Result> callers) {
+            ApiCall<T> call, Function<T, Answer> answer, Function<T, MergedTxn.Result> results) {
         return new ApiCall<>(call.request(), (request, response) -> {
             try {
                 T result = call.reader().read(request, response);
+                MergedTxn.Result both = results.apply(result);
                 return new Reply(
                         answer.apply(result),
                         response.isRepeated(),
-                        Optional.of(callers.apply(result)),
+                        Optional.of(both.callers()),
+                        both.own().results(),
                         Optional.empty());
             } catch (RefusedException refused) {
                 return Reply.refused(refused, response.isRepeated());

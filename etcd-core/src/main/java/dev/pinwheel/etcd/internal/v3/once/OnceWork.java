@@ -4,10 +4,12 @@ import dev.pinwheel.etcd.internal.engine.CallExceptions;
 import dev.pinwheel.etcd.internal.engine.CallFuture;
 import dev.pinwheel.etcd.internal.engine.CallOptions;
 import dev.pinwheel.etcd.internal.engine.Caller;
+import dev.pinwheel.etcd.internal.engine.Deadline;
 import dev.pinwheel.etcd.internal.engine.Futures;
 import dev.pinwheel.etcd.internal.engine.Steps;
 import dev.pinwheel.etcd.internal.engine.Timer;
 import dev.pinwheel.etcd.v3.kv.Txn;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
@@ -16,11 +18,13 @@ import java.util.function.UnaryOperator;
  * Runs a write for a caller, who waits for its result until the deadline. The write goes on after its caller has left.
  *
  * @param subject what messages call the write
+ * @param grants grants the leases of its keys
  * @param conversion turns the result into that of the caller
  */
 record OnceWork(
         ExactlyOnce client,
         Object subject,
+        Steps<?> grants,
         Function<CallOptions, PendingWrite> newWrite,
         UnaryOperator<Txn.Result> conversion)
         implements Steps<Txn.Result> {
@@ -31,27 +35,33 @@ record OnceWork(
         if (options.isInterrupted()) {
             return CompletableFuture.failedFuture(CallExceptions.interruptedBefore(subject));
         }
+        // The grants end a little earlier than the write, so that their failure explains what has happened.
+        CompletableFuture<?> granted = grants.start(options.on(Runnable::run, Optional.empty())
+                .until(options.deadline().map(Deadline::withReserve)));
         PendingWrite write = newWrite.apply(options);
         // Code that depends on the future runs while it is being cancelled. A write that it starts has to wait.
         CallFuture<Txn.Result> future =
-                new CallFuture<>(() -> client.givenUp(write), () -> write.giveUp("its future was cancelled"));
+                new CallFuture<>(() -> client.order().givenUp(write), () -> write.giveUp("its future was cancelled"));
         options.onInterrupt(() -> write.giveUp(Caller.INTERRUPTED));
         Timer.Task late = options.deadline()
                 .map(until -> client.timer().after(until.left(), () -> write.giveUp("")))
                 .orElse(Timer.Task.NEVER);
-        Futures.onSuccess(write.result(), ending -> {
-            late.cancel();
-            options.callbacks().execute(() -> complete(future, ending));
-        });
-        client.whenEarlierAreSettled(write::start);
+        Futures.whenDone(
+                write.result(),
+                (ending, never) -> {
+                    late.cancel();
+                    granted.cancel(true);
+                    options.callbacks().execute(() -> complete(future, ending));
+                },
+                thrown -> {
+                    Futures.log(thrown);
+                    complete(future, write.result().join());
+                });
+        client.order().start(write, () -> write.start(granted));
         return future;
     }
 
-    private void complete(CompletableFuture<Txn.Result> future, Ending ending) {
-        try {
-            future.complete(conversion.apply(ending.result()));
-        } catch (RuntimeException failure) {
-            future.completeExceptionally(failure);
-        }
+    private void complete(CallFuture<Txn.Result> future, Ending ending) {
+        Futures.guard(() -> future.succeed(conversion.apply(ending.result())), future::fail);
     }
 }

@@ -1,10 +1,14 @@
 package dev.pinwheel.etcd.internal.v3.once;
 
 import dev.pinwheel.etcd.EtcdException;
+import dev.pinwheel.etcd.Outcome;
+import dev.pinwheel.etcd.internal.engine.CallExceptions;
 import dev.pinwheel.etcd.internal.engine.Caller;
 import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.engine.Deadline;
+import dev.pinwheel.etcd.internal.engine.Futures;
 import dev.pinwheel.etcd.internal.engine.ObservedCall;
+import dev.pinwheel.etcd.internal.engine.Steps;
 import dev.pinwheel.etcd.internal.stream.SerialExecutor;
 import dev.pinwheel.etcd.internal.v3.lease.KeptLease;
 import dev.pinwheel.etcd.internal.v3.once.Answer.Changed;
@@ -13,12 +17,14 @@ import dev.pinwheel.etcd.internal.v3.once.WriteTask.Applied;
 import dev.pinwheel.etcd.internal.v3.once.WriteTask.Cause;
 import dev.pinwheel.etcd.internal.v3.once.WriteTask.NotApplied;
 import dev.pinwheel.etcd.internal.v3.once.WriteTask.Request;
+import dev.pinwheel.etcd.v3.kv.OperationResult;
 import dev.pinwheel.etcd.v3.kv.Txn;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Runs one write: does what its {@link WriteState} decides until it is known whether the write was applied. If that
@@ -33,15 +39,18 @@ final class OnceWrite implements PendingWrite {
     private final OnceFailures failures;
     private final WriteGuard guard;
     private final WriteResult result;
-    private final SerialExecutor steps = new SerialExecutor(Runnable::run);
+    private final SerialExecutor steps = new SerialExecutor(Runnable::run, this::broken);
     private final CurrentWork work = new CurrentWork(steps);
     private final Repetitions repetitions = new Repetitions();
 
     // Only the steps use the fields below.
     private WriteState state = WriteState.begin(0);
     private Optional<Txn.Result> answer = Optional.empty(); // The last one to a copy of the write.
+    private List<OperationResult> lockReads = List.of(); // Of that answer.
     private boolean isAnswered; // Whether that copy is the one that was applied.
+    private boolean isUnderWay; // Whether the state has yet to learn how a copy of the write has ended.
     private boolean hasBegun;
+    private boolean hasEnded;
     private boolean isStopped;
     private boolean isNotSent;
 
@@ -72,12 +81,24 @@ final class OnceWrite implements PendingWrite {
     }
 
     @Override
-    public void start() {
-        client.pool().take(taken -> steps.execute(() -> begin(taken)));
+    public void start(CompletableFuture<?> granted) {
+        Futures.whenDone(granted, (done, failure) -> steps.execute(() -> takeGuard(failure)));
+    }
+
+    private void takeGuard(@Nullable Throwable notGranted) {
+        if (hasEnded) {
+            return;
+        }
+        if (notGranted == null) {
+            guard.request(taken -> steps.execute(() -> begin(taken)));
+        } else {
+            release(0);
+            result.notApplied(failures.notGranted(notGranted));
+        }
     }
 
     private void begin(Optional<GuardKey> taken) {
-        if (state.task() instanceof Request) {
+        if (!hasEnded) {
             hasBegun = true;
             state = WriteState.begin(guard.take(taken));
             next();
@@ -91,23 +112,19 @@ final class OnceWrite implements PendingWrite {
             state = state.givenUp();
         }
         repetitions.begin(state.task());
-        try {
-            if (!(state.task() instanceof Request request)) {
-                end();
-            } else if (request == Request.MAKE_GUARD && guard.name().isEmpty()) {
-                findLease();
-            } else {
-                CompletableFuture<Reply> call = send(request);
-                work.follow(call, () -> call.cancel(true), (reply, failure) -> {
-                    if (failure == null) {
-                        replied(reply);
-                    } else {
-                        failed(failure);
-                    }
-                });
-            }
-        } catch (RuntimeException | Error broken) {
-            broken(broken); // For example, because the client was closed.
+        if (!(state.task() instanceof Request request)) {
+            end();
+        } else if (request == Request.MAKE_GUARD && guard.name().isEmpty()) {
+            findLease();
+        } else {
+            CompletableFuture<Reply> call = send(request);
+            work.follow(call, () -> call.cancel(true), (reply, failure) -> {
+                if (failure == null) {
+                    replied(reply);
+                } else {
+                    failed(failure);
+                }
+            });
         }
     }
 
@@ -116,9 +133,11 @@ final class OnceWrite implements PendingWrite {
         Calls calls = calls(request);
         return switch (request) {
             case MAKE_GUARD -> calls.start(requests.make(guard.name(), guard.leaseId()));
-            case WRITE ->
-                calls.start(
-                        options -> requests.write(guard.name(), state.guard()).start(options.on(work, caller)));
+            case WRITE -> {
+                Steps<Reply> write = requests.write(guard.name(), state.guard());
+                isUnderWay = true;
+                yield calls.start(options -> write.start(options.on(work, caller)));
+            }
             case FENCE -> calls.start(requests.fence(guard.name(), state.guard()));
             case DELETE_GUARD -> calls.start(requests.delete(guard.name(), state.guard()));
             case READ_HISTORY -> GuardHistory.read(calls, client.watches(), guard.name(), state.guard());
@@ -152,6 +171,7 @@ final class OnceWrite implements PendingWrite {
     private void replied(Reply reply) {
         Request asked = (Request) state.task();
         learn(asked, reply);
+        isUnderWay = false;
         if (state.task() == asked || (asked == Request.DELETE_GUARD && state.task() == Request.FENCE)) {
             pause();
         } else {
@@ -170,6 +190,7 @@ final class OnceWrite implements PendingWrite {
         } else {
             if (asked == Request.WRITE || answer.isEmpty()) {
                 answer = reply.result().or(() -> answer);
+                lockReads = reply.reads();
             }
             isAnswered = asked == Request.WRITE && reply.answer() instanceof Changed;
             state = (reply.isRepeated() ? state.after(Plain.UNANSWERED) : state).after(reply.answer());
@@ -190,7 +211,7 @@ final class OnceWrite implements PendingWrite {
     }
 
     private void end() {
-        release();
+        release(state.guard());
         if (state.task() instanceof Applied applied) {
             applied(applied);
         } else if (state.task() instanceof NotApplied notApplied) {
@@ -201,6 +222,7 @@ final class OnceWrite implements PendingWrite {
     }
 
     private void applied(Applied applied) {
+        result.settle(requests.writes(applied));
         Txn.Result known = answer.orElseThrow();
         if (isAnswered) {
             result.applied(known);
@@ -212,19 +234,54 @@ final class OnceWrite implements PendingWrite {
 
     private Ending endingFor(Cause cause) {
         return switch (cause) {
-            case CONDITIONS -> requests.view().lock().map(failures::lockLost).orElse(answer::orElseThrow);
+            case CONDITIONS -> requests.locks().isEmpty() ? answer::orElseThrow : this::lockLost;
             case REFUSED -> failures.refused();
             case NONE, GIVEN_UP -> isNotSent ? failures.notSent() : failures.givenUp(hasBegun);
         };
     }
 
-    private void broken(Throwable cause) {
-        release();
-        result.broken(cause);
+    private Txn.Result lockLost() {
+        throw requests.locks().lost(lockReads, Outcome.NOT_APPLIED);
     }
 
-    private void release() {
-        guard.release(state.task() instanceof Request ? 0 : state.guard());
+    /** A step has thrown. The write is settled as if its caller had given up, unless that throws, too. */
+    private void broken(Throwable cause) {
+        Futures.log(cause); // The caller does not see it if the write turns out to be applied.
+        if (failures.broke(cause) && !hasEnded) {
+            isStopped = true;
+            Futures.guard(this::dropWork, this::broken);
+        } else if (hasEnded) {
+            result.broken(cause);
+        } else {
+            abandon(cause);
+        }
+    }
+
+    /** Deletes the guard, which also keeps late copies from being applied. */
+    private void abandon(Throwable cause) {
+        release(0);
+        Futures.guard(() -> deleteGuard(() -> result.broken(cause)), thrown -> {
+            Futures.log(thrown);
+            result.broken(cause);
+        });
+    }
+
+    private void deleteGuard(Runnable then) {
+        work.stop();
+        if (state.task() instanceof Request && !state.isOpen() && !isUnderWay) {
+            result.settle(false);
+        }
+        if (guard.name().isEmpty()) {
+            then.run();
+        } else {
+            Futures.whenDone(send(Request.DELETE_GUARD), (deleted, failure) -> then.run());
+        }
+    }
+
+    /** Ends the write. {@code revision} is that of the guard's last change, or 0 if no other write can use it. */
+    private void release(long revision) {
+        hasEnded = true;
+        guard.release(revision);
         client.ended(this);
     }
 
@@ -232,8 +289,8 @@ final class OnceWrite implements PendingWrite {
     public void giveUp(String why) {
         stop(why);
         ifOpen(known -> {
-            client.givenUp(this);
-            result.stillOpen(client.callbacks());
+            client.order().givenUp(this);
+            result.stillOpen(client.calls());
         });
     }
 
@@ -249,14 +306,20 @@ final class OnceWrite implements PendingWrite {
             if (why.equals(Caller.INTERRUPTED) && work.interrupt()) {
                 return;
             }
-            if (state.task() instanceof Request request && (!state.isOpen() || request == Request.WRITE)) {
-                if (request == Request.WRITE && work.isRunning()) {
-                    state = state.after(Plain.UNANSWERED);
-                }
-                work.stop();
-                next();
+            if (!hasEnded && (!state.isOpen() || state.task() == Request.WRITE)) {
+                dropWork();
             }
         });
+    }
+
+    /** Goes on without the result of the current work. */
+    private void dropWork() {
+        if (isUnderWay && state.task() == Request.WRITE) {
+            state = state.after(Plain.UNANSWERED);
+        }
+        isUnderWay = false;
+        work.stop();
+        next();
     }
 
     /** Passes on what has failed so far, if it is not known yet whether the write was applied. */
@@ -273,9 +336,10 @@ final class OnceWrite implements PendingWrite {
         steps.execute(() -> {
             work.stop();
             if (!settled().isDone()) {
-                result.stillOpen(client.callbacks());
+                result.stillOpen(client.calls());
             }
-            broken(new IllegalStateException("the client is closed"));
+            release(0);
+            result.broken(CallExceptions.clientClosed());
         });
     }
 }

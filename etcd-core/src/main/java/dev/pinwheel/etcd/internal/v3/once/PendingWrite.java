@@ -5,8 +5,12 @@ import java.util.concurrent.CompletableFuture;
 /** A write that its caller waits for. Thread-safe. */
 interface PendingWrite {
 
-    /** Starts the write. */
-    void start();
+    /**
+     * Starts the write. Throws nothing.
+     *
+     * @param granted completes when the leases of its keys exist. If it fails, the write ends with that failure
+     */
+    void start(CompletableFuture<?> granted);
 
     /**
      * The caller does not wait any longer. The client finds out in the background whether the write was applied.
@@ -18,6 +22,6 @@ interface PendingWrite {
     /** What the caller gets. Completes soon after {@link #giveUp} at the latest. */
     CompletableFuture<Ending> result();
 
-    /** Completes when it is known whether the write was applied. Fails if the client cannot find out. */
+    /** Completes when it is known whether the caller's writes were applied. Fails if the client cannot find out. */
     CompletableFuture<Boolean> settled();
 }

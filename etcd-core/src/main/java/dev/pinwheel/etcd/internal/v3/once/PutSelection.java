@@ -27,6 +27,9 @@ final class PutSelection {
 
         /** Returns whether there is no time left to send it. */
         boolean isLate();
+
+        /** Returns whether its lease exists, if it needs one. */
+        boolean isReady();
     }
 
     /**
@@ -40,7 +43,7 @@ final class PutSelection {
         Set<Bytes> seen = new HashSet<>();
         long bytes = 0;
         for (P put : waiting) {
-            if (put.isLate() || busyKeys.contains(put.key()) || !seen.add(put.key())) {
+            if (put.isLate() || busyKeys.contains(put.key()) || !seen.add(put.key()) || !put.isReady()) {
                 continue;
             }
             if (chosen.isEmpty() || put.scope().equals(chosen.get(0).scope())) {

@@ -5,7 +5,9 @@ import dev.pinwheel.etcd.Outcome;
 import dev.pinwheel.etcd.RefusedException;
 import dev.pinwheel.etcd.RefusedException.Reason;
 import dev.pinwheel.etcd.internal.v3.Refusals;
+import dev.pinwheel.etcd.v3.kv.OperationResult;
 import dev.pinwheel.etcd.v3.kv.Txn;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -13,24 +15,30 @@ import java.util.Optional;
  *
  * @param isRepeated whether an earlier copy of the request may have been applied
  * @param result what the caller's operations have returned
+ * @param reads what the client's own reads have returned: the guard, and then the locks
  * @param failure why there is no result
  */
-record Reply(Answer answer, boolean isRepeated, Optional<Txn.Result> result, Optional<EtcdException> failure) {
+record Reply(
+        Answer answer,
+        boolean isRepeated,
+        Optional<Txn.Result> result,
+        List<OperationResult> reads,
+        Optional<EtcdException> failure) {
 
     static Reply of(Answer answer) {
-        return new Reply(answer, false, Optional.empty(), Optional.empty());
+        return new Reply(answer, false, Optional.empty(), List.of(), Optional.empty());
     }
 
     static Reply refused(RefusedException refused, boolean isRepeated) {
         Answer answer = refused.reason() == Reason.OUT_OF_SPACE ? Answer.Plain.OUT_OF_SPACE : Answer.Plain.REFUSED;
-        return new Reply(answer, isRepeated, Optional.empty(), Optional.of(refused));
+        return new Reply(answer, isRepeated, Optional.empty(), List.of(), Optional.of(refused));
     }
 
     /** The engine has found no answer. */
     static Reply failed(EtcdException failure) {
         return failure instanceof RefusedException refused // The login that the request needs.
                 ? refused(refused, refused.outcome() == Outcome.UNKNOWN)
-                : new Reply(Answer.Plain.UNANSWERED, false, Optional.empty(), Optional.of(failure));
+                : new Reply(Answer.Plain.UNANSWERED, false, Optional.empty(), List.of(), Optional.of(failure));
     }
 
     /** A restored backup, for example, may not have the lease. */

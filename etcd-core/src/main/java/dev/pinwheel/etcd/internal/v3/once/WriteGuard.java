@@ -2,6 +2,7 @@ package dev.pinwheel.etcd.internal.v3.once;
 
 import dev.pinwheel.etcd.internal.v3.lease.KeptLease;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** The guard that one write uses: one from the pool, or a new one. Not thread-safe. */
@@ -11,15 +12,23 @@ final class WriteGuard {
     private String name = "";
     private @Nullable KeptLease lease;
     private boolean isTaken;
+    private @Nullable Consumer<Optional<GuardKey>> waiting;
 
     WriteGuard(GuardPool pool, GuardLease leases) {
         this.pool = pool;
         this.leases = leases;
     }
 
+    /** Asks the pool for a guard. The receiver has to take it, or to give it back. */
+    void request(Consumer<Optional<GuardKey>> receiver) {
+        waiting = receiver;
+        pool.take(receiver);
+    }
+
     /** Uses what the pool has given. Returns the revision of the guard, or 0 if the write has to make one. */
     long take(Optional<GuardKey> given) {
         isTaken = true;
+        waiting = null;
         given.ifPresent(guard -> {
             name = guard.name();
             lease = guard.lease();
@@ -57,7 +66,9 @@ final class WriteGuard {
 
     /** Ends the use. {@code revision} is that of the guard's last change, or 0 if the guard was lost. */
     void release(long revision) {
-        if (isTaken) {
+        if (waiting != null) {
+            pool.leave(waiting);
+        } else if (isTaken) {
             isTaken = false;
             pool.release(
                     revision > 0 && lease != null

@@ -5,7 +5,6 @@ import dev.pinwheel.etcd.internal.engine.Futures;
 import dev.pinwheel.etcd.internal.v3.kv.KvOperations;
 import dev.pinwheel.etcd.v3.kv.Txn;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 
 /** What the caller of a write gets, and what later writes wait for. Only the first result counts. */
 final class WriteResult {
@@ -26,24 +25,28 @@ final class WriteResult {
         return settled;
     }
 
-    /** The write was applied and answered. */
+    /** It is known whether the caller's writes were applied. */
+    void settle(boolean hasWritten) {
+        settled.complete(hasWritten);
+    }
+
+    /** The transaction was applied, settled and answered. */
     void applied(Txn.Result result) {
-        settled.complete(true);
         forCaller.complete(() -> result);
     }
 
-    /** The write was applied, but its answer was lost. Reads the result from the history, if that has it. */
+    /** The transaction was applied and settled, but its answer was lost. Reads the result from the history. */
     void applied(LostResult lost, KvOperations view, Calls calls) {
-        settled.complete(true);
         long revision = lost.header().revision();
         if (!lost.canBeRead()) {
-            forCaller.complete(failures.withoutResult(revision, settled, null));
+            forCaller.complete(failures.withoutResult(revision, settled.join(), null));
             return;
         }
         Futures.whenDone(
                 calls.startInBackground(lost.steps(view)),
                 (read, failure) -> forCaller.complete(
-                        failure == null ? () -> read : failures.withoutResult(revision, settled, failure)));
+                        failure == null ? () -> read : failures.withoutResult(revision, settled.join(), failure)),
+                this::broken);
     }
 
     /** The write was not applied, and never will be. */
@@ -53,8 +56,8 @@ final class WriteResult {
     }
 
     /** The caller does not wait any longer, and it is not known yet whether the write was applied. */
-    void stillOpen(Executor callbacks) {
-        forCaller.complete(failures.unsettled(settled, callbacks));
+    void stillOpen(Calls calls) {
+        forCaller.complete(failures.unsettled(settled, calls));
     }
 
     /** The client cannot find out whether the write was applied, because the history of its guard was compacted. */
@@ -67,8 +70,9 @@ final class WriteResult {
 
     /** The write cannot go on, for example because the client was closed. */
     void broken(Throwable cause) {
-        settled.completeExceptionally(
-                new IllegalStateException("the client was closed before it knew whether the write was applied", cause));
-        forCaller.complete(failures.broken(cause));
+        settled.completeExceptionally(new IllegalStateException(
+                "the client cannot find out whether the write was applied: " + cause.getMessage(), cause));
+        boolean isNotApplied = !settled.isCompletedExceptionally() && !settled.join();
+        forCaller.complete(isNotApplied ? failures.notApplied(cause) : failures.broken(cause, settled));
     }
 }

@@ -37,18 +37,6 @@ public final class KvRequests {
     }
 
     /**
-     * The request of {@code Txn} that applies a transaction without conditions only while a lock is held.
-     *
-     * @param lockKey outside of the namespace
-     * @param created the revision at which the holder has created the key
-     */
-    public byte[] commitWhile(String lockKey, long created, Txn txn) {
-        Condition isHeld = Condition.createRevision(lockKey).is(created);
-        ProtoWriter writer = message(txn);
-        return writer.message(1, new KvRequests(Namespace.NONE).message(isHeld)).toGrpcMessage();
-    }
-
-    /**
      * The request of {@code Compact}.
      *
      * @param waits whether etcd responds only after it has removed the old revisions from its database

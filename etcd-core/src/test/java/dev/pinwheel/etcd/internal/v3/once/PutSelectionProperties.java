@@ -21,7 +21,7 @@ class PutSelectionProperties {
     private static final Arbitrary<Bytes> KEYS =
             Arbitraries.integers().between(1, 6).map(number -> Bytes.utf8("k" + number));
 
-    private record Waiting(Bytes key, long size, Object scope, boolean isLate, int number)
+    private record Waiting(Bytes key, long size, Object scope, boolean isLate, boolean isReady, int number)
             implements PutSelection.Candidate {}
 
     @Provide
@@ -29,7 +29,8 @@ class PutSelectionProperties {
         Arbitrary<Long> sizes = Arbitraries.longs().between(1, PutSelection.MOST_BYTES / 2);
         Arbitrary<String> scopes = Arbitraries.of("", "", "team/");
         Arbitrary<Boolean> late = Arbitraries.of(false, false, false, true);
-        return Combinators.combine(KEYS, sizes, scopes, late, Arbitraries.integers())
+        Arbitrary<Boolean> ready = Arbitraries.of(true, true, true, false);
+        return Combinators.combine(KEYS, sizes, scopes, late, ready, Arbitraries.integers())
                 .as(Waiting::new)
                 .list()
                 .ofMaxSize(12);
@@ -45,6 +46,7 @@ class PutSelectionProperties {
         List<Waiting> chosen = PutSelection.next(queue, busy);
         assertThat(chosen).extracting(Waiting::key).doesNotHaveDuplicates().allMatch(key -> !busy.contains(key));
         assertThat(chosen).extracting(Waiting::isLate).doesNotContain(true);
+        assertThat(chosen).extracting(Waiting::isReady).doesNotContain(false);
         assertThat(new HashSet<>(chosen.stream().map(Waiting::scope).toList())).hasSizeLessThan(2);
         assertThat(chosen.stream().mapToLong(Waiting::size).sum()).isLessThanOrEqualTo(PutSelection.MOST_BYTES);
     }
@@ -62,7 +64,8 @@ class PutSelectionProperties {
 
     @Property
     void eachPutInTime_isChosenInTheEnd(@ForAll("queues") List<Waiting> queue) {
-        List<Waiting> left = new ArrayList<>(queue);
+        List<Waiting> left =
+                new ArrayList<>(queue.stream().filter(Waiting::isReady).toList());
         for (List<Waiting> chosen = PutSelection.next(left, Set.of());
                 !chosen.isEmpty();
                 chosen = PutSelection.next(left, Set.of())) {
@@ -74,10 +77,10 @@ class PutSelectionProperties {
     @Test
     void limits_areThoseOfEtcd() {
         List<Waiting> many = IntStream.range(0, 200)
-                .mapToObj(i -> new Waiting(Bytes.utf8("k" + i), 1, "", false, i))
+                .mapToObj(i -> new Waiting(Bytes.utf8("k" + i), 1, "", false, true, i))
                 .toList();
         assertThat(PutSelection.next(many, Set.of())).hasSize(127);
-        Waiting large = new Waiting(Bytes.utf8("large"), 2 * PutSelection.MOST_BYTES, "", false, 0);
+        Waiting large = new Waiting(Bytes.utf8("large"), 2 * PutSelection.MOST_BYTES, "", false, true, 0);
         assertThat(PutSelection.next(List.of(large, many.get(0)), Set.of())).containsExactly(large);
     }
 }

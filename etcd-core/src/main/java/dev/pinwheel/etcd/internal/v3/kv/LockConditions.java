@@ -1,0 +1,70 @@
+package dev.pinwheel.etcd.internal.v3.kv;
+
+import dev.pinwheel.etcd.LockLostException;
+import dev.pinwheel.etcd.Outcome;
+import dev.pinwheel.etcd.v3.kv.Condition;
+import dev.pinwheel.etcd.v3.kv.Get;
+import dev.pinwheel.etcd.v3.kv.OperationResult;
+import java.util.List;
+import java.util.stream.IntStream;
+
+/** What a write adds to its transaction, so that etcd applies it only while all its locks are held (L4). */
+public final class LockConditions {
+    private record Held(Guard lock, long token) {}
+
+    private final List<Held> locks;
+
+    /**
+     * Takes the tokens of the locks, of which there may be none.
+     *
+     * @throws LockLostException if a lock is known to be lost
+     */
+    LockConditions(List<Guard> locks) {
+        this.locks =
+                locks.stream().map(lock -> new Held(lock, lock.fencingToken())).toList();
+    }
+
+    public boolean isEmpty() {
+        return locks.isEmpty();
+    }
+
+    /** Returns the conditions. Their keys belong to no namespace. */
+    public Condition[] conditions() {
+        return locks.stream()
+                .map(held -> Condition.createRevision(held.lock().guardKey()).is(held.token()))
+                .toArray(Condition[]::new);
+    }
+
+    /** Returns the reads that show which lock is lost if the conditions fail. A single lock needs none. */
+    public Get[] reads() {
+        return locks.size() < 2
+                ? new Get[0]
+                : locks.stream()
+                        .map(held -> Get.key(held.lock().guardKey()).keysOnly())
+                        .toArray(Get[]::new);
+    }
+
+    /**
+     * Tells the lost locks of their loss, and returns the exception of the first one. The others stay held.
+     *
+     * @param found ends with the results of {@link #reads}
+     */
+    public LockLostException lost(List<OperationResult> found, Outcome outcome) {
+        List<LockLostException> losses = IntStream.range(0, locks.size())
+                .filter(index -> locks.size() == 1 || !isHeld(index, found))
+                .mapToObj(index -> locks.get(index).lock().lost(outcome))
+                .toList();
+        if (losses.isEmpty()) {
+            return new LockLostException("etcd says that a lock of this write is not held, but not which", outcome);
+        }
+        losses.stream().skip(1).forEach(losses.get(0)::addSuppressed);
+        return losses.get(0);
+    }
+
+    private boolean isHeld(int index, List<OperationResult> found) {
+        Get.Result read = (Get.Result) found.get(found.size() - locks.size() + index);
+        return read.first()
+                .filter(key -> key.createRevision() == locks.get(index).token())
+                .isPresent();
+    }
+}

@@ -1,0 +1,63 @@
+package dev.pinwheel.etcd.internal.v3.kv;
+
+import dev.pinwheel.etcd.CallCancelledException;
+import dev.pinwheel.etcd.ClusterException;
+import dev.pinwheel.etcd.DeadlineExceededException;
+import dev.pinwheel.etcd.EtcdException;
+import dev.pinwheel.etcd.InvalidResponseException;
+import dev.pinwheel.etcd.LockLostException;
+import dev.pinwheel.etcd.Outcome;
+import dev.pinwheel.etcd.RefusedException;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Turns the failure of one request into that of a whole call, which can have another outcome. The new exception has the
+ * same class if that can carry the outcome, and the old one as a suppressed exception.
+ */
+public final class Restatements {
+    private Restatements() {}
+
+    /** Returns the failure with another message and outcome. */
+    public static EtcdException of(EtcdException failure, String message, Outcome outcome) {
+        EtcdException restated;
+        if (failure instanceof RefusedException refused) {
+            restated = new RefusedException(refused.reason(), message, outcome);
+        } else if (failure instanceof DeadlineExceededException) {
+            restated = new DeadlineExceededException(message, outcome);
+        } else if (failure instanceof CallCancelledException) {
+            restated = new CallCancelledException(message, outcome);
+        } else if (failure instanceof LockLostException) {
+            restated = new LockLostException(message, outcome);
+        } else if (failure instanceof InvalidResponseException invalid) {
+            restated = new InvalidResponseException(message, invalid.endpoint(), invalid.status(), outcome, null);
+        } else {
+            restated = new ClusterException(
+                    message, failure instanceof ClusterException cluster ? cluster.failures() : List.of(), outcome);
+        }
+        restated.addSuppressed(failure);
+        return restated;
+    }
+
+    /** Returns the failure with the outcome {@code UNKNOWN}, and with what the client will find out about the call. */
+    static EtcdException of(EtcdException failure, String message, CompletableFuture<Boolean> wasApplied) {
+        EtcdException restated;
+        if (failure instanceof DeadlineExceededException) {
+            restated = new DeadlineExceededException(message, wasApplied);
+        } else if (failure instanceof CallCancelledException) {
+            restated = new CallCancelledException(message, wasApplied);
+        } else if (failure instanceof ClusterException cluster
+                && cluster.failures().isEmpty()) {
+            restated = new ClusterException(message, wasApplied);
+        } else {
+            return of(failure, message, Outcome.UNKNOWN); // The client never learns more after these.
+        }
+        restated.addSuppressed(failure);
+        return restated;
+    }
+
+    /** Returns the first line of the message. The other lines list endpoints, which a restatement lists again. */
+    public static String headline(EtcdException failure) {
+        return String.valueOf(failure.getMessage()).lines().findFirst().orElse("");
+    }
+}
