@@ -1,6 +1,6 @@
 package dev.pinwheel.etcd.spi;
 
-/** An optional feature of a transport. */
+/** An optional feature of a transport. Later versions may add constants, so a switch needs a default. */
 public enum Capability {
     /** Speaks HTTP/2 with {@link Http2#NEGOTIATE}, if the server agrees by ALPN. */
     HTTP2,

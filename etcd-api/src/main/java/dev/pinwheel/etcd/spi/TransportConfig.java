@@ -16,6 +16,7 @@ public final class TransportConfig {
     private final Duration connectTimeout;
     private final Duration connectionIdleTimeout;
     private final int maxConnectionsPerEndpoint;
+    private final int bodyLimit;
     private final Http2 http2;
     private final @Nullable TlsConfig tls;
     private final @Nullable String serverName;
@@ -25,6 +26,7 @@ public final class TransportConfig {
         this.connectTimeout = builder.connectTimeout;
         this.connectionIdleTimeout = builder.connectionIdleTimeout;
         this.maxConnectionsPerEndpoint = builder.maxConnectionsPerEndpoint;
+        this.bodyLimit = builder.bodyLimit;
         this.http2 = builder.http2;
         this.tls = builder.tls;
         this.serverName = builder.serverName;
@@ -42,6 +44,7 @@ public final class TransportConfig {
                 .connectTimeout(connectTimeout)
                 .connectionIdleTimeout(connectionIdleTimeout)
                 .maxConnectionsPerEndpoint(maxConnectionsPerEndpoint)
+                .bodyLimit(bodyLimit)
                 .http2(http2)
                 .threads(threads);
         builder.serverName = serverName;
@@ -64,6 +67,14 @@ public final class TransportConfig {
     /** Returns the largest number of connections to one origin, for each {@link Route}. Further exchanges wait. */
     public int maxConnectionsPerEndpoint() {
         return maxConnectionsPerEndpoint;
+    }
+
+    /**
+     * Returns the most bytes that a listener with unlimited demand takes of one response. It is a hint, and no option
+     * to enforce: over HTTP/2, a transport may give such a response a window of this size from the start.
+     */
+    public int bodyLimit() {
+        return bodyLimit;
     }
 
     /** Returns when to use HTTP/2. */
@@ -95,6 +106,7 @@ public final class TransportConfig {
         private Duration connectTimeout = Duration.ofSeconds(2);
         private Duration connectionIdleTimeout = Duration.ofSeconds(60);
         private int maxConnectionsPerEndpoint = Integer.MAX_VALUE;
+        private int bodyLimit = 64 * 1024 * 1024;
         private Http2 http2 = Http2.OFF;
         private @Nullable TlsConfig tls;
         private @Nullable String serverName;
@@ -138,10 +150,35 @@ public final class TransportConfig {
             return this;
         }
 
+        /**
+         * Sets the most bytes that a listener with unlimited demand takes. The default is 64 MiB. A client replaces it
+         * with its own limit.
+         *
+         * @throws IllegalArgumentException if the number is below 1
+         */
+        public Builder bodyLimit(int bytes) {
+            if (bytes < 1) {
+                throw new IllegalArgumentException("bodyLimit is " + bytes + "; give at least 1");
+            }
+            bodyLimit = bytes;
+            return this;
+        }
+
         /** Sets when to use HTTP/2. Off by default. */
         public Builder http2(Http2 mode) {
             http2 = requireNonNull(mode, "mode");
             return this;
+        }
+
+        /**
+         * Sets {@link Http2#NEGOTIATE} or, by default, {@link Http2#OFF}.
+         *
+         * @deprecated Use {@link #http2(Http2)}.
+         */
+        @Deprecated
+        @SuppressWarnings("InlineMeSuggester") // The API does not depend on Error Prone.
+        public Builder http2(boolean isNegotiated) {
+            return http2(isNegotiated ? Http2.NEGOTIATE : Http2.OFF);
         }
 
         /** Sets how to make https connections. The platform's defaults apply otherwise. */

@@ -86,6 +86,8 @@ public final class SerialExchange implements Exchange {
     private volatile @Nullable Headers trailers;
     private volatile @Nullable Object terminal;
 
+    private volatile @Nullable Runnable afterEnd;
+
     // Set before the terminal signal. Until then the listener can still cancel the exchange.
     private volatile boolean finished;
 
@@ -159,6 +161,16 @@ public final class SerialExchange implements Exchange {
      */
     public void fail(TransportException failure) {
         end(failure);
+    }
+
+    /** Returns whether the listener has asked for all chunks, so that nothing holds the response up. */
+    public boolean takesWholeResponse() {
+        return demand.get() == Long.MAX_VALUE;
+    }
+
+    /** Sets what runs after the terminal signal. Only before the adapter can report the end. */
+    void afterEnd(Runnable action) {
+        afterEnd = action;
     }
 
     /** Returns whether the terminal signal was sent. */
@@ -259,6 +271,11 @@ public final class SerialExchange implements Exchange {
             body = Body.READING;
             emitEnd(to, how);
             whenEnded.accept(this);
+            Runnable last = afterEnd;
+            afterEnd = null;
+            if (last != null) {
+                last.run();
+            }
         }
     }
 

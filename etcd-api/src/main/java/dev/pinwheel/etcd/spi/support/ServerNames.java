@@ -4,6 +4,7 @@ import dev.pinwheel.etcd.spi.ServerText;
 import java.util.List;
 import javax.net.ssl.SNIHostName;
 import javax.net.ssl.SNIServerName;
+import javax.net.ssl.SSLParameters;
 
 /**
  * Chooses the server name indication (SNI) of a TLS handshake. The JDK by itself sends none for a name without a dot.
@@ -12,8 +13,8 @@ public final class ServerNames {
     private ServerNames() {}
 
     /**
-     * Returns the value for {@link javax.net.ssl.SSLParameters#setServerNames}. It is empty for an address, and for a
-     * name that TLS does not allow, such as one with an underscore.
+     * Returns the value for {@link SSLParameters#setServerNames}. It is empty for an address, and for a name that TLS
+     * does not allow, such as one with an underscore.
      *
      * @param name the configured server name, or else the host of the request's URI
      */
@@ -26,6 +27,15 @@ public final class ServerNames {
         } catch (IllegalArgumentException notAllowed) {
             return List.of();
         }
+    }
+
+    /** Adds the {@link #indication} to parameters that have none, and returns them. */
+    public static SSLParameters indicating(String name, SSLParameters parameters) {
+        List<SNIServerName> present = parameters.getServerNames();
+        if (present == null || present.isEmpty()) {
+            parameters.setServerNames(indication(name));
+        }
+        return parameters;
     }
 
     /**

@@ -38,7 +38,8 @@ record ClientConfig(
                     "the transport \"" + factory.name() + "\" cannot apply Tls.withServerName;"
                             + " choose another transport, or use the name of the certificate in the endpoints");
         }
-        return factory.create(transport);
+        return factory.create(
+                transport.toBuilder().bodyLimit(settings.bodyLimit()).build());
     }
 
     Engine newEngine(Transport over, Protocol protocol) {

@@ -27,11 +27,11 @@ final class ClientCertificates {
      * @param server the URI of the request
      * @param tls the context of https connections, unless it is that of the platform
      */
-    ClientCertificates(URI server, Optional<SSLContext> tls) {
+    ClientCertificates(URI server, Optional<String> serverName, Optional<SSLContext> tls) {
         int port = server.getPort() < 0 ? HTTPS_PORT : server.getPort();
         requests = tls.filter(context -> server.getScheme().equalsIgnoreCase("https"))
                 .flatMap(PemContexts::certificateRequests);
-        shown = requests.flatMap(all -> all.shownTo(HttpUris.host(server), port));
+        shown = requests.flatMap(all -> all.shownTo(serverName.orElse(HttpUris.host(server)), port));
     }
 
     /** Returns whether it is certain that the server has not asked for a certificate. */

@@ -4,6 +4,7 @@ import dev.pinwheel.etcd.spi.ServerText;
 import dev.pinwheel.etcd.spi.TransportException;
 import dev.pinwheel.etcd.spi.TransportException.Kind;
 import dev.pinwheel.etcd.spi.support.HttpUris;
+import dev.pinwheel.etcd.spi.support.StreamEndedException;
 import dev.pinwheel.etcd.spi.support.TransportFailures;
 import java.io.IOException;
 import java.net.SocketException;
@@ -22,18 +23,38 @@ public final class ConnectionFailures {
 
     private ConnectionFailures() {}
 
+    /** Returns the cause for a client without a server name. */
+    public static String explain(
+            URI asked, TransportException failure, boolean hasResponded, Optional<SSLContext> tls) {
+        return explain(asked, failure, hasResponded, tls, Optional.empty());
+    }
+
     /**
      * Returns the cause in one line, with the fix where it is known.
      *
      * @param hasResponded whether any server has responded to this client. If not, the address can be wrong
      * @param tls the context of https connections, unless it is that of the platform
+     * @param serverName the name that certificates must have, unless it is the host
      */
     public static String explain(
-            URI asked, TransportException failure, boolean hasResponded, Optional<SSLContext> tls) {
+            URI asked,
+            TransportException failure,
+            boolean hasResponded,
+            Optional<SSLContext> tls,
+            Optional<String> serverName) {
+        if (failure.getCause() instanceof StreamEndedException why) {
+            return ServerText.printable(TransportFailures.messageOf(why));
+        }
         Kind kind = failure.kind();
-        ClientCertificates certificates = new ClientCertificates(asked, tls);
+        if (kind == Kind.UNPROCESSED && (failure.followsGoAway() || (hasResponded && !failure.provesUnprocessed()))) {
+            // The server speaks HTTP/2, so neither the port nor a certificate is wrong.
+            return failure.followsGoAway()
+                    ? "the server is closing the connection, and did not process the request"
+                    : "the request was refused after it was sent, perhaps by a proxy that had forwarded it";
+        }
+        ClientCertificates certificates = new ClientCertificates(asked, serverName, tls);
         if (kind == Kind.TLS) {
-            return HANDSHAKE + TlsFailures.explain(asked, failure, hasResponded, certificates);
+            return HANDSHAKE + TlsFailures.explain(asked, serverName, failure, hasResponded, certificates);
         }
         if (isEndedByServer(failure)) {
             // With TLS 1.3, a server can refuse the client's certificate after the handshake.
@@ -61,6 +82,9 @@ public final class ConnectionFailures {
     /** Returns whether the server has accepted the connection and then ended it without a response. */
     public static boolean isEndedByServer(TransportException failure) {
         Throwable cause = failure.getCause();
+        if (cause instanceof StreamEndedException) {
+            return false;
+        }
         return switch (failure.kind()) {
             case CONNECTION_LOST, UNPROCESSED -> true;
             case CONNECT_FAILED ->

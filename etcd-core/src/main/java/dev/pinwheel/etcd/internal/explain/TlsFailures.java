@@ -40,19 +40,24 @@ final class TlsFailures {
 
     /** Returns the cause and the fix. */
     static String explain(
-            URI asked, TransportException failure, boolean hasResponded, ClientCertificates certificates) {
+            URI asked,
+            Optional<String> serverName,
+            TransportException failure,
+            boolean hasResponded,
+            ClientCertificates certificates) {
         List<Throwable> causes = new ArrayList<>();
         for (Throwable cause = failure.getCause(); cause != null && !causes.contains(cause); cause = cause.getCause()) {
             causes.add(cause);
         }
         return causes.stream()
-                .flatMap(cause -> certificateProblem(asked, cause, certificates).stream())
+                .flatMap(cause -> certificateProblem(asked, serverName, cause, certificates).stream())
                 .findFirst()
                 .or(() -> certificates.problem(!hasResponded))
                 .orElseGet(() -> otherProblem(asked, causes, !hasResponded && certificates.isUnasked()));
     }
 
-    private static Optional<String> certificateProblem(URI asked, Throwable cause, ClientCertificates certificates) {
+    private static Optional<String> certificateProblem(
+            URI asked, Optional<String> serverName, Throwable cause, ClientCertificates certificates) {
         String message = String.valueOf(cause.getMessage());
         if (cause instanceof CertPathValidatorException invalid) {
             return outdated(invalid);
@@ -65,14 +70,13 @@ final class TlsFailures {
                     + " pass the CA with tls(…)");
         }
         if (message.startsWith("Illegal given domain name")) {
-            return Optional.of("Java cannot verify a certificate for the host " + HttpUris.host(asked)
-                    + "; use a host name without an underscore");
+            return Optional.of("Java cannot verify a certificate for the host "
+                    + serverName.orElse(HttpUris.host(asked)) + "; use a host name without an underscore");
         }
         if (cause instanceof SSLPeerUnverifiedException
                 || (cause instanceof CertificateException
                         && WRONG_HOST.matcher(message).matches())) {
-            return Optional.of("the server's certificate is not valid for the host " + HttpUris.host(asked)
-                    + "; use a host that it names, or issue one with this host as a subject alternative name");
+            return Optional.of(wrongName(asked, serverName));
         }
         if (cause instanceof SSLException && CLIENT_CERTIFICATE.matcher(message).matches()) {
             return certificates
@@ -82,6 +86,15 @@ final class TlsFailures {
                                     + " pass one from an authority in the server's --trusted-ca-file with tls(…)"));
         }
         return Optional.empty();
+    }
+
+    private static String wrongName(URI asked, Optional<String> serverName) {
+        return serverName
+                .map(name -> "the server's certificate is not valid for the server name " + name
+                        + "; pass one of its subject alternative names to Tls.withServerName(…)")
+                .orElseGet(
+                        () -> "the server's certificate is not valid for the host " + HttpUris.host(asked)
+                                + "; use a host that it names, or issue one with this host as a subject alternative name, or pass its name to Tls.withServerName(…)");
     }
 
     private static Optional<String> outdated(CertPathValidatorException invalid) {
