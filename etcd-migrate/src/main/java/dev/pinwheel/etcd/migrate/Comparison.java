@@ -5,13 +5,19 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.pinwheel.etcd.Bytes;
 import dev.pinwheel.etcd.v2.keys.Node;
 import dev.pinwheel.etcd.v3.kv.KeyValue;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.LongFunction;
 
 /** The result of {@link MigrationPlan#verify()}. Lists have sorted v2 paths, except for {@link #extra()}. Immutable. */
 public final class Comparison {
+    /** Allows for the rounding of both times, and for the pause between two renewals. */
+    private static final Duration TOLERANCE = Duration.ofSeconds(10);
+
     private final List<String> missing = new ArrayList<>();
     private final List<String> different = new ArrayList<>();
     private final List<String> extra = new ArrayList<>();
@@ -21,7 +27,7 @@ public final class Comparison {
     private final List<String> hiddenNotFound;
     private final long compared;
 
-    Comparison(Scope scope, Source.Snapshot v2, Iterable<KeyValue> v3) {
+    Comparison(Scope scope, Source.Snapshot v2, Iterable<KeyValue> v3, LongFunction<Duration> leaseTimes) {
         Map<Bytes, Node> expected = new LinkedHashMap<>();
         for (Node node : v2.nodes().values()) {
             if (node.dir()) {
@@ -42,7 +48,7 @@ public final class Comparison {
             if (node == null) {
                 extra.add(new String(key.keyBytes().toByteArray(), UTF_8));
             } else if (!key.valueBytes().equals(Bytes.utf8(node.value()))
-                    || v2.ttls().of(node).isPresent() != (key.leaseId() != 0)) {
+                    || !expiresAlike(v2.ttls().of(node), key.leaseId(), leaseTimes)) {
                 different.add(node.key());
             }
         }
@@ -67,7 +73,7 @@ public final class Comparison {
         return List.copyOf(missing);
     }
 
-    /** Returns the keys that have another value in v3, or expire on one side only. */
+    /** Returns the keys that have another value in v3, expire on one side only, or expire over 10 s earlier in v3. */
     public List<String> different() {
         return List.copyOf(different);
     }
@@ -95,6 +101,14 @@ public final class Comparison {
     /** Returns the hidden paths of the plan that v2 does not have. They are not differences, but may be misspelled. */
     public List<String> hiddenNotFound() {
         return hiddenNotFound;
+    }
+
+    /** No watch sees a refresh, so a key can have a far longer time to live than when it was copied. */
+    private static boolean expiresAlike(Optional<Duration> ttl, long lease, LongFunction<Duration> leaseTimes) {
+        if (ttl.isEmpty() || lease == 0) {
+            return ttl.isEmpty() && lease == 0;
+        }
+        return leaseTimes.apply(lease).plus(TOLERANCE).compareTo(ttl.get()) >= 0;
     }
 
     private int differences() {

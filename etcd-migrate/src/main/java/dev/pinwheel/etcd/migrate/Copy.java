@@ -4,14 +4,11 @@ import static java.util.Objects.requireNonNull;
 
 import dev.pinwheel.etcd.WatchGapException;
 import dev.pinwheel.etcd.v2.keys.WatchEvent;
-import dev.pinwheel.etcd.v2.keys.Watcher;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Queue;
-import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -52,7 +49,8 @@ final class Copy {
     }
 
     Progress progress() {
-        Progress now = requireNonNull(progress.get());
+        Progress copied = requireNonNull(progress.get());
+        Progress now = copied.withProblem(copied.problem().or(leases::problem));
         // A call to a silent cluster fails only after its timeout. Meanwhile "0 changes behind" would be wrong.
         boolean isOld = System.nanoTime() - lastCheck > LONGEST_SILENCE.toNanos();
         return isOld ? now.behind(now.isFollowing(), Math.max(1, now.changesBehind())) : now;
@@ -68,16 +66,13 @@ final class Copy {
     /** Runs until the thread is interrupted, or the copy cannot go on. */
     void run() {
         while (!Thread.currentThread().isInterrupted()) {
-            List<Watcher> watchers = new ArrayList<>();
-            try {
-                follow(copySnapshot(watchers), watchers);
+            try (Watches watches = new Watches()) {
+                follow(copySnapshot(watches), watches);
                 target.flush();
             } catch (Target.StaleException stale) {
                 progress.updateAndGet(now -> now.behind(false, 1));
                 leases.renew();
                 target = new Target(ownership.store(), ownership.reload(), progress);
-            } finally {
-                watchers.forEach(Watcher::close);
             }
         }
     }
@@ -87,8 +82,8 @@ final class Copy {
         progress.updateAndGet(now -> now.behind(false, Math.max(hasFailed ? 1 : 0, now.changesBehind())));
     }
 
-    /** Copies a snapshot, and adds the watchers that continue after it. */
-    private Rules copySnapshot(List<Watcher> watchers) {
+    /** Copies a snapshot, and adds the watches that continue after it. */
+    private Rules copySnapshot(Watches watches) {
         progress.updateAndGet(now -> now.behind(false, Math.max(1, now.changesBehind())));
         while (requests.isEmpty() && System.nanoTime() - nextSnapshot < 0) {
             Retry.pause(EVENT_WAIT);
@@ -106,7 +101,7 @@ final class Copy {
         waiting.forEach(request -> request.complete(true));
         requests.removeIf(CompletableFuture::isDone);
         snapshot.indexes()
-                .forEach((root, index) -> watchers.add(
+                .forEach((root, index) -> watches.add(
                         source.watch(root, Source.position(target.state().cluster(), index))));
         return rules;
     }
@@ -121,40 +116,35 @@ final class Copy {
     }
 
     /** Applies changes until a new snapshot is needed. */
-    private void follow(Rules rules, List<Watcher> watchers) {
+    private void follow(Rules rules, Watches watches) {
         while (true) {
             long goal = source.index();
-            // The index also counts changes of other trees, so only a watch that has events can be behind.
-            Set<Watcher> busy = new HashSet<>();
             long end = System.nanoTime() + CHECK_INTERVAL.toNanos();
             while (System.nanoTime() - end < 0) {
-                for (Watcher watcher : watchers) {
-                    if (!requests.isEmpty() || !applyBatch(rules, watcher, busy)) {
-                        return;
-                    }
+                if (!requests.isEmpty() || !applyBatch(rules, watches)) {
+                    return;
                 }
             }
             if (leases.takeLoss()) {
                 throw new Target.StaleException();
             }
             ownership.check();
-            long reached = busy.stream()
-                    .mapToLong(watcher -> watcher.position().revision())
-                    .min()
-                    .orElse(goal);
-            progress.updateAndGet(now -> now.behind(true, goal - reached));
+            long lag = watches.takeLag(goal);
+            progress.updateAndGet(now -> now.behind(true, lag));
             lastCheck = end;
         }
     }
 
     /** Returns false if a new snapshot is needed. */
-    private boolean applyBatch(Rules rules, Watcher watcher, Set<Watcher> busy) {
+    private boolean applyBatch(Rules rules, Watches watches) {
         long end = System.nanoTime() + BATCH_TIME.toNanos();
         try {
-            while (System.nanoTime() - end < 0
-                    && watcher.next(EVENT_WAIT).orElse(null) instanceof WatchEvent.Change change) {
-                busy.add(watcher);
-                if (!rules.apply(change)) {
+            while (System.nanoTime() - end < 0) {
+                Optional<WatchEvent.Change> change = watches.next(EVENT_WAIT);
+                if (change.isEmpty()) {
+                    break;
+                }
+                if (!rules.apply(change.get())) {
                     return false;
                 }
             }

@@ -1,7 +1,6 @@
 package dev.pinwheel.etcd.migrate;
 
 import dev.pinwheel.etcd.Bytes;
-import dev.pinwheel.etcd.RefusedException;
 import dev.pinwheel.etcd.v3.kv.Get;
 import dev.pinwheel.etcd.v3.kv.KeyValue;
 import dev.pinwheel.etcd.v3.kv.Kv;
@@ -18,14 +17,14 @@ import java.util.TreeMap;
 record Inventory(NavigableMap<Bytes, Entry> entries, Map<Long, Long> checksums) {
 
     /** One key. Its lease is 0 unless it is one of the copy. */
-    record Entry(long hash, long lease, long revision) {}
+    record Entry(long hash, long lease, long created, long revision) {}
 
     static Inventory scan(Kv kv, State state) {
         Inventory found = new Inventory(new TreeMap<>(), new HashMap<>());
         for (KeyValue key : kv.scan(Get.prefix(state.scope().prefix()))) {
             long hash = State.hash(key.keyBytes(), key.valueBytes(), key.leaseId());
             long lease = state.checksums().containsKey(key.leaseId()) ? key.leaseId() : 0;
-            found.entries.put(key.keyBytes(), new Entry(hash, lease, key.modRevision()));
+            found.entries.put(key.keyBytes(), new Entry(hash, lease, key.createRevision(), key.modRevision()));
             add(found.checksums, lease, hash);
         }
         return found;
@@ -39,18 +38,10 @@ record Inventory(NavigableMap<Bytes, Entry> entries, Map<Long, Long> checksums) 
     /** Returns whether the keys are as the copy left them, except for those whose lease has ended. */
     boolean matches(State state, Leases leases) {
         Map<Long, Long> expected = new HashMap<>(state.checksums());
-        expected.keySet().removeIf(lease -> lease != 0 && !checksums.containsKey(lease) && hasEnded(leases, lease));
+        expected.keySet()
+                .removeIf(lease -> lease != 0
+                        && !checksums.containsKey(lease)
+                        && SharedLeases.remaining(leases, lease).toSeconds() <= 0);
         return expected.equals(checksums);
-    }
-
-    private static boolean hasEnded(Leases leases, long id) {
-        try {
-            return leases.times(id).remaining().toSeconds() <= 0;
-        } catch (RefusedException refused) {
-            if (!SharedLeases.isGone(refused)) {
-                throw refused;
-            }
-            return true;
-        }
     }
 }

@@ -3,18 +3,34 @@ package dev.pinwheel.etcd.migrate;
 import static java.util.Objects.requireNonNull;
 
 import dev.pinwheel.etcd.EtcdException;
+import dev.pinwheel.etcd.migrate.internal.Text;
+import java.time.Duration;
 import java.util.concurrent.ExecutionException;
+import org.jspecify.annotations.Nullable;
 
 /** A step of a migration cannot go on, or would put data at risk. The message says what to do. */
 public final class MigrationException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
+    /** Takes names as they are, and escapes them. */
     MigrationException(String message) {
-        super(message);
+        super(Text.escaped(message));
     }
 
     MigrationException(String message, Throwable cause) {
-        super(message, cause);
+        super(Text.escaped(message), cause);
+    }
+
+    /** Adds the message of another exception, which has escaped its names and may have several lines. */
+    private MigrationException(String start, String explanation, @Nullable Throwable cause) {
+        super(start + explanation, cause);
+    }
+
+    static MigrationException notCaughtUp(Duration timeout, Progress now) {
+        return new MigrationException(
+                "the copy goes on, but has not caught up within " + timeout.toMillis() + " ms: ",
+                now.problem().orElse(now.toString()),
+                null);
     }
 
     /** Sets the thread's interrupt flag again, and returns the exception to throw. */
@@ -26,7 +42,15 @@ public final class MigrationException extends RuntimeException {
     /** Returns the exception to throw for the failure of another thread. */
     static MigrationException of(ExecutionException failed) {
         Throwable cause = requireNonNull(failed.getCause());
-        boolean isExplained = cause instanceof MigrationException || cause instanceof EtcdException;
-        return new MigrationException(isExplained ? String.valueOf(cause.getMessage()) : cause.toString(), cause);
+        if (isOutOfMemory(cause)) {
+            return new MigrationException("Java is out of memory; the heap must hold the whole tree of v2", cause);
+        }
+        return cause instanceof MigrationException || cause instanceof EtcdException
+                ? new MigrationException("", String.valueOf(cause.getMessage()), cause)
+                : new MigrationException(cause.toString(), cause);
+    }
+
+    static boolean isOutOfMemory(@Nullable Throwable failure) {
+        return failure != null && (failure instanceof OutOfMemoryError || isOutOfMemory(failure.getCause()));
     }
 }

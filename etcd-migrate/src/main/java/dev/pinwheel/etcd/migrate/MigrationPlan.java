@@ -77,7 +77,7 @@ public final class MigrationPlan {
      * {@link #deleteSource()}.
      */
     public Comparison verify() {
-        return new Verification(v2, connect()).run();
+        return new Verification(v2, v3.leases(), connect()).run();
     }
 
     /**

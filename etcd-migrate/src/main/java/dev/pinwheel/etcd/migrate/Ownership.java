@@ -1,5 +1,7 @@
 package dev.pinwheel.etcd.migrate;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import dev.pinwheel.etcd.Bytes;
 import dev.pinwheel.etcd.WatchPosition;
 import dev.pinwheel.etcd.migrate.StateStore.Stored;
@@ -8,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /** The right of one run of the copy to write below the v3 prefix. The run that started last has it. */
 record Ownership(EtcdClient client, StateStore store, String owner) {
@@ -25,7 +28,14 @@ record Ownership(EtcdClient client, StateStore store, String owner) {
         store.requireNoOverlap(position.clusterId());
         if (earlier.isEmpty()) {
             return begin(
-                    new State(store.scope(), position.clusterId(), position.revision(), owner, Map.of()), overwrite);
+                    new State(
+                            store.scope(),
+                            position.clusterId(),
+                            position.revision(),
+                            owner,
+                            Map.of(),
+                            OptionalLong.empty()),
+                    overwrite);
         }
         return load(store.update(state -> {
             state.requireUnfinished();
@@ -62,10 +72,12 @@ record Ownership(EtcdClient client, StateStore store, String owner) {
         if (!overwrite && !found.entries().isEmpty()) {
             throw new MigrationException("v3 already has keys below "
                     + store.scope().prefix() + " (" + found.entries().size() + ", first "
-                    + found.entries().firstKey()
+                    + new String(found.entries().firstKey().toByteArray(), UTF_8)
                     + "); choose another --to-prefix, or add --overwrite to replace those that v2 has too");
         }
-        Stored first = store.commit(new Stored(empty, 0, 0), empty.at(0, found.checksums()), List.of(), List.of())
+        State state =
+                empty.at(0, found.checksums()).withForeign(found.checksums().getOrDefault(0L, 0L));
+        Stored first = store.commit(new Stored(empty, 0, 0), state, List.of(), List.of())
                 .orElseThrow(this::replaced);
         return new Claim(first, found.entries());
     }
@@ -75,10 +87,7 @@ record Ownership(EtcdClient client, StateStore store, String owner) {
         Inventory found = store.retry().get(() -> Inventory.scan(client.kv(), state));
         if (!store.retry().get(() -> found.matches(state, client.leases()))) {
             check();
-            throw new MigrationException(
-                    "another program has changed keys below " + store.scope().prefix()
-                            + " in v3, and the copy does not undo that. If the applications use v3 now, you no longer need the copy. --verify names the differences. "
-                            + state.howToStartOver());
+            throw state.changedByAnother();
         }
         return new Claim(
                 new Stored(state.at(0, found.checksums()), stored.created(), stored.revision()), found.entries());

@@ -49,9 +49,11 @@ record Retry(Duration timeout, Consumer<Optional<String>> problems) {
         }
     }
 
-    private static boolean isFinal(EtcdException failed) {
+    /** Returns whether it is of no use to repeat the call. */
+    static boolean isFinal(EtcdException failed) {
         // A compaction ends a scan, but the next scan reads a newer revision.
         return failed instanceof CallCancelledException
+                || MigrationException.isOutOfMemory(failed)
                 || (failed instanceof RefusedException refused
                         && refused.reason() != RefusedException.Reason.COMPACTED);
     }

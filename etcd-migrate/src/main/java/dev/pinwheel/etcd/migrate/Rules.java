@@ -17,7 +17,11 @@ record Rules(Scope scope, Ttls ttls, Target target, Function<Duration, Long> lea
     /** Writes the differences between the snapshot and v3, and reports how many keys are left to look at. */
     void apply(Source.Snapshot snapshot, Consumer<Integer> remaining) {
         List<Node> keys = snapshot.keys();
-        if (!snapshot.nodes().containsKey(scope.from()) || (keys.isEmpty() && target.hasPermanentKeys())) {
+        if (!snapshot.nodes().containsKey(scope.from())) {
+            throw sourceGone();
+        }
+        target.findForeignKeys(keys.stream().filter(this::isCopied).map(key -> scope.v3Key(key.key())));
+        if (keys.isEmpty() && target.hasPermanentKeys()) {
             throw sourceGone();
         }
         target.advanceTo(snapshot.lastIndex());

@@ -1,5 +1,6 @@
 package dev.pinwheel.etcd.migrate;
 
+import dev.pinwheel.etcd.migrate.internal.Text;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
@@ -17,12 +18,12 @@ record Scope(String from, String prefix, List<String> hidden, boolean copiesTtl)
 
     Scope {
         if (!prefix.endsWith("/") || overlap(prefix, StateStore.PREFIX)) {
-            throw new IllegalArgumentException("the prefix is \"" + prefix
-                    + "\"; give one that ends with a slash and does not overlap " + StateStore.PREFIX);
+            throw mistake("the prefix is \"" + prefix + "\"; give one that ends with a slash and does not overlap "
+                    + StateStore.PREFIX);
         }
         for (String path : hidden) {
             if (!path.startsWith(below(from)) || !path.startsWith("/_", path.lastIndexOf('/'))) {
-                throw new IllegalArgumentException("the hidden path is \"" + path
+                throw mistake("the hidden path is \"" + path
                         + "\"; give one whose last name begins with an underscore, such as " + below(from) + "_x");
             }
         }
@@ -52,8 +53,7 @@ record Scope(String from, String prefix, List<String> hidden, boolean copiesTtl)
         List<String> names =
                 Stream.of(path.split("/", -1)).filter(name -> !name.isEmpty()).toList();
         if (path.isBlank() || names.contains(".") || names.contains("..")) {
-            throw new IllegalArgumentException(
-                    "the path is \"" + path + "\"; give one such as /app, or / for all keys");
+            throw mistake("the path is \"" + path + "\"; give one such as /app, or / for all keys");
         }
         return "/" + String.join("/", names);
     }
@@ -74,5 +74,9 @@ record Scope(String from, String prefix, List<String> hidden, boolean copiesTtl)
 
     static boolean overlap(String prefix, String other) {
         return prefix.startsWith(other) || other.startsWith(prefix);
+    }
+
+    private static IllegalArgumentException mistake(String message) {
+        return new IllegalArgumentException(Text.escaped(message));
     }
 }

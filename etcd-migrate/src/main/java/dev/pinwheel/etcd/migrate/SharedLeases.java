@@ -3,8 +3,10 @@ package dev.pinwheel.etcd.migrate;
 import dev.pinwheel.etcd.EtcdException;
 import dev.pinwheel.etcd.RefusedException;
 import dev.pinwheel.etcd.v3.EtcdClient;
+import dev.pinwheel.etcd.v3.lease.Leases;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -24,6 +26,7 @@ final class SharedLeases {
     private final EtcdClient client;
     private final Map<Long, Long> idsBySeconds = new ConcurrentHashMap<>();
     private final AtomicBoolean isLost = new AtomicBoolean();
+    private volatile Optional<String> problem = Optional.empty();
 
     SharedLeases(EtcdClient client) {
         this.client = client;
@@ -51,6 +54,11 @@ final class SharedLeases {
         return isLost.getAndSet(false);
     }
 
+    /** Returns why the last renewal failed. */
+    Optional<String> problem() {
+        return problem;
+    }
+
     /** Renews the leases until the latch opens. */
     void keepAlive(CountDownLatch end) throws InterruptedException {
         while (!end.await(RENEWAL.toMillis(), TimeUnit.MILLISECONDS)) {
@@ -59,16 +67,33 @@ final class SharedLeases {
     }
 
     void renew() {
+        Optional<String> failure = Optional.empty();
         for (long id : idsBySeconds.values()) {
             try {
                 client.withDeadline(RENEWAL).leases().renew(id);
             } catch (EtcdException failed) {
-                // After other failures, the next round tries again.
                 if (isGone(failed)) {
                     idsBySeconds.values().remove(id);
                     isLost.set(true);
+                } else if (Retry.isFinal(failed)) {
+                    throw failed;
+                } else {
+                    failure = Optional.of("a lease was not renewed: " + failed.getMessage());
                 }
             }
+        }
+        problem = failure;
+    }
+
+    /** Returns the time that any lease has left, which is zero after its end. */
+    static Duration remaining(Leases leases, long id) {
+        try {
+            return leases.times(id).remaining();
+        } catch (RefusedException refused) {
+            if (!isGone(refused)) {
+                throw refused;
+            }
+            return Duration.ZERO;
         }
     }
 

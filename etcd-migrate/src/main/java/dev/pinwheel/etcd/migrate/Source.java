@@ -1,8 +1,7 @@
 package dev.pinwheel.etcd.migrate;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import dev.pinwheel.etcd.WatchPosition;
+import dev.pinwheel.etcd.migrate.internal.Text;
 import dev.pinwheel.etcd.v2.EtcdV2Client;
 import dev.pinwheel.etcd.v2.RawRequest;
 import dev.pinwheel.etcd.v2.keys.ErrorCode;
@@ -12,13 +11,14 @@ import dev.pinwheel.etcd.v2.keys.KeysResponse;
 import dev.pinwheel.etcd.v2.keys.Node;
 import dev.pinwheel.etcd.v2.keys.WatchOptions;
 import dev.pinwheel.etcd.v2.keys.Watcher;
-import java.net.URLEncoder;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 
 /** Reads the v2 side. All reads go through the quorum, because a member that is behind would bring old values back. */
@@ -36,6 +36,10 @@ record Source(EtcdV2Client client, Scope scope, Retry retry) {
             return nodes.values().stream().filter(node -> !node.dir()).toList();
         }
 
+        long firstIndex() {
+            return indexes.values().stream().min(Long::compare).orElseThrow();
+        }
+
         long lastIndex() {
             return indexes.values().stream().max(Long::compare).orElseThrow();
         }
@@ -49,7 +53,7 @@ record Source(EtcdV2Client client, Scope scope, Retry retry) {
     /** Returns the id of the cluster and its current index. */
     WatchPosition position() {
         // Only the raw response has the id of the cluster if the key is missing.
-        String path = URLEncoder.encode(missingKey(), UTF_8).replace("+", "%20").replace("%2F", "/");
+        String path = Text.urlPath(missingKey());
         String cluster = retry.get(() -> client.call(RawRequest.get("/v2/keys" + path)))
                 .headers()
                 .first("X-Etcd-Cluster-Id")
@@ -80,6 +84,7 @@ record Source(EtcdV2Client client, Scope scope, Retry retry) {
     Snapshot snapshot(State state) {
         Snapshot snapshot = new Snapshot(new TreeMap<>(), new TreeMap<>(), new Ttls());
         Deque<Node> open = new ArrayDeque<>();
+        Set<String> parentsRead = new HashSet<>();
         for (String root : scope.roots()) {
             Read read = read(root, GetOptions.recursive().withQuorum());
             state.requireSource(
@@ -93,7 +98,7 @@ record Source(EtcdV2Client client, Scope scope, Retry retry) {
                 open.addAll(node.nodes());
             }
             Scope.parents(root).stream()
-                    .filter(parent -> !snapshot.nodes().containsKey(parent))
+                    .filter(parent -> !snapshot.nodes().containsKey(parent) && parentsRead.add(parent))
                     .forEach(parent -> readIfPermitted(parent).ifPresent(snapshot.ttls()::learn));
         }
         return snapshot;

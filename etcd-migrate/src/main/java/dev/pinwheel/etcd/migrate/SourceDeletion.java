@@ -3,16 +3,9 @@ package dev.pinwheel.etcd.migrate;
 import dev.pinwheel.etcd.Bytes;
 import dev.pinwheel.etcd.migrate.Deletion.Reason;
 import dev.pinwheel.etcd.v2.EtcdV2Client;
-import dev.pinwheel.etcd.v2.keys.DeleteOptions;
-import dev.pinwheel.etcd.v2.keys.KeysApi;
-import dev.pinwheel.etcd.v2.keys.KeysException;
 import dev.pinwheel.etcd.v2.keys.Node;
-import dev.pinwheel.etcd.v2.keys.PrevExist;
-import dev.pinwheel.etcd.v2.keys.SetOptions;
 import dev.pinwheel.etcd.v3.kv.Get;
 import dev.pinwheel.etcd.v3.kv.KeyValue;
-import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,35 +13,20 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /** Deletes the compared keys from v2, each on condition of its index, and then the empty directories. */
 final class SourceDeletion {
-    private static final int THREADS = 16;
-    private static final int NODES_PER_REPORT = 256;
-
-    private final Source source;
     private final Verified verified;
     private final Predicate<Node> isInV3;
-    private final LongConsumer progress;
-    private final ExecutorService executor =
-            Executors.newFixedThreadPool(THREADS, task -> V2Migration.daemon("delete", task));
-    private final AtomicLong deleted = new AtomicLong();
-    private final Map<String, Reason> refused = new ConcurrentHashMap<>();
+    private final Deleter deleter;
 
-    private SourceDeletion(Source source, Verified verified, Predicate<Node> isInV3, LongConsumer progress) {
-        this.source = source;
+    private SourceDeletion(Verified verified, Predicate<Node> isInV3, Deleter deleter) {
         this.verified = verified;
         this.isInV3 = isInV3;
-        this.progress = progress;
+        this.deleter = deleter;
     }
 
     static Deletion run(EtcdV2Client v2, StateStore store, LongConsumer progress) {
@@ -63,13 +41,11 @@ final class SourceDeletion {
         // This comes first, so that no copy can carry a deletion over to v3.
         State finished = store.update(state -> state.ownedBy(State.FINISHED, state.scope()))
                 .state();
-        SourceDeletion deletion = new SourceDeletion(source, verified, keptInV3(store, finished, verified), progress);
-        try {
+        try (Deleter deleter = new Deleter(v2.keys(), store.retry(), progress)) {
+            SourceDeletion deletion = new SourceDeletion(verified, keptInV3(store, finished, verified), deleter);
             deletion.deleteKeys(source.snapshot(finished));
             deletion.deleteDirectories(source.snapshot(finished));
             return deletion.result(source.snapshot(finished));
-        } finally {
-            deletion.executor.shutdownNow();
         }
     }
 
@@ -88,7 +64,7 @@ final class SourceDeletion {
      * trace of that once the TTL is removed, so only v3 can tell.
      */
     private static Predicate<Node> keptInV3(StateStore store, State state, Verified verified) {
-        if (state.index() <= verified.lastIndex()) {
+        if (state.index() <= verified.firstIndex()) {
             return node -> true;
         }
         Scope scope = state.scope();
@@ -101,7 +77,7 @@ final class SourceDeletion {
     }
 
     private void deleteKeys(Source.Snapshot snapshot) {
-        deleteAll(snapshot.keys().stream()
+        deleter.deleteAll(snapshot.keys().stream()
                 .filter(key -> reasonToKeep(key, snapshot).isEmpty())
                 .toList());
     }
@@ -113,7 +89,7 @@ final class SourceDeletion {
                         && reasonToKeep(node, snapshot).isEmpty())
                 .collect(Collectors.groupingBy(
                         node -> Scope.parents(node.key()).size(), TreeMap::new, Collectors.toList()));
-        byDepth.descendingMap().values().forEach(this::deleteAll);
+        byDepth.descendingMap().values().forEach(deleter::deleteAll);
     }
 
     private Deletion result(Source.Snapshot snapshot) {
@@ -122,10 +98,12 @@ final class SourceDeletion {
             if (node.nodes().isEmpty() && !node.key().equals("/")) {
                 left.put(
                         node.key(),
-                        reasonToKeep(node, snapshot).orElse(refused.getOrDefault(node.key(), Reason.WRITTEN_LATER)));
+                        reasonToKeep(node, snapshot)
+                                .or(() -> deleter.refusal(node.key()))
+                                .orElse(Reason.WRITTEN_LATER));
             }
         }
-        return new Deletion(deleted.get(), left);
+        return new Deletion(deleter.keysDeleted(), left);
     }
 
     private Optional<Reason> reasonToKeep(Node node, Source.Snapshot snapshot) {
@@ -136,57 +114,5 @@ final class SourceDeletion {
             return Optional.of(Reason.UNREADABLE);
         }
         return verified.covers(node) && isInV3.test(node) ? Optional.empty() : Optional.of(Reason.WRITTEN_LATER);
-    }
-
-    private void deleteAll(List<Node> nodes) {
-        try {
-            for (int i = 0; i < nodes.size(); i += NODES_PER_REPORT) {
-                List<Future<?>> running = new ArrayList<>();
-                for (Node node : nodes.subList(i, Math.min(nodes.size(), i + NODES_PER_REPORT))) {
-                    running.add(executor.submit(() -> delete(node)));
-                }
-                for (Future<?> deletion : running) {
-                    deletion.get();
-                }
-                progress.accept(deleted.get());
-            }
-        } catch (ExecutionException e) {
-            throw MigrationException.of(e);
-        } catch (InterruptedException e) {
-            throw MigrationException.interrupted(e);
-        }
-    }
-
-    private void delete(Node node) {
-        KeysApi keys = source.client().keys();
-        DeleteOptions options = node.dir() ? DeleteOptions.dir() : DeleteOptions.prevIndex(node.modifiedIndex());
-        try {
-            Optional<Node> before =
-                    source.retry().get(() -> keys.delete(node.key(), options)).prevNode();
-            if (node.dir()) {
-                before.filter(found -> !found.dir()).ifPresent(this::restore);
-            } else {
-                deleted.incrementAndGet();
-            }
-        } catch (IllegalArgumentException tooLong) {
-            refused.put(node.key(), Reason.UNREADABLE);
-        } catch (KeysException e) {
-            switch (e.code()) {
-                case KEY_NOT_FOUND -> deleted.addAndGet(node.dir() ? 0 : 1); // An earlier attempt was applied.
-                case DIRECTORY_NOT_EMPTY -> refused.put(node.key(), Reason.HIDDEN);
-                case COMPARE_FAILED, NOT_A_FILE, NOT_A_DIRECTORY, NODE_EXISTS ->
-                    refused.put(node.key(), Reason.WRITTEN_LATER);
-                default -> throw e;
-            }
-        }
-    }
-
-    /** The deletion of a directory takes no condition, so it also deletes a key that has just replaced it. */
-    private void restore(Node key) {
-        SetOptions create = SetOptions.prevExist(PrevExist.NO);
-        SetOptions options = key.ttl()
-                .map(ttl -> create.withTtl(Duration.ofSeconds(Math.max(1, ttl.toSeconds()))))
-                .orElse(create);
-        source.retry().get(() -> source.client().keys().set(key.key(), key.value(), options));
     }
 }

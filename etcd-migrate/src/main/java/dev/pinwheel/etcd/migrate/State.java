@@ -8,6 +8,7 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 
 /**
@@ -17,8 +18,9 @@ import java.util.TreeMap;
  * @param index the highest v2 index from which v3 may have data
  * @param owner the id of the one run that may write, or {@link #FINISHED}
  * @param checksums the sums of the hashes of the v3 keys: one for each lease of the copy, and one under 0 for the rest
+ * @param foreign the sum of the hashes of the keys that the copy has not written; empty if it was not stored
  */
-record State(Scope scope, String cluster, long index, String owner, Map<Long, Long> checksums) {
+record State(Scope scope, String cluster, long index, String owner, Map<Long, Long> checksums, OptionalLong foreign) {
     /** The owner after the deletion of the source has begun. */
     static final String FINISHED = "finished";
 
@@ -35,8 +37,15 @@ record State(Scope scope, String cluster, long index, String owner, Map<Long, Lo
                     Boolean.parseBoolean(fields.one("ttl")));
             Map<Long, Long> checksums = new HashMap<>();
             fields.numbers("checksum").forEach((lease, sum) -> checksums.put(Long.parseLong(lease), sum));
+            OptionalLong foreign =
+                    fields.all("foreign").stream().mapToLong(Long::parseLong).findFirst();
             return new State(
-                    scope, fields.one("cluster"), Long.parseLong(fields.one("index")), fields.one("owner"), checksums);
+                    scope,
+                    fields.one("cluster"),
+                    Long.parseLong(fields.one("index")),
+                    fields.one("owner"),
+                    checksums,
+                    foreign);
         });
     }
 
@@ -48,6 +57,7 @@ record State(Scope scope, String cluster, long index, String owner, Map<Long, Lo
                 .add("index", index)
                 .add("owner", owner);
         new TreeMap<>(checksums).forEach((lease, sum) -> fields.add("checksum", lease + ":" + sum));
+        foreign.ifPresent(sum -> fields.add("foreign", sum));
         return fields;
     }
 
@@ -65,11 +75,15 @@ record State(Scope scope, String cluster, long index, String owner, Map<Long, Lo
     }
 
     State ownedBy(String newOwner, Scope more) {
-        return new State(scope.plus(more), cluster, index, newOwner, checksums);
+        return new State(scope.plus(more), cluster, index, newOwner, checksums, foreign);
     }
 
     State at(long newIndex, Map<Long, Long> newChecksums) {
-        return new State(scope, cluster, Math.max(index, newIndex), owner, newChecksums);
+        return new State(scope, cluster, Math.max(index, newIndex), owner, newChecksums, foreign);
+    }
+
+    State withForeign(long checksum) {
+        return new State(scope, cluster, index, owner, checksums, OptionalLong.of(checksum));
     }
 
     boolean isFinished() {
@@ -96,7 +110,16 @@ record State(Scope scope, String cluster, long index, String owner, Map<Long, Lo
         }
     }
 
+    MigrationException changedByAnother() {
+        return new MigrationException("another program has changed keys below " + scope.prefix()
+                + " in v3, and the copy does not undo that. If the applications use v3 now, you no longer need the copy. --verify names the differences. "
+                + howToStartOver());
+    }
+
     String howToStartOver() {
+        if (isFinished()) {
+            return "--delete-source has run, so v3 may have the only copy of some keys; back it up before you start over";
+        }
         return "If v2 has the right data, delete the v3 key " + StateStore.stateKey(scope)
                 + " and, if only the copy has used the prefix, all v3 keys below " + scope.prefix()
                 + " (otherwise those that v2 has deleted, or they stay). Then copy with --overwrite";

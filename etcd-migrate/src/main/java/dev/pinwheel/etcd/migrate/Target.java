@@ -11,12 +11,16 @@ import dev.pinwheel.etcd.v3.kv.Operation;
 import dev.pinwheel.etcd.v3.kv.Put;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Writes to v3 in batches, each key on condition that it is as the copy left it. Not thread-safe. */
 final class Target {
@@ -37,6 +41,9 @@ final class Target {
     private final NavigableMap<Bytes, Entry> entries;
     private final AtomicReference<Progress> progress;
     private final Map<Bytes, Write> batch = new LinkedHashMap<>();
+    private final Set<Bytes> foreign = new HashSet<>();
+    private boolean knowsForeignKeys;
+    private long foreignChecksum;
     private Stored stored;
     private long batchBytes;
     private long index;
@@ -50,6 +57,22 @@ final class Target {
 
     State state() {
         return stored.state();
+    }
+
+    /**
+     * Finds the keys of other programs, once. Call this before any write.
+     *
+     * @param wanted the keys that the snapshot has for v3
+     */
+    void findForeignKeys(Stream<String> wanted) {
+        if (!knowsForeignKeys) {
+            foreign.addAll(new ForeignKeys(
+                            entries, stored.created(), wanted.map(Bytes::utf8).collect(Collectors.toSet()))
+                    .find(state().foreign())
+                    .orElseThrow(state()::changedByAnother));
+            foreignChecksum = ForeignKeys.checksum(foreign, entries);
+            knowsForeignKeys = true;
+        }
     }
 
     /** Notes the v2 index from which the next writes come. */
@@ -100,7 +123,7 @@ final class Target {
     }
 
     private Optional<Entry> copied(Bytes key) {
-        return Optional.ofNullable(entries.get(key)).filter(entry -> entry.revision() > stored.created());
+        return Optional.ofNullable(entries.get(key)).filter(entry -> !foreign.contains(key));
     }
 
     private void add(Write write, int valueBytes) {
@@ -136,18 +159,25 @@ final class Target {
     private void commit(List<Write> writes) {
         Map<Long, Long> checksums = new HashMap<>(state().checksums());
         List<Condition> conditions = new ArrayList<>();
+        long foreignLeft = foreignChecksum;
         for (Write write : writes) {
-            Entry before = entries.getOrDefault(write.key(), new Entry(0, 0, 0));
+            Entry before = entries.getOrDefault(write.key(), new Entry(0, 0, 0, 0));
+            foreignLeft -= foreign.contains(write.key()) ? before.hash() : 0;
             conditions.add(Condition.modRevision(KeyRange.key(write.key())).is(before.revision()));
             Inventory.add(checksums, before.lease(), -before.hash());
             Inventory.add(checksums, write.lease(), write.hash());
         }
         List<Operation> operations = writes.stream().map(Write::operation).toList();
-        stored = store.commit(stored, state().at(index, checksums), conditions, operations)
+        stored = store.commit(stored, state().at(index, checksums).withForeign(foreignLeft), conditions, operations)
                 .orElseThrow(StaleException::new);
+        foreignChecksum = foreignLeft;
         for (Write write : writes) {
+            foreign.remove(write.key());
             if (write.operation() instanceof Put) {
-                entries.put(write.key(), new Entry(write.hash(), write.lease(), stored.revision()));
+                long created = entries.containsKey(write.key())
+                        ? entries.get(write.key()).created()
+                        : stored.revision();
+                entries.put(write.key(), new Entry(write.hash(), write.lease(), created, stored.revision()));
             } else {
                 entries.remove(write.key());
             }

@@ -35,8 +35,9 @@ public final class V2Migration implements AutoCloseable {
     private final SharedLeases leases;
     private final CompletableFuture<Boolean> failure = new CompletableFuture<>();
     private final CountDownLatch ended = new CountDownLatch(1);
-    private final List<Thread> threads =
-            List.of(daemon("copy", this::runCopy), daemon("leases", this::keepLeasesAlive));
+    private final Thread copyThread = daemon("copy", this::runCopy);
+    private final List<Thread> threads = List.of(copyThread, daemon("leases", this::keepLeasesAlive));
+    private volatile boolean isClosed;
 
     /** The v2 side of a migration. */
     public interface From {
@@ -81,9 +82,7 @@ public final class V2Migration implements AutoCloseable {
      */
     public void awaitCaughtUp(Duration timeout) {
         if (!await(CompletableFuture.anyOf(failure, copy.catchUp()), timeout)) {
-            Progress now = progress();
-            throw new MigrationException("the copy goes on, but has not caught up within " + timeout.toMillis()
-                    + " ms: " + now.problem().orElse(now.toString()));
+            throw MigrationException.notCaughtUp(timeout, progress());
         }
     }
 
@@ -104,6 +103,7 @@ public final class V2Migration implements AutoCloseable {
     /** Stops the copy. Its keys and its state stay in v3. Closing twice does nothing. */
     @Override
     public void close() {
+        isClosed = true;
         failure.completeExceptionally(new MigrationException("the copy is closed; start another"));
         boolean wasInterrupted = false;
         for (Thread thread : threads) {
@@ -130,9 +130,9 @@ public final class V2Migration implements AutoCloseable {
     private void runCopy() {
         try {
             copy.run();
-            copy.ended(false);
+            copy.ended(!isClosed);
         } catch (RuntimeException | Error e) {
-            copy.ended(!failure.isDone()); // The interrupt of close() is no failure.
+            copy.ended(!isClosed); // The interrupt of close() is no failure.
             failure.completeExceptionally(e);
         } finally {
             ended.countDown();
@@ -144,6 +144,7 @@ public final class V2Migration implements AutoCloseable {
             leases.keepAlive(ended);
         } catch (InterruptedException | RuntimeException | Error e) {
             failure.completeExceptionally(e);
+            copyThread.interrupt(); // Without renewals, it would write keys that vanish.
         }
     }
 

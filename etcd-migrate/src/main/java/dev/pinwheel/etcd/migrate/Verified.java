@@ -28,8 +28,8 @@ record Verified(Map<String, Long> indexes, Set<String> expiring) {
         return fields;
     }
 
-    long lastIndex() {
-        return indexes.values().stream().max(Long::compare).orElse(0L);
+    long firstIndex() {
+        return indexes.values().stream().min(Long::compare).orElse(0L);
     }
 
     /** Returns whether a node is still as it was compared. */

@@ -3,12 +3,16 @@ package dev.pinwheel.etcd.migrate;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pinwheel.etcd.v2.keys.DeleteOptions;
+import dev.pinwheel.etcd.v2.keys.KeysApi;
 import dev.pinwheel.etcd.v2.keys.PrevExist;
 import dev.pinwheel.etcd.v2.keys.SetOptions;
+import dev.pinwheel.etcd.v2.keys.WatchOptions;
+import dev.pinwheel.etcd.v2.keys.Watcher;
 import dev.pinwheel.etcd.v3.kv.Get;
 import dev.pinwheel.etcd.v3.kv.KeyValue;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
@@ -68,6 +72,37 @@ class CopyTest extends WithCluster {
         awaitInV3("a=1", "d/_x/a=1", "d/_x/b=2", "_later=3");
         keys.delete("/app/d", DeleteOptions.recursive());
         awaitInV3("a=1", "_later=3");
+    }
+
+    @Test
+    void idleHiddenPaths_areNotWaitedFor() {
+        set("a=1");
+        AtomicLong waits = new AtomicLong();
+        MigrationPlan counting = withKeys(replace(KeysApi.class, keys, "watcher", opening -> {
+            Watcher real = keys.watcher((String) opening[0], (WatchOptions) opening[1]);
+            return replace(Watcher.class, real, "next", wait -> {
+                waits.addAndGet(opening[0].equals("/app/_idle") && !wait[0].equals(Duration.ZERO) ? 1 : 0);
+                return real.next((Duration) wait[0]);
+            });
+        }));
+        follow(counting.hidden("/app/_idle").hidden("/app/_used"));
+
+        set("a=2", "_used=1");
+        awaitInV3("a=2", "_used=1");
+
+        assertThat(waits).hasValue(0);
+    }
+
+    @Test
+    void leaseShorterThanRefreshedTtl_isADifference() {
+        keys.set("/app/a", "1", SetOptions.ttl(Duration.ofMinutes(5)));
+        keys.set("/app/b", "1", SetOptions.ttl(Duration.ofMinutes(5)));
+        V2Migration copy = follow(plan.keysWithTtl(KeysWithTtl.LEASE));
+        copy.close();
+        keys.refresh("/app/a", HOUR);
+
+        assertThat(plan.verify().different()).containsExactly("/app/a");
+        assertThat(follow(plan).verify().isEqual()).isTrue();
     }
 
     @Test

@@ -2,7 +2,10 @@ package dev.pinwheel.etcd.migrate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pinwheel.etcd.RefusedException;
 import dev.pinwheel.etcd.v2.keys.DeleteOptions;
+import dev.pinwheel.etcd.v2.keys.GetOptions;
+import dev.pinwheel.etcd.v2.keys.KeysApi;
 import dev.pinwheel.etcd.v2.keys.Node;
 import dev.pinwheel.etcd.v2.keys.PrevExist;
 import dev.pinwheel.etcd.v2.keys.SetOptions;
@@ -63,6 +66,44 @@ class DeleteSourceTest extends WithCluster {
 
         assertThat(deletion.keysDeleted()).isOne();
         assertThat(deletion.writtenLater()).containsExactly("/app/d/b");
+    }
+
+    @Test
+    void keysWithTemporaryTtlDuringTheComparison_stay() {
+        set("a=1", "d/b=2", "_x=3");
+        follow(plan.hidden("/app/_x")).close();
+        withKeys(replace(KeysApi.class, keys, "get", arguments -> {
+                    if (arguments[0].equals("/app/_x")) { // The directory was read, and the hidden path is next.
+                        keys.set("/app/d", "", SetOptions.dir().withTtl(HOUR).withPrevExist(PrevExist.YES));
+                    }
+                    return keys.get((String) arguments[0], (GetOptions) arguments[1]);
+                }))
+                .verify();
+        follow(plan).close();
+        keys.set("/app/d", "", SetOptions.dir().withPrevExist(PrevExist.YES));
+
+        assertThat(plan.deleteSource().writtenLater()).containsExactly("/app/d/b");
+    }
+
+    @Test
+    void keyThatReplacedADirectory_isNamedIfItIsLost() {
+        keys.makeDir("/app/d");
+        keys.makeDir("/app/e");
+        copyAndVerify(plan);
+        KeysApi full = replace(KeysApi.class, keys, "set", arguments -> {
+            throw new RefusedException(RefusedException.Reason.OTHER, "refused");
+        });
+        MigrationPlan losing = withKeys(replace(KeysApi.class, full, "delete", arguments -> {
+            String path = (String) arguments[0];
+            if (path.equals("/app/d")) {
+                throw new RefusedException(RefusedException.Reason.OTHER, "an earlier failure");
+            }
+            keys.delete(path, DeleteOptions.dir());
+            keys.set(path, "late");
+            return keys.delete(path, (DeleteOptions) arguments[1]);
+        }));
+
+        assertRefused(losing::deleteSource, "/app/e");
     }
 
     @Test

@@ -5,9 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.pinwheel.etcd.DeadlineExceededException;
 import dev.pinwheel.etcd.EtcdException;
 import dev.pinwheel.etcd.Outcome;
+import dev.pinwheel.etcd.RefusedException;
 import dev.pinwheel.etcd.v2.keys.DeleteOptions;
+import dev.pinwheel.etcd.v2.keys.GetOptions;
+import dev.pinwheel.etcd.v2.keys.KeysApi;
+import dev.pinwheel.etcd.v2.keys.SetOptions;
+import dev.pinwheel.etcd.v3.EtcdClient;
 import dev.pinwheel.etcd.v3.kv.Delete;
 import dev.pinwheel.etcd.v3.kv.Txn;
+import dev.pinwheel.etcd.v3.lease.Leases;
 import java.time.Duration;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -108,6 +114,36 @@ class FaultsTest extends WithCluster {
         copy.awaitCaughtUp(LIMIT);
 
         assertThat(inV3()).containsExactly("a=2");
+    }
+
+    @Test
+    void failedRenewal_isReported_andARefusalEndsTheCopy() {
+        keys.set("/app/a", "1", SetOptions.ttl(HOUR));
+        Leases failing = replace(Leases.class, v3.leases(), "renew", id -> {
+            throw isStuck.get() ? new RefusedException(RefusedException.Reason.PERMISSION_DENIED, "denied") : inDoubt();
+        });
+        EtcdClient client = replace(
+                EtcdClient.class, v3, "withDeadline", any -> replace(EtcdClient.class, v3, "leases", none -> failing));
+        V2Migration copy = follow(V2Migration.from(v2, "/app").to(client).keysWithTtl(KeysWithTtl.LEASE));
+
+        eventually(() -> assertThat(copy.progress().problem().orElse("")).contains("no response"));
+        isStuck.set(true);
+
+        assertRefused(() -> copy.followFor(LIMIT), "denied");
+        eventually(() -> assertThat(copy.progress().isFollowing()).isFalse());
+    }
+
+    @Test
+    void treeTooLargeForTheHeap_endsTheCopy() {
+        set("a=1");
+        MigrationPlan tooLarge = withKeys(replace(KeysApi.class, keys, "get", arguments -> {
+            if (arguments[1].equals(GetOptions.recursive().withQuorum())) {
+                throw new OutOfMemoryError("Java heap space");
+            }
+            return keys.get((String) arguments[0], (GetOptions) arguments[1]);
+        }));
+
+        assertRefused(() -> follow(tooLarge), "memory");
     }
 
     /** Returns a copy that tries in vain to write this entry. */

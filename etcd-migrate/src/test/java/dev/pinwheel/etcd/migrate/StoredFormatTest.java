@@ -31,6 +31,8 @@ class StoredFormatTest extends WithCluster {
     void format1_isWrittenAsItIsRead() {
         assertThat(State.parse(KeyValue.of("k", STATE_1 + "unknown=1\n")).fields())
                 .hasToString(STATE_1);
+        assertThat(State.parse(KeyValue.of("k", STATE_1 + "foreign=-7\n")).fields())
+                .hasToString(STATE_1 + "foreign=-7\n");
         assertThat(Verified.parse(KeyValue.of("k", VERIFIED_1)).fields()).hasToString(VERIFIED_1);
         assertThat(State.hash(Bytes.utf8("/app/a"), Bytes.utf8("1"), 77)).isEqualTo(-4704892506309443879L);
     }

@@ -65,6 +65,10 @@ abstract class WithCluster {
         return copy;
     }
 
+    Command run(String... options) {
+        return new Command(etcd.endpoints().get(0), options);
+    }
+
     /** Writes entries such as "a=1" below /app in v2. */
     void set(String... entries) {
         Stream.of(entries).map(entry -> entry.split("=", 2)).forEach(entry -> keys.set("/app/" + entry[0], entry[1]));
@@ -92,10 +96,14 @@ abstract class WithCluster {
 
     /** Returns a plan that runs an action before each deletion in v2. */
     MigrationPlan beforeDeleting(Consumer<String> action) {
-        KeysApi intercepted = replace(KeysApi.class, keys, "delete", arguments -> {
+        return withKeys(replace(KeysApi.class, keys, "delete", arguments -> {
             action.accept((String) arguments[0]);
             return keys.delete((String) arguments[0], (DeleteOptions) arguments[1]);
-        });
+        }));
+    }
+
+    /** Returns a plan that uses this instead of the keys of the v2 client. */
+    MigrationPlan withKeys(KeysApi intercepted) {
         return V2Migration.from(replace(EtcdV2Client.class, v2, "keys", none -> intercepted), "/app")
                 .to(v3);
     }
@@ -112,7 +120,7 @@ abstract class WithCluster {
                 .untilAsserted(assertion::run);
     }
 
-    private static <T> T replace(Class<T> type, T real, String name, Function<Object[], Object> replacement) {
+    static <T> T replace(Class<T> type, T real, String name, Function<Object[], Object> replacement) {
         return type.cast(Proxy.newProxyInstance(
                 type.getClassLoader(), new Class<?>[] {type}, (proxy, method, arguments) -> {
                     try {

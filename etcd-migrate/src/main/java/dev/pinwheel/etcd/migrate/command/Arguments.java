@@ -1,5 +1,6 @@
 package dev.pinwheel.etcd.migrate.command;
 
+import dev.pinwheel.etcd.migrate.internal.Text;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -7,14 +8,16 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** The options of the command. Messages never repeat a value that could be a password. */
 final class Arguments {
     static final String HELP = """
-            migrate-v2 --endpoints URL,... --from DIRECTORY [--verify | --delete-source] [OPTION...]
+            migrate-v2 --endpoints URL,... --from DIRECTORY [--verify | --delete-source | --check-upgrade] [OPTION...]
             Copies a directory of etcd's v2 API to the v3 API, and follows its changes until Ctrl-C. docs/v2.md has the steps.
             --verify                compares both sides instead, and names the first differences
             --delete-source         ends the copy for good, and deletes the v2 keys that have not changed since --verify
+            --check-upgrade         looks for keys in all of v2 that would stop etcd 3.6, also for hidden ones with a TTL
             --to-endpoints URL,...  the cluster for v3; by default the same one, with the same certificates
             --to-prefix PREFIX/     replaces DIRECTORY/ in the names
             --hidden PATH           also copies this hidden key or directory, such as /app/_x; can be repeated
@@ -28,7 +31,7 @@ final class Arguments {
             """;
 
     private static final Set<String> FLAGS =
-            Set.of("--verify", "--delete-source", "--ttl", "--overwrite", "--json", "--help");
+            Set.of("--verify", "--delete-source", "--check-upgrade", "--ttl", "--overwrite", "--json", "--help");
     private static final Set<String> WITH_VALUE = Set.of(
             "--endpoints",
             "--from",
@@ -67,7 +70,11 @@ final class Arguments {
             }
             values.computeIfAbsent(name, first -> new ArrayList<>()).add(value);
         }
-        require(!has("--verify") || !has("--delete-source"), "give --verify or --delete-source, not both");
+        List<String> steps = Stream.of("--verify", "--delete-source", "--check-upgrade")
+                .filter(this::has)
+                .limit(2)
+                .toList();
+        require(steps.size() < 2, "give " + String.join(" or ", steps) + ", not both");
     }
 
     boolean has(String name) {
@@ -85,7 +92,7 @@ final class Arguments {
 
     static void require(boolean condition, String mistake) {
         if (!condition) {
-            throw new IllegalArgumentException(mistake);
+            throw new IllegalArgumentException(Text.escaped(mistake));
         }
     }
 }

@@ -10,6 +10,7 @@ import dev.pinwheel.etcd.migrate.KeysWithTtl;
 import dev.pinwheel.etcd.migrate.MigrationException;
 import dev.pinwheel.etcd.migrate.MigrationPlan;
 import dev.pinwheel.etcd.migrate.V2Migration;
+import dev.pinwheel.etcd.migrate.internal.Text;
 import dev.pinwheel.etcd.v2.EtcdV2Client;
 import dev.pinwheel.etcd.v2.keys.ErrorCode;
 import dev.pinwheel.etcd.v2.keys.KeysException;
@@ -63,6 +64,9 @@ public final class MigrateCommand {
                 return DONE;
             }
             Clients clients = new Clients(arguments);
+            if (arguments.has("--check-upgrade")) {
+                return checkUpgrade(clients, output);
+            }
             try (EtcdV2Client v2 = clients.v2();
                     EtcdClient v3 = clients.v3()) {
                 return runStep(arguments, plan(arguments, v2, v3), output);
@@ -70,9 +74,23 @@ public final class MigrateCommand {
         } catch (IllegalArgumentException e) {
             output.error(e.getMessage() + "\n--help lists the options.");
             return WRONG_ARGUMENTS;
-        } catch (MigrationException | EtcdException | OutOfMemoryError e) {
+        } catch (MigrationException | EtcdException | IllegalStateException | OutOfMemoryError e) {
             output.error(e.getMessage() + advice(e));
             return FAILED;
+        } catch (InterruptedException e) {
+            output.error("interrupted; it is safe to repeat this step");
+            return FAILED;
+        } catch (RuntimeException unexpected) {
+            output.error(Text.escaped(unexpected.toString()));
+            throw unexpected;
+        }
+    }
+
+    private static int checkUpgrade(Clients clients, Output output) throws InterruptedException {
+        try (EtcdV2Client v2 = clients.v2()) {
+            UpgradeCheck check = UpgradeCheck.run(v2);
+            output.upgrade(check);
+            return check.isReady() ? DONE : KEYS_DIFFER;
         }
     }
 
@@ -128,6 +146,8 @@ public final class MigrateCommand {
             return switch (refused.reason()) {
                 case WRONG_PASSWORD, PERMISSION_DENIED ->
                     "\nCheck --to-user and --to-password-file. The user must read and write the prefix and pinwheel/migrate-v2/.";
+                case OUT_OF_SPACE ->
+                    "\nv3 is full. Compact and defragment it, or raise --quota-backend-bytes; then run etcdctl alarm disarm, and repeat this step.";
                 default -> "";
             };
         }

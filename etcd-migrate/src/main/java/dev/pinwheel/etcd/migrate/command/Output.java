@@ -3,11 +3,13 @@ package dev.pinwheel.etcd.migrate.command;
 import dev.pinwheel.etcd.migrate.Comparison;
 import dev.pinwheel.etcd.migrate.Deletion;
 import dev.pinwheel.etcd.migrate.Progress;
+import dev.pinwheel.etcd.migrate.internal.Text;
 import java.io.PrintStream;
 import java.io.StringWriter;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import tools.jackson.core.JsonGenerator;
@@ -20,7 +22,17 @@ final class Output {
     private static final long SECOND = Duration.ofSeconds(1).toNanos();
     private static final JsonFactory JSON = new JsonFactory();
 
-    private record Names(String field, String heading, List<String> all) {}
+    /** A list of names, and how the text for people shows each. */
+    private record Names(String field, String heading, List<String> all, UnaryOperator<String> shown) {
+        Names(String field, String heading, List<String> all) {
+            this(field, heading, all, Text::escaped);
+        }
+
+        /** Returns names that the reader may delete with curl. */
+        static Names forUrl(String field, String heading, List<String> all) {
+            return new Names(field, heading, all, Text::urlPath);
+        }
+    }
 
     private final PrintStream out;
     private final PrintStream err;
@@ -93,10 +105,21 @@ final class Output {
                 result.toString(),
                 json -> json.writeBooleanProperty("complete", result.isComplete())
                         .writeNumberProperty("keysDeleted", result.keysDeleted()),
-                new Names("withHiddenKeys", "directories with hidden keys", result.withHiddenKeys()),
-                new Names("withTtl", "with a TTL", result.withTtl()),
-                new Names("writtenLater", "written after --verify", result.writtenLater()),
-                new Names("unreadable", "with binary data or too long a name", result.unreadable()));
+                Names.forUrl("withHiddenKeys", "directories with hidden keys", result.withHiddenKeys()),
+                Names.forUrl("withTtl", "with a TTL", result.withTtl()),
+                Names.forUrl("writtenLater", "written after --verify", result.writtenLater()),
+                Names.forUrl("unreadable", "with binary data or too long a name", result.unreadable()));
+    }
+
+    void upgrade(UpgradeCheck result) {
+        String ttl = result.hasKeysWithTtl() ? "some keys have a TTL, perhaps hidden ones" : "no key has a TTL";
+        print(
+                "upgrade",
+                (result.isReady() ? "ready" : "not ready") + " for etcd 3.6: "
+                        + result.left().size() + " paths in /, and " + ttl,
+                json -> json.writeBooleanProperty("ready", result.isReady())
+                        .writeBooleanProperty("hasKeysWithTtl", result.hasKeysWithTtl()),
+                Names.forUrl("left", "left in v2", result.left()));
     }
 
     void error(String message) {
@@ -129,7 +152,7 @@ final class Output {
                 }
                 json.writeEndObject();
             }
-            out.println(text);
+            out.println(Text.printableJson(text.toString()));
         } else if (!line.equals(lastLine)) {
             lastLine = line;
             out.println(line);
@@ -139,7 +162,9 @@ final class Output {
 
     private void printFirst(Names names) {
         out.println(names.heading() + ": " + names.all().size());
-        names.all().stream().limit(FIRST_NAMES).forEach(name -> out.println("  " + printable(name)));
+        names.all().stream()
+                .limit(FIRST_NAMES)
+                .forEach(name -> out.println("  " + names.shown().apply(name)));
         if (names.all().size() > FIRST_NAMES) {
             out.println("  ... --json names all");
         }
@@ -148,15 +173,8 @@ final class Output {
     /** The client's messages list all keys of a transaction, so this cuts the middle out of long lines. */
     private static String shorten(String message) {
         return message.lines()
-                .map(line -> printable(line).replaceFirst("^(.{200}).{5,}(.{400})$", "$1 ... $2"))
+                .map(line -> Text.printable(line).replaceFirst("^(.{200}).{5,}(.{400})$", "$1 ... $2"))
                 .collect(Collectors.joining("\n"));
-    }
-
-    /** Keeps a key's name from controlling the terminal. */
-    private static String printable(String text) {
-        return text.codePoints()
-                .mapToObj(c -> Character.isISOControl(c) ? "\\x%02x".formatted(c) : Character.toString(c))
-                .collect(Collectors.joining());
     }
 
     /** Returns the keys per second since the last call. */

@@ -1,0 +1,60 @@
+package dev.pinwheel.etcd.migrate;
+
+import dev.pinwheel.etcd.v2.keys.WatchEvent;
+import dev.pinwheel.etcd.v2.keys.Watcher;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/** The watches of the directory and of each hidden path, as one source of changes. Not thread-safe. */
+final class Watches implements AutoCloseable {
+    private final List<Watcher> watchers = new ArrayList<>();
+    private final Set<Watcher> busy = new HashSet<>();
+    private int last;
+
+    void add(Watcher watcher) {
+        watchers.add(watcher);
+    }
+
+    /** Takes the watches in turn. Waits only for the one that had the last change, so idle ones cost no time. */
+    Optional<WatchEvent.Change> next(Duration atMost) {
+        for (int i = 1; i <= watchers.size(); i++) {
+            Optional<WatchEvent.Change> ready = take((last + i) % watchers.size(), Duration.ZERO);
+            if (ready.isPresent()) {
+                return ready;
+            }
+        }
+        return take(last, atMost);
+    }
+
+    /**
+     * Returns how far the slowest watch is from this index. The index also counts changes of other trees, so only a
+     * watch that had changes since the last call can be behind.
+     */
+    long takeLag(long index) {
+        long reached = busy.stream()
+                .mapToLong(watcher -> watcher.position().revision())
+                .min()
+                .orElse(index);
+        busy.clear();
+        return index - reached;
+    }
+
+    @Override
+    public void close() {
+        watchers.forEach(Watcher::close);
+    }
+
+    private Optional<WatchEvent.Change> take(int number, Duration atMost) {
+        Watcher watcher = watchers.get(number);
+        if (watcher.next(atMost).orElse(null) instanceof WatchEvent.Change change) {
+            last = number;
+            busy.add(watcher);
+            return Optional.of(change);
+        }
+        return Optional.empty();
+    }
+}
