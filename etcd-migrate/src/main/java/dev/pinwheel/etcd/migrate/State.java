@@ -118,7 +118,7 @@ record State(Scope scope, String cluster, long index, String owner, Map<Long, Lo
 
     String howToStartOver() {
         if (isFinished()) {
-            return "--delete-source has run, so v3 may have the only copy of some keys; back it up before you start over";
+            return "--delete-source has run, so v3 may have the only copy of some keys; do not start over";
         }
         return "If v2 has the right data, delete the v3 key " + StateStore.stateKey(scope)
                 + " and, if only the copy has used the prefix, all v3 keys below " + scope.prefix()
