@@ -31,7 +31,10 @@ public interface ClientBuilder<B extends ClientBuilder<B, C>, C extends ClusterC
      */
     B endpoints(String... endpoints);
 
-    /** Sets the endpoints, as {@link #endpoints(String...)} does. There is no default. */
+    /**
+     * Sets the endpoints, as {@link #endpoints(String...)} does, but each URI is one endpoint, with its whole path.
+     * There is no default.
+     */
     B endpoints(List<URI> endpoints);
 
     /**

@@ -71,18 +71,15 @@ abstract class SharedClientBuilder<B extends ClientBuilder<B, C>, C extends Clus
 
     @Override
     public B endpoints(String... texts) {
-        return endpointTexts(Arrays.asList(texts));
+        return endpoints(Endpoints.parse(Arrays.asList(texts), false), Endpoints.parse(Arrays.asList(texts), true));
     }
 
     @Override
     public B endpoints(List<URI> uris) {
-        return endpointTexts(
-                uris.stream().map(uri -> uri == null ? null : uri.toString()).toList());
+        return endpoints(Endpoints.parseUris(uris, false), Endpoints.parseUris(uris, true));
     }
 
-    private B endpointTexts(List<@Nullable String> texts) {
-        List<URI> http = Endpoints.parse(texts, false);
-        List<URI> https = Endpoints.parse(texts, true);
+    private B endpoints(List<URI> http, List<URI> https) {
         endpoints = () -> EndpointRing.shuffled(tls == null ? http : https, random);
         return self();
     }
