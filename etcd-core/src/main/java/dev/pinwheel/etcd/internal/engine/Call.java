@@ -50,9 +50,10 @@ public final class Call {
         this.engine = options.engine();
         this.options = options;
         this.request = request;
-        this.permit = options.isInternal()
+        CallLimit.Permit own = options.isInternal()
                 ? CallLimit.Permit.UNLIMITED
                 : engine.shared().limit().permit();
+        this.permit = request.kind().isWrite() ? engine.writes().before(own) : own;
         this.startedFrom = options.rings().current();
     }
 

@@ -25,6 +25,7 @@ public final class Engine implements AutoCloseable {
             Authorization authorization,
             HighestRevision highest,
             CallLimit limit,
+            WriteGate writes,
             FirstResponse first,
             Pauses pauses,
             ClientEvents events,
@@ -44,6 +45,7 @@ public final class Engine implements AutoCloseable {
                         Authorization.of(protocol, settings, rings.current().all()),
                         new HighestRevision(protocol),
                         new CallLimit(settings.mostCalls()),
+                        new WriteGate(),
                         new FirstResponse(),
                         new Pauses(timer),
                         new ClientEvents(settings.listeners(), settings.callbacks()),
@@ -117,6 +119,10 @@ public final class Engine implements AutoCloseable {
 
     public ClientEvents events() {
         return shared.events();
+    }
+
+    public WriteGate writes() {
+        return shared.writes();
     }
 
     EndpointMonitor monitor() {
