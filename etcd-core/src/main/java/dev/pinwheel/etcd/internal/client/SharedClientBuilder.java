@@ -11,9 +11,9 @@ import dev.pinwheel.etcd.EndpointSelection;
 import dev.pinwheel.etcd.MemberEndpoints;
 import dev.pinwheel.etcd.SrvDiscovery;
 import dev.pinwheel.etcd.Tls;
+import dev.pinwheel.etcd.internal.callback.Callbacks;
 import dev.pinwheel.etcd.internal.cluster.ClusterSettings;
 import dev.pinwheel.etcd.internal.cluster.SrvLookup;
-import dev.pinwheel.etcd.internal.engine.CallbackThreads;
 import dev.pinwheel.etcd.internal.engine.FirstResponse;
 import dev.pinwheel.etcd.internal.engine.Settings;
 import dev.pinwheel.etcd.internal.failover.EndpointRing;
@@ -58,6 +58,7 @@ abstract class SharedClientBuilder<B extends ClientBuilder<B, C>, C extends Clus
     private int bodyLimit = DEFAULT_BODY_LIMIT;
     private int maxConcurrentCalls = DEFAULT_CALLS;
     private @Nullable TlsConfig tls;
+    private Optional<String> serverName = Optional.empty();
     private @Nullable Credentials credentials;
     private boolean isMonotonic;
     private boolean isHttpAllowed;
@@ -222,6 +223,7 @@ abstract class SharedClientBuilder<B extends ClientBuilder<B, C>, C extends Clus
     @Override
     public B tls(Tls settings) {
         tls = new TlsConfig(settings.context(), settings.trustManager(), settings.isHostnameVerified());
+        serverName = settings.serverName();
         return self();
     }
 
@@ -262,6 +264,7 @@ abstract class SharedClientBuilder<B extends ClientBuilder<B, C>, C extends Clus
                 .threads(ClientConfig.daemons("etcd-" + factory.name()));
         if (tls != null) {
             options.tls(tls);
+            serverName.ifPresent(options::serverName);
         }
         transportOptions.accept(options);
         TransportConfig ofTransport = apiOptions.apply(options).build();
@@ -275,7 +278,7 @@ abstract class SharedClientBuilder<B extends ClientBuilder<B, C>, C extends Clus
                 factory.capabilities().contains(Capability.CALLER_RUNS),
                 probes,
                 random,
-                callbackExecutor.orElseGet(() -> new CallbackThreads(ClientConfig.daemons("etcd-callback"))),
+                new Callbacks(callbackExecutor, ClientConfig.daemons("etcd-callback")),
                 List.copyOf(listeners),
                 List.copyOf(observers));
         return new ClientConfig(

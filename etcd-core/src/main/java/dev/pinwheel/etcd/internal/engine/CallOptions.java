@@ -51,7 +51,7 @@ public record CallOptions(
                 engine.rings(),
                 engine.settings().responseTimeout(),
                 Optional.empty(),
-                engine::runCallback,
+                engine.settings().callbacks(),
                 Optional.empty(),
                 List.of());
     }

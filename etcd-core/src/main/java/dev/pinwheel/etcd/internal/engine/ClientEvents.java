@@ -71,10 +71,10 @@ public final class ClientEvents {
                 to -> to.leaseLost(id, ttl, reason));
     }
 
-    /** Reports that a registration has lost its lease. */
+    /** Reports that a registration has lost its key. */
     public void registrationLost(Bytes key, String reason) {
         warn(
-                key + " is no longer registered, and is written again as soon as possible: " + reason,
+                key + " is no longer registered: " + reason,
                 to -> to.registrationLost(new String(key.toByteArray(), StandardCharsets.UTF_8), reason));
     }
 

@@ -1,11 +1,11 @@
 package dev.pinwheel.etcd.internal.engine;
 
+import dev.pinwheel.etcd.internal.callback.Callbacks;
 import dev.pinwheel.etcd.internal.failover.Rings;
 import dev.pinwheel.etcd.spi.HttpRequest;
 import dev.pinwheel.etcd.spi.ResponseListener;
 import dev.pinwheel.etcd.spi.Transport;
 import java.util.Optional;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /** The parts that all calls and streams over one transport share. Thread-safe. */
@@ -90,11 +90,7 @@ public final class Engine implements AutoCloseable {
 
     /** Runs code of the application, which must not run on the threads of a transport (TC1). */
     public void runCallback(Runnable callback) {
-        try {
-            settings.callbacks().execute(callback);
-        } catch (RejectedExecutionException refused) {
-            callback.run(); // Better on this thread than never.
-        }
+        settings.callbacks().execute(callback);
     }
 
     public Protocol protocol() {
@@ -146,7 +142,7 @@ public final class Engine implements AutoCloseable {
             transport.close();
             shared.pauses().close(); // The next attempt of these calls finds the transport closed.
             timer.close();
-            if (settings.callbacks() instanceof CallbackThreads own) {
+            if (settings.callbacks() instanceof Callbacks own) {
                 own.close();
             }
         }

@@ -1,5 +1,7 @@
 package dev.pinwheel.etcd.internal.engine;
 
+import static java.util.Objects.requireNonNull;
+
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
@@ -19,7 +21,7 @@ public final class WriteGate {
 
     /** Returns a permit that a write gets only after the reads that are running now. */
     CallLimit.Permit before(CallLimit.Permit permit) {
-        CompletableFuture<?> running = reads.get();
+        CompletableFuture<?> running = requireNonNull(reads.get());
         return running.isDone() ? permit : new AfterReads(running, permit);
     }
 
