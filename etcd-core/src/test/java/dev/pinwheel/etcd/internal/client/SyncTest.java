@@ -20,6 +20,8 @@ import dev.pinwheel.etcd.MemberAddress;
 import dev.pinwheel.etcd.NoLeaderException;
 import dev.pinwheel.etcd.internal.client.ScriptedTransport.Reaction;
 import dev.pinwheel.etcd.v2.EtcdV2Client;
+import dev.pinwheel.etcd.v2.keys.WatchOptions;
+import dev.pinwheel.etcd.v2.keys.Watcher;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
@@ -130,6 +132,21 @@ class SyncTest {
             assertThat(client.endpoints())
                     .as("the bootstrap endpoint is no part of the ring")
                     .containsExactly(uri("a"));
+        }
+    }
+
+    @Test // C3
+    void allFailed_watchTriesTheFirstEndpoints() {
+        transport
+                .on("seed", members("a"), WatchScripts.change(8), WatchScripts.open(8))
+                .onPath("a", "/version", VERSION)
+                .on("a", refuse());
+        try (EtcdV2Client client = client().build()) {
+            client.sync();
+
+            try (Watcher watcher = client.keys().watcher("/foo", WatchOptions.after(7))) {
+                assertThat(watcher.next(Duration.ofSeconds(10))).isPresent();
+            }
         }
     }
 

@@ -7,6 +7,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * The endpoint that a watch polls; immutable.
@@ -32,27 +33,27 @@ record EndpointChoice(Optional<URI> last, Set<URI> failed) {
         return failed.isEmpty() ? this : new EndpointChoice(last, Set.of());
     }
 
-    /** Whether all endpoints of the ring were asked since one answered. */
+    /** Whether all endpoints were asked since one answered. */
     boolean isRoundOver(EndpointRing ring) {
-        return ring.endpoints().stream()
+        return ring.all().stream()
                 .allMatch(endpoint -> failed.contains(endpoint) || last.equals(Optional.of(endpoint)));
     }
 
     /**
      * The choice for the next poll. Trusted endpoints come before suspects. The watch leaves a suspect even if it could
      * stay, unless all others are suspect, too. A new watch begins where calls begin, and so does one whose endpoint
-     * has left the ring.
+     * has left the ring. Bootstrap endpoints come last, and the watch stays with one while it answers (C3).
      */
     EndpointChoice next(Target target, EndpointRing ring) {
-        int at = last.map(ring.endpoints()::indexOf).orElse(-1);
-        if (at < 0) {
+        if (last.filter(ring.all()::contains).isEmpty()) {
             return new EndpointChoice(Optional.of(ring.fromPin().get(0)), Set.of());
         }
-        URI same = ring.endpoints().get(at);
-        List<URI> others = others(at, ring);
+        URI same = uri();
+        List<URI> others = others(same, ring);
         if (target == Target.SAME_ENDPOINT) {
             boolean isBetter = ring.suspects().contains(same)
                     && !others.isEmpty()
+                    && ring.endpoints().contains(others.get(0))
                     && !ring.suspects().contains(others.get(0));
             return new EndpointChoice(Optional.of(isBetter ? others.get(0) : same), Set.of());
         }
@@ -71,10 +72,13 @@ record EndpointChoice(Optional<URI> last, Set<URI> failed) {
      * The other endpoints, in the order in which the watch tries them. They begin after the last one, so that watches
      * spread. If the last one is suspect, they begin with the pin, which has just proved healthy.
      */
-    private static List<URI> others(int at, EndpointRing ring) {
-        URI same = ring.endpoints().get(at);
-        EndpointRing from =
-                ring.suspects().contains(same) ? ring : new EndpointRing(ring.endpoints(), at, ring.suspects());
-        return from.fromPin().stream().filter(other -> !other.equals(same)).toList();
+    private static List<URI> others(URI same, EndpointRing ring) {
+        int at = ring.endpoints().indexOf(same);
+        EndpointRing from = at < 0 || ring.suspects().contains(same)
+                ? ring
+                : new EndpointRing(ring.endpoints(), at, ring.suspects());
+        return Stream.concat(from.fromPin().stream(), ring.bootstrap().stream())
+                .filter(other -> !other.equals(same))
+                .toList();
     }
 }

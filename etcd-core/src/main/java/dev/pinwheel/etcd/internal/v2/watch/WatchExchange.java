@@ -81,7 +81,7 @@ final class WatchExchange implements MessageStream.Listener {
     /** Tries all endpoints without a pause, and only then begins to wait between attempts. */
     private int roundsOf(int failures) {
         EndpointRing ring = watches.ring();
-        return endpoint.isRoundOver(ring) ? failures / ring.endpoints().size() : 0;
+        return endpoint.isRoundOver(ring) ? failures / ring.endpointCount() : 0;
     }
 
     /** Reads the key with a quorum, after a pause if others have failed. */

@@ -31,6 +31,14 @@ class EndpointChoiceTest {
         assertThat(at(A).next(Target.ANOTHER_ENDPOINT, other).uri()).isEqualTo(C);
     }
 
+    @Test // C3
+    void bootstrapEndpoint_comesLastAndIsKeptWhileItAnswers() {
+        EndpointRing ring = new EndpointRing(List.of(A, B), 0, Set.of()).fallingBackTo(List.of(C));
+
+        assertThat(elsewhere(at(A), ring, 4)).containsExactly(B, C, A, B);
+        assertThat(at(C).next(Target.SAME_ENDPOINT, ring).uri()).isEqualTo(C);
+    }
+
     @Test // W4
     void nextEndpoint_followsInTheRing() {
         assertThat(elsewhere(at(B), ring(0), 4)).containsExactly(C, A, B, C);
