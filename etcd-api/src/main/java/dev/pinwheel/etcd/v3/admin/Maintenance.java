@@ -2,6 +2,7 @@ package dev.pinwheel.etcd.v3.admin;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.pinwheel.etcd.spi.ServerText;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
@@ -90,6 +91,7 @@ public interface Maintenance {
      *
      * @throws IllegalArgumentException if the file's directory does not exist
      * @throws java.io.UncheckedIOException if the file cannot be written
+     * @throws dev.pinwheel.etcd.CallCancelledException if the thread is interrupted; its flag stays set
      */
     void snapshot(Path file);
 
@@ -248,8 +250,10 @@ public interface Maintenance {
         @Override
         public String toString() {
             return "Status[member " + memberId + (isLeader() ? ", leader" : "") + (isLearner ? ", learner" : "")
-                    + ", etcd " + version + ", revision " + revision + ", database " + dbSizeInUse + " of " + dbSize
-                    + " bytes in use" + (errors.isEmpty() ? "" : ", errors " + errors) + "]";
+                    + ", etcd " + ServerText.printable(version) + ", revision " + revision + ", database " + dbSizeInUse
+                    + " of " + dbSize
+                    + " bytes in use" + (errors.isEmpty() ? "" : ", errors " + ServerText.printable(errors.toString()))
+                    + "]";
         }
 
         /** Collects the values of a {@link Status}. Not thread-safe. */

@@ -3,6 +3,8 @@ package dev.pinwheel.etcd.internal.curl;
 import dev.pinwheel.etcd.spi.HttpRequest;
 import dev.pinwheel.etcd.spi.ResponseListener;
 import dev.pinwheel.etcd.spi.Transport;
+import java.lang.System.Logger.Level;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import tools.jackson.core.json.JsonFactory;
 
@@ -11,6 +13,7 @@ public final class CurlTransport implements Transport {
     private final Transport transport;
     private final Consumer<String> listener;
     private final CurlCommand command = new CurlCommand(new Secrets(new JsonFactory()));
+    private final AtomicBoolean hasWarned = new AtomicBoolean();
 
     /** Adds a listener to a transport. */
     public CurlTransport(Transport transport, Consumer<String> listener) {
@@ -30,12 +33,17 @@ public final class CurlTransport implements Transport {
         transport.executeOnCaller(request, response);
     }
 
-    @SuppressWarnings("EmptyCatch") // It is the listener that has failed.
     private void tell(HttpRequest request) {
         try {
             listener.accept(command.of(request));
-        } catch (RuntimeException dropped) {
+        } catch (Throwable thrown) {
             // Debugging must not change what happens.
+            Level level = hasWarned.getAndSet(true) ? Level.DEBUG : Level.WARNING;
+            System.getLogger("dev.pinwheel.etcd")
+                    .log(
+                            level,
+                            "the curlListener failed; calls go on, and further failures have the level DEBUG",
+                            thrown);
         }
     }
 

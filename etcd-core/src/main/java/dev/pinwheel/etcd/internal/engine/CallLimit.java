@@ -132,7 +132,8 @@ public final class CallLimit {
         private void acquired() {
             isHeld = true;
             isStarting = true;
-            start(requireNonNull(later, "acquired from outside the queue"));
+            // This thread is ending another call, which has nothing to do with a failure of this one.
+            Futures.guard(() -> start(requireNonNull(later, "acquired from outside the queue")), Futures::log);
             isStarting = false;
         }
 
@@ -140,8 +141,7 @@ public final class CallLimit {
         private void start(Runnable call) {
             try {
                 call.run();
-            } catch (RuntimeException | Error notStarted) {
-                isStarting = false;
+            } catch (Throwable notStarted) {
                 release();
                 throw notStarted;
             }

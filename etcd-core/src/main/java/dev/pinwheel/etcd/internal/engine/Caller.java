@@ -45,6 +45,9 @@ public final class Caller implements Interruptible {
             while (!isOver || !tasks.isEmpty()) {
                 runNext();
             }
+        } catch (Throwable broken) {
+            abandon(work);
+            throw broken;
         } finally {
             isOver = true;
             if (wasInterrupted) {
@@ -57,6 +60,15 @@ public final class Caller implements Interruptible {
             throw Futures.unchecked(failure);
         }
         return work.join();
+    }
+
+    /** A task has thrown. The work must not go on without its caller, and needs its other tasks in order to end. */
+    private void abandon(CompletableFuture<?> work) {
+        isOver = true;
+        work.cancel(true);
+        for (Runnable task = tasks.poll(); task != null; task = tasks.poll()) {
+            afterwards.execute(task);
+        }
     }
 
     private void runNext() {

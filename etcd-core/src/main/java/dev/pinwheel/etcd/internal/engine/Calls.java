@@ -181,6 +181,11 @@ public record Calls(CallOptions options, Supplier<Optional<Deadline>> deadlines,
         return isUnanswered && engine().shared().first().isAnsweredByEtcd();
     }
 
+    /** Whether the client has received any response. Until then, it may still be loading classes (F11). */
+    public boolean hasResponse() {
+        return engine().shared().first().isReceived();
+    }
+
     public Engine engine() {
         return options.engine();
     }

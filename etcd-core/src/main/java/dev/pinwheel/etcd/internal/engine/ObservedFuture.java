@@ -22,7 +22,7 @@ final class ObservedFuture<T> extends CallFuture<T> {
     }
 
     private void end(T value, @Nullable Throwable failure) {
-        call.end(value, failure);
+        Futures.guard(() -> call.end(value, failure), Futures::log);
         finish(value, failure);
     }
 

@@ -52,6 +52,6 @@ public final class Pauses {
     /** Ends all pauses. */
     public void close() {
         isClosed = true;
-        open.forEach(Pause::end);
+        open.forEach(pause -> Futures.guard(pause::end, Futures::log));
     }
 }

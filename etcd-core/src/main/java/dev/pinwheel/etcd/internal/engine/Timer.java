@@ -94,53 +94,62 @@ public final class Timer implements AutoCloseable {
         if (closed) {
             added.clear();
         } else if (!started.get() && started.compareAndSet(false, true)) {
-            thread.start();
+            start();
         } else if (due.at - wakesAt < 0 || due.number % BATCH == 0) {
             LockSupport.unpark(thread);
         }
         return due;
     }
 
+    private void start() {
+        try {
+            thread.start();
+        } catch (OutOfMemoryError tooManyThreads) {
+            started.set(false); // The next task tries again.
+            throw tooManyThreads;
+        }
+    }
+
     private void keepTime() {
         while (!closed) {
-            // after() wakes this thread if it adds a task that is due earlier than wakesAt.
-            wakesAt = System.nanoTime() + FOR_EVER;
-            boolean hasAll = sortAdded();
-            Map.Entry<Due, Runnable> first = sorted.firstEntry();
-            if (first != null) {
-                wakesAt = first.getKey().at;
-            }
-            long left = wakesAt - System.nanoTime();
-            if (left > 0 && hasAll) {
-                Thread.interrupted(); // If a task has left the flag set, the thread would not sleep.
-                LockSupport.parkNanos(this, left);
-            } else if (left <= 0 && first != null && sorted.remove(first.getKey()) != null) {
-                first.getKey().action = null; // Its owner may keep the task for long.
-                run(first.getValue());
+            try {
+                runOrSleep();
+            } catch (Throwable thrown) {
+                Futures.log(thrown); // A task has thrown, or the heap is full. The other deadlines still have to fire.
             }
         }
         sorted.clear();
     }
 
+    private void runOrSleep() {
+        // after() wakes this thread if it adds a task that is due earlier than wakesAt.
+        wakesAt = System.nanoTime() + FOR_EVER;
+        boolean hasAll = sortAdded();
+        Map.Entry<Due, Runnable> first = sorted.firstEntry();
+        if (first != null) {
+            wakesAt = first.getKey().at;
+        }
+        long left = wakesAt - System.nanoTime();
+        if (left > 0 && hasAll) {
+            Thread.interrupted(); // If a task has left the flag set, the thread would not sleep.
+            LockSupport.parkNanos(this, left);
+        } else if (left <= 0 && first != null && sorted.remove(first.getKey()) != null) {
+            first.getKey().action = null; // Its owner may keep the task for long.
+            first.getValue().run();
+        }
+    }
+
     /** Sorts at most one batch, so that new tasks cannot hold up those that are due. Returns whether that was all. */
     private boolean sortAdded() {
         for (int i = 0; i < BATCH; i++) {
-            Due next = added.poll();
+            Due next = added.peek();
             if (next == null) {
                 return true;
             }
             next.sort();
+            added.poll(); // Only now, because sorting can run out of memory.
         }
         return false;
-    }
-
-    private static void run(Runnable task) {
-        try {
-            task.run();
-        } catch (Throwable broken) {
-            // The next task has nothing to do with it.
-            System.getLogger(Timer.class.getName()).log(System.Logger.Level.WARNING, "a timed task threw", broken);
-        }
     }
 
     /** Returns a time in nanoseconds, at most half the range of a long, so that sums with a clock cannot overflow. */

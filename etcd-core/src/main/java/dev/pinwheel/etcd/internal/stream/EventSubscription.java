@@ -1,5 +1,6 @@
 package dev.pinwheel.etcd.internal.stream;
 
+import dev.pinwheel.etcd.internal.engine.Futures;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Flow;
 import java.util.concurrent.atomic.AtomicReference;
@@ -18,13 +19,13 @@ final class EventSubscription<E> implements Flow.Subscription, Source.Listener<E
     EventSubscription(
             Executor callbacks, Function<Source.Listener<E>, Source> opening, Flow.Subscriber<? super E> subscriber) {
         this.source = opening.apply(this);
-        this.signals = SerialExecutor.sharing(callbacks);
+        this.signals = SerialExecutor.sharing(callbacks, this::broken);
         this.subscriber = new AtomicReference<>(subscriber);
     }
 
     void start() {
-        tell(to -> to.onSubscribe(this));
-        source.start();
+        signals.execute(() -> tell(to -> to.onSubscribe(this)));
+        Futures.guard(source::start, this::endWith);
     }
 
     @Override
@@ -44,9 +45,10 @@ final class EventSubscription<E> implements Flow.Subscription, Source.Listener<E
 
     @Override
     public void event(E event) {
-        tell(to -> {
-            to.onNext(event);
-            fetch(demand.handledOne());
+        signals.execute(() -> {
+            if (tell(to -> to.onNext(event))) {
+                fetch(demand.handledOne());
+            }
         });
     }
 
@@ -58,45 +60,48 @@ final class EventSubscription<E> implements Flow.Subscription, Source.Listener<E
 
     @Override
     public void ended(Supplier<RuntimeException> reason) {
-        endWith(reason.get());
+        Futures.guard(() -> endWith(reason.get()), this::endWith);
     }
 
     @Override
     public void completed() {
-        end(Flow.Subscriber::onComplete);
+        signals.execute(() -> end(Flow.Subscriber::onComplete));
     }
 
     private void endWith(Throwable reason) {
-        end(to -> to.onError(reason));
+        signals.execute(() -> end(to -> to.onError(reason)));
+    }
+
+    /** A step of the subscription itself has thrown, and not the subscriber. */
+    private void broken(Throwable cause) {
+        if (subscriber.get() == null) {
+            Futures.log(cause);
+        } else {
+            end(to -> to.onError(cause));
+        }
     }
 
     private void end(Consumer<Flow.Subscriber<? super E>> signal) {
-        signals.execute(() -> {
-            Flow.Subscriber<? super E> last = subscriber.getAndSet(null);
-            source.cancel();
-            if (last != null) {
-                guarded(() -> signal.accept(last));
-            }
-        });
-    }
-
-    private void tell(Consumer<Flow.Subscriber<? super E>> signal) {
-        signals.execute(() -> {
-            Flow.Subscriber<? super E> told = subscriber.get();
-            if (told != null) {
-                guarded(() -> signal.accept(told));
-            }
-        });
-    }
-
-    /** Cancels the subscription if the subscriber throws, as the rules of reactive streams say (§2.13). */
-    private void guarded(Runnable signal) {
-        try {
-            signal.run();
-        } catch (RuntimeException | Error broken) {
-            cancel();
-            Thread thread = Thread.currentThread();
-            thread.getUncaughtExceptionHandler().uncaughtException(thread, broken);
+        Flow.Subscriber<? super E> last = subscriber.getAndSet(null);
+        Futures.guard(source::cancel, Futures::log);
+        if (last != null) {
+            Futures.guard(() -> signal.accept(last), this::subscriberThrew);
         }
+    }
+
+    /** Returns whether the subscription goes on. */
+    private boolean tell(Consumer<Flow.Subscriber<? super E>> signal) {
+        Flow.Subscriber<? super E> told = subscriber.get();
+        if (told != null) {
+            Futures.guard(() -> signal.accept(told), this::subscriberThrew);
+        }
+        return subscriber.get() != null;
+    }
+
+    /** Cancels the subscription, as the rules of reactive streams say (§2.13). */
+    private void subscriberThrew(Throwable thrown) {
+        cancel();
+        Thread thread = Thread.currentThread();
+        thread.getUncaughtExceptionHandler().uncaughtException(thread, thrown);
     }
 }

@@ -73,7 +73,7 @@ public record Redirects(RedirectPolicy policy, Rings rings) {
         }
         try {
             return policy.follow(from, to, followed + 1) ? "" : what + ", which the redirect policy refuses";
-        } catch (RuntimeException | Error thrown) {
+        } catch (Throwable thrown) {
             return what + ", for which the redirect policy threw " + thrown;
         }
     }

@@ -5,7 +5,10 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
+import static org.awaitility.Awaitility.await;
 
+import dev.pinwheel.etcd.CallCancelledException;
 import dev.pinwheel.etcd.CallObserver;
 import dev.pinwheel.etcd.ClusterException;
 import dev.pinwheel.etcd.DeadlineExceededException;
@@ -13,6 +16,7 @@ import dev.pinwheel.etcd.RefusedException;
 import dev.pinwheel.etcd.internal.client.ScriptedTransport.Reaction;
 import dev.pinwheel.etcd.spi.Headers;
 import dev.pinwheel.etcd.v3.EtcdClient;
+import dev.pinwheel.etcd.v3.admin.Maintenance;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -22,6 +26,7 @@ import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -115,6 +120,51 @@ class MaintenanceTest {
                             .snapshot(dir.resolve("db")))
                     .isInstanceOf(DeadlineExceededException.class);
         }
+    }
+
+    @Test // F11
+    void slowListener_snapshotEndsAtItsDeadline() throws IOException {
+        String[] parts = IntStream.range(0, 40).mapToObj(i -> part(39 - i, "x")).toArray(String[]::new);
+        Headers head = Headers.of("Content-Type", "application/grpc");
+        List<String> pieces = List.of(String.join("", parts));
+        etcd.transport().on("a", new Reaction.Drip(head, pieces, Duration.ofMillis(150), false));
+        List<Long> written = new ArrayList<>();
+        try (EtcdClient client = etcd.client()) {
+            Maintenance maintenance =
+                    client.withDeadline(Duration.ofMillis(500)).maintenance();
+            assertThatThrownBy(() -> maintenance.snapshot(dir.resolve("db"), progress -> {
+                        written.add(progress.written());
+                        await().pollDelay(Duration.ofMillis(110)).until(() -> true); // A slow disk.
+                    }))
+                    .isInstanceOf(DeadlineExceededException.class);
+        }
+        assertThat(written).hasSizeLessThan(6);
+        assertThat(files()).isEmpty();
+    }
+
+    @Test // E1
+    void interruptWhileWriting_cancelsTheSnapshot() throws IOException {
+        etcd.transport().on("a", snapshot(part(0, DATABASE), part(0, CHECKSUM)));
+        try (EtcdClient client = etcd.client()) {
+            Thread.currentThread().interrupt();
+            Throwable thrown = catchThrowable(() -> client.maintenance().snapshot(dir.resolve("db")));
+
+            assertThat(Thread.interrupted()).isTrue();
+            assertThat(thrown).isInstanceOf(CallCancelledException.class);
+        }
+        assertThat(files()).isEmpty();
+    }
+
+    @Test
+    void checkedExceptionOfTheListener_isNotBlamedOnTheFile() throws IOException {
+        IOException mine = new IOException("mine");
+        etcd.transport().on("a", snapshot(part(0, DATABASE), part(0, CHECKSUM)));
+        try (EtcdClient client = etcd.client()) {
+            assertThatThrownBy(() ->
+                            client.maintenance().snapshot(dir.resolve("db"), progress -> ThrowingHooksTest.raise(mine)))
+                    .isSameAs(mine);
+        }
+        assertThat(files()).isEmpty();
     }
 
     @Test

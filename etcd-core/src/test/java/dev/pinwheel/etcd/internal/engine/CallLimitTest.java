@@ -72,7 +72,7 @@ class CallLimitTest {
         limit.permit().acquire(CallLimitTest::fail, CallLimitTest::fail);
         taken(limit, "4");
 
-        assertThatThrownBy(second::release).isInstanceOf(IllegalStateException.class);
+        second.release(); // The call that ends here must not get the failure of another one.
 
         assertThat(started).containsExactly("2 now", "4 later");
     }

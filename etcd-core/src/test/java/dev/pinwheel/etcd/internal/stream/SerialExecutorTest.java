@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 
 class SerialExecutorTest {
     private final ExecutorService thread = Executors.newSingleThreadExecutor();
+    private final List<Throwable> failures = new ArrayList<>();
 
     @AfterEach
     void stop() {
@@ -22,7 +23,7 @@ class SerialExecutorTest {
 
     @Test // W8
     void endlessTasks_leaveTheThreadToOthers() {
-        SerialExecutor busy = SerialExecutor.sharing(thread);
+        SerialExecutor busy = SerialExecutor.sharing(thread, failures::add);
         AtomicBoolean isOver = new AtomicBoolean();
         Runnable again = new Runnable() {
             @Override
@@ -41,8 +42,26 @@ class SerialExecutorTest {
     }
 
     @Test
+    void taskAndHandlerThrow_laterTasksRunAfterTheHandler() {
+        Error broken = new StackOverflowError("scripted");
+        List<Object> seen = new ArrayList<>();
+        SerialExecutor serial = new SerialExecutor(Runnable::run, thrown -> {
+            seen.add(thrown);
+            throw new IllegalStateException("scripted");
+        });
+
+        serial.execute(() -> {
+            serial.execute(() -> seen.add("queued"));
+            throw broken;
+        });
+        serial.execute(() -> seen.add("later"));
+
+        assertThat(seen).containsExactly(broken, "queued", "later");
+    }
+
+    @Test
     void tasks_runInOrder_overManyTurns() {
-        SerialExecutor serial = SerialExecutor.sharing(thread);
+        SerialExecutor serial = SerialExecutor.sharing(thread, failures::add);
         List<Integer> seen = new ArrayList<>();
         CompletableFuture<Void> last = new CompletableFuture<>();
         for (int i = 0; i < 200_000; i++) {

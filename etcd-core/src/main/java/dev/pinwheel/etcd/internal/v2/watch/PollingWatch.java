@@ -29,7 +29,7 @@ final class PollingWatch implements EventSource {
     private final Optional<KnownNodes> known;
     private final Calls calls;
     private final Listener<WatchEvent> listener;
-    private final SerialExecutor serial = new SerialExecutor(Runnable::run);
+    private final SerialExecutor serial = new SerialExecutor(Runnable::run, this::broken);
     private final WatchLag lag = new WatchLag();
 
     private volatile WatchPosition position;
@@ -189,7 +189,7 @@ final class PollingWatch implements EventSource {
     }
 
     private void end(Supplier<RuntimeException> reason) {
-        stop();
+        Futures.guard(this::stop, Futures::log);
         listener.ended(reason);
     }
 
@@ -204,13 +204,17 @@ final class PollingWatch implements EventSource {
     private void inOrder(Runnable task) {
         serial.execute(() -> {
             if (!hasEnded) {
-                try {
-                    task.run();
-                } catch (RuntimeException | Error broken) {
-                    end(() -> watches.isClosed() ? clientWasClosed() : brokenBy(broken));
-                }
+                task.run();
             }
         });
+    }
+
+    private void broken(Throwable cause) {
+        if (hasEnded) {
+            Futures.log(cause);
+        } else {
+            end(() -> watches.isClosed() ? clientWasClosed() : brokenBy(cause));
+        }
     }
 
     private RuntimeException brokenBy(Throwable cause) {

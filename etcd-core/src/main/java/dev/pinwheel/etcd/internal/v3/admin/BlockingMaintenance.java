@@ -7,8 +7,6 @@ import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.failover.Endpoints;
 import dev.pinwheel.etcd.internal.v3.GrpcCalls;
 import dev.pinwheel.etcd.v3.admin.Maintenance;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
@@ -72,8 +70,6 @@ public record BlockingMaintenance(Calls calls, Cluster cluster) implements Maint
         try (PartialFile partial = PartialFile.of(file)) {
             download.writeTo(partial);
             partial.complete();
-        } catch (IOException failed) {
-            throw new UncheckedIOException("the snapshot cannot be saved to " + file + ": " + failed, failed);
         }
     }
 

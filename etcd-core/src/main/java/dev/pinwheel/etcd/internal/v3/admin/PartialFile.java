@@ -1,6 +1,9 @@
 package dev.pinwheel.etcd.internal.v3.admin;
 
+import dev.pinwheel.etcd.CallCancelledException;
+import dev.pinwheel.etcd.internal.engine.Caller;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -11,6 +14,8 @@ import java.nio.file.StandardOpenOption;
 /**
  * A file that gets its name only when it is complete. Until then it is a temporary file in the same directory, readable
  * by its owner only. Not thread-safe.
+ *
+ * <p>Its methods throw {@link UncheckedIOException}, or {@link CallCancelledException} after an interrupt.
  */
 final class PartialFile implements AutoCloseable {
     private final Path target;
@@ -28,7 +33,7 @@ final class PartialFile implements AutoCloseable {
      *
      * @throws IllegalArgumentException if the target cannot be a file
      */
-    static PartialFile of(Path target) throws IOException {
+    static PartialFile of(Path target) {
         Path absolute = target.toAbsolutePath();
         Path directory = absolute.getParent();
         if (directory == null || Files.isDirectory(absolute)) {
@@ -37,32 +42,58 @@ final class PartialFile implements AutoCloseable {
         if (!Files.isDirectory(directory)) {
             throw new IllegalArgumentException("the directory " + directory + " does not exist; create it first");
         }
-        Path temporary = Files.createTempFile(directory, absolute.getFileName() + ".", ".part");
-        return new PartialFile(absolute, temporary, FileChannel.open(temporary, StandardOpenOption.WRITE));
+        try {
+            Path temporary = Files.createTempFile(directory, absolute.getFileName() + ".", ".part");
+            return new PartialFile(absolute, temporary, FileChannel.open(temporary, StandardOpenOption.WRITE));
+        } catch (IOException failure) {
+            throw notSaved(absolute, failure);
+        }
     }
 
     /** Removes what was written. */
-    void clear() throws IOException {
-        channel.truncate(0);
+    void clear() {
+        run(() -> channel.truncate(0));
     }
 
-    void write(ByteBuffer content) throws IOException {
+    void write(ByteBuffer content) {
         while (content.hasRemaining()) {
-            channel.write(content);
+            run(() -> channel.write(content));
         }
     }
 
     /** Gives the file its name, and replaces one that had it. */
-    void complete() throws IOException {
-        channel.force(true);
-        channel.close();
-        Files.move(temporary, target, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+    void complete() {
+        run(() -> {
+            channel.force(true);
+            channel.close();
+            Files.move(temporary, target, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+        });
     }
 
     /** Deletes the file if it is not complete. */
     @Override
-    public void close() throws IOException {
-        channel.close();
-        Files.deleteIfExists(temporary);
+    public void close() {
+        run(() -> {
+            channel.close();
+            Files.deleteIfExists(temporary);
+        });
+    }
+
+    private interface FileAction {
+        void run() throws IOException;
+    }
+
+    private void run(FileAction action) {
+        try {
+            action.run();
+        } catch (IOException failure) {
+            // An interrupt closes the channel, and leaves the thread's flag set.
+            boolean isInterrupted = Thread.currentThread().isInterrupted() && !channel.isOpen();
+            throw isInterrupted ? SnapshotDownload.cancelled(Caller.INTERRUPTED) : notSaved(target, failure);
+        }
+    }
+
+    private static UncheckedIOException notSaved(Path target, IOException failure) {
+        return new UncheckedIOException("the snapshot cannot be saved to " + target + ": " + failure, failure);
     }
 }

@@ -6,6 +6,7 @@ import dev.pinwheel.etcd.DeadlineExceededException;
 import dev.pinwheel.etcd.EndpointFailure;
 import dev.pinwheel.etcd.Outcome;
 import dev.pinwheel.etcd.RefusedException;
+import dev.pinwheel.etcd.internal.engine.Caller;
 import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.engine.Deadline;
 import dev.pinwheel.etcd.internal.engine.Request;
@@ -20,7 +21,6 @@ import dev.pinwheel.etcd.internal.v3.wire.MalformedMessageException;
 import dev.pinwheel.etcd.internal.v3.wire.SnapshotPart;
 import dev.pinwheel.etcd.spi.TransportException;
 import dev.pinwheel.etcd.v3.admin.Maintenance.SnapshotProgress;
-import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -61,7 +61,7 @@ final class SnapshotDownload {
     }
 
     /** Writes the snapshot to the file. */
-    void writeTo(PartialFile file) throws IOException {
+    void writeTo(PartialFile file) {
         List<EndpointFailure> failures = new ArrayList<>();
         for (URI endpoint : streams.endpoints()) {
             Optional<EndpointFailure> failure = receive(endpoint, file);
@@ -80,7 +80,8 @@ final class SnapshotDownload {
     }
 
     /** Receives the snapshot from one endpoint. Returns why that has failed; empty if it has not. */
-    private Optional<EndpointFailure> receive(URI endpoint, PartialFile file) throws IOException {
+    private Optional<EndpointFailure> receive(URI endpoint, PartialFile file) {
+        requireTimeLeft();
         file.clear();
         SnapshotCheck check = new SnapshotCheck();
         try (SnapshotMessages messages = new SnapshotMessages(streams, endpoint, REQUEST)) {
@@ -90,6 +91,9 @@ final class SnapshotDownload {
                 check.add(part);
                 file.write(part.content());
                 report(endpoint, check);
+                if (!check.isComplete()) {
+                    requireTimeLeft(); // If this thread is slower than the member, it never waits for a message.
+                }
                 event = messages.next(allowedSilence());
             }
             return event instanceof Event.Ended ended ? ended(endpoint, ended.how(), check) : silent(endpoint);
@@ -97,7 +101,7 @@ final class SnapshotDownload {
             return Optional.of(new EndpointFailure.Invalid(endpoint, String.valueOf(broken.getMessage())));
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
-            throw cancelled("its thread was interrupted");
+            throw cancelled(Caller.INTERRUPTED);
         }
     }
 
@@ -115,13 +119,17 @@ final class SnapshotDownload {
         }
     }
 
-    private Optional<EndpointFailure> silent(URI endpoint) {
+    private void requireTimeLeft() {
         if (deadline.isPresent() && deadline.get().left().isZero()) {
             throw new DeadlineExceededException(
                     "the snapshot did not end within its deadline of "
                             + deadline.get().allowed().toMillis() + " ms",
                     Outcome.NOT_APPLIED);
         }
+    }
+
+    private Optional<EndpointFailure> silent(URI endpoint) {
+        requireTimeLeft();
         String silence = "sent nothing for " + LONGEST_SILENCE.toSeconds() + " s";
         return Optional.of(new EndpointFailure.Interrupted(
                 endpoint, silence, new TransportException(TransportException.Kind.CANCELLED, false, silence, null)));
@@ -156,7 +164,7 @@ final class SnapshotDownload {
         return failure;
     }
 
-    private static CallCancelledException cancelled(String reason) {
+    static CallCancelledException cancelled(String reason) {
         return new CallCancelledException("the snapshot was cancelled, because " + reason, Outcome.NOT_APPLIED);
     }
 }
