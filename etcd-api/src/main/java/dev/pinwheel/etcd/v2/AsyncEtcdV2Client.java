@@ -13,7 +13,7 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * {@link EtcdV2Client} with futures: the same arguments, results and exceptions, on the same connections. Cancelling a
- * future, or one derived from it, aborts the request.
+ * future, or one derived from it, aborts the request. So does any other early end, such as that by {@code orTimeout}.
  */
 public interface AsyncEtcdV2Client {
 

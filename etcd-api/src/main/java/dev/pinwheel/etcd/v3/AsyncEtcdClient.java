@@ -15,6 +15,9 @@ import java.util.function.Function;
 /**
  * {@link EtcdClient} with futures: the same arguments, results and exceptions, on the same connections, with the same
  * deadline and namespace.
+ *
+ * <p>Any early end of a future, or of one derived from it, cancels the call: {@code cancel}, {@code orTimeout},
+ * {@code complete} and the like.
  */
 public interface AsyncEtcdClient {
 
@@ -28,7 +31,7 @@ public interface AsyncEtcdClient {
      * CompletableFuture<ClusterHealth> health = etcd.async().call(EtcdClient::health);
      * }</pre>
      *
-     * <p>Cancelling the future interrupts the thread.
+     * <p>Cancelling the future interrupts the thread. Its stages run where those of other futures do.
      */
     <T> CompletableFuture<T> call(Function<EtcdClient, T> call);
 

@@ -4,7 +4,6 @@ import dev.pinwheel.etcd.ClientListener;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
@@ -33,17 +32,13 @@ final class ListenerCalls {
         }
         events.add(event);
         if (waiting.getAndIncrement() == 0) {
-            try {
-                executor.execute(() -> takeAll(this::call));
-            } catch (RejectedExecutionException shutDown) {
-                takeAll(dropped -> {});
-            }
+            executor.execute(this::callAll);
         }
     }
 
-    private void takeAll(Consumer<Consumer<ClientListener>> taker) {
+    private void callAll() {
         do {
-            taker.accept(events.remove());
+            call(events.remove());
         } while (waiting.decrementAndGet() > 0);
         drops = false;
     }

@@ -1,0 +1,181 @@
+package dev.pinwheel.etcd.internal.client;
+
+import static dev.pinwheel.etcd.internal.client.CallbackSubscriber.subscribe;
+import static java.util.concurrent.TimeUnit.SECONDS;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.pinwheel.etcd.DeadlineExceededException;
+import dev.pinwheel.etcd.v3.EtcdClient;
+import dev.pinwheel.etcd.v3.kv.Get;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Futures end whatever the callbacks and their executor do, with a limited number of threads (E13). */
+@Timeout(60)
+class BlockedCallbacksTest {
+    private static final Duration SOON = Duration.ofSeconds(20);
+
+    private final ScriptedEtcd etcd = new ScriptedEtcd();
+    private final CompletableFuture<Boolean> release = new CompletableFuture<>();
+    private final Set<Thread> threads = ConcurrentHashMap.newKeySet();
+    private final ThreadPoolExecutor single =
+            new ThreadPoolExecutor(1, 1, 0, SECONDS, new LinkedBlockingQueue<>(), task -> new Thread(task, "mine"));
+
+    @AfterEach
+    void stop() {
+        release.complete(true);
+        single.shutdownNow();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, join, 300", "true, other, 300", "false, join, 10", "false, other, 10"})
+    void stagesThatWaitForAFuture_allEnd(boolean hasOwnThreads, String wait, int count) {
+        EtcdClient.Builder builder = etcd.builder().maxConcurrentCalls(1);
+        try (EtcdClient client = (hasOwnThreads ? builder : builder.callbackExecutor(single)).build()) {
+            CompletableFuture<?> all = runStages(client, count, () -> {
+                CompletableFuture<?> inner = client.async().kv().get("a");
+                (wait.equals("join") ? inner : CompletableFuture.allOf(inner)).join();
+            });
+
+            assertThat(all).succeedsWithin(SOON);
+            assertThat(threads.size()).isLessThanOrEqualTo(128);
+        }
+    }
+
+    @Test
+    void subscribersThatWaitForAFuture_allEnd() {
+        try (EtcdClient client = etcd.client()) {
+            client.kv().put("a", "1");
+            Runnable action = () -> {
+                threads.add(Thread.currentThread());
+                release.join();
+                client.async().kv().get("a").join();
+            };
+            List<CompletableFuture<String>> ends = Stream.generate(
+                            () -> subscribe(client.async().kv().scan(Get.prefix("a")), action))
+                    .limit(200)
+                    .toList();
+            await().until(() -> threads.size() == 64);
+            release.complete(true);
+
+            assertThat(allOf(ends)).succeedsWithin(SOON);
+        }
+    }
+
+    @Test
+    void stagesThatBlockEveryThread_deadlineStillFires() {
+        try (EtcdClient client = etcd.builder().maxConcurrentCalls(1).build()) {
+            CompletableFuture<?> all = runStages(client, 400, release::join);
+            await().atMost(SOON).until(() -> etcd.transport().sent().size() == 401);
+
+            assertDeadlineFires(client);
+
+            assertThat(threads.size()).isLessThanOrEqualTo(128);
+            release.complete(true);
+            assertThat(all).succeedsWithin(SOON);
+        }
+        await().until(() -> threads.stream().noneMatch(Thread::isAlive));
+    }
+
+    @Test
+    void busyExecutor_keepsSubscribersButNotFutures() {
+        single.execute(release::join);
+        try (EtcdClient client = etcd.builder().callbackExecutor(single).build()) {
+            CompletableFuture<String> end = subscribe(client.async().kv().scan(Get.prefix("a")), () -> {});
+            CompletableFuture<?> read = client.async().kv().get("a");
+
+            await().atMost(SOON).until(read::isDone);
+            release.complete(true);
+
+            assertThat(end).succeedsWithin(SOON).isEqualTo("mine");
+        }
+    }
+
+    @Test
+    void executorThatDropsItsQueue_afterCloseAllStillEnds() {
+        single.execute(release::join);
+        CompletableFuture<?> read;
+        CompletableFuture<String> scan;
+        try (EtcdClient client = etcd.builder().callbackExecutor(single).build()) {
+            etcd.then(request -> ScriptedTransport.silence());
+            read = client.async().kv().get("a");
+            scan = subscribe(client.async().kv().scan(Get.prefix("a")), () -> {});
+        }
+        single.shutdownNow();
+
+        await().atMost(SOON).until(() -> read.isDone() && scan.isDone());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"throws", "discards", "runs on the caller"})
+    void fullExecutorAndABlockedStage_deadlineStillFires(String policy) {
+        ThreadPoolExecutor full = new ThreadPoolExecutor(1, 1, 0, SECONDS, new SynchronousQueue<>());
+        full.setRejectedExecutionHandler(
+                switch (policy) {
+                    case "throws" -> new ThreadPoolExecutor.AbortPolicy();
+                    case "discards" -> new ThreadPoolExecutor.DiscardPolicy();
+                    default -> new ThreadPoolExecutor.CallerRunsPolicy();
+                });
+        full.execute(release::join);
+        try (EtcdClient client = etcd.builder().callbackExecutor(full).build()) {
+            Thread test = Thread.currentThread();
+            var unused = late(client).whenComplete((value, failure) -> {
+                threads.add(Thread.currentThread());
+                if (!Thread.currentThread().equals(test)) {
+                    release.join();
+                }
+            });
+            await().atMost(SOON).until(() -> !threads.isEmpty());
+
+            assertDeadlineFires(client);
+        } finally {
+            full.shutdown();
+        }
+    }
+
+    /** Attaches the stages while a silent call has the only permit, so that none of them runs on this thread. */
+    private CompletableFuture<?> runStages(EtcdClient client, int count, Runnable stage) {
+        etcd.then(request -> ScriptedTransport.silence());
+        CompletableFuture<?> first = client.async().kv().get("a");
+        Runnable counted = () -> {
+            threads.add(Thread.currentThread());
+            stage.run();
+        };
+        List<CompletableFuture<Void>> stages = Stream.generate(
+                        () -> client.async().kv().get("a").thenRun(counted))
+                .limit(count)
+                .toList();
+        first.cancel(false);
+        return allOf(stages);
+    }
+
+    private static CompletableFuture<?> allOf(List<? extends CompletableFuture<?>> futures) {
+        return CompletableFuture.allOf(futures.toArray(CompletableFuture<?>[]::new));
+    }
+
+    private CompletableFuture<?> late(EtcdClient client) {
+        etcd.transport().onAny(request -> ScriptedTransport.silence());
+        return client.withDeadline(ScriptedClients.SHORT).async().kv().put("a", "1");
+    }
+
+    private void assertDeadlineFires(EtcdClient client) {
+        assertThat(late(client))
+                .failsWithin(SOON)
+                .withThrowableThat()
+                .withCauseInstanceOf(DeadlineExceededException.class);
+    }
+}
