@@ -38,7 +38,8 @@ public interface ClientListener {
     default void leaseLost(long id, Duration ttl, String reason) {}
 
     /**
-     * Called when a registration has lost its lease, and so its key. The client writes the key again as soon as it can.
+     * Called when a registration has lost its key: its lease has ended, or the key was deleted, has an older value, or
+     * was written by another process. The reason says when the client writes it again.
      */
     default void registrationLost(String key, String reason) {}
 

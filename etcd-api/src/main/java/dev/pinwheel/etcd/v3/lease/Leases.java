@@ -22,8 +22,18 @@ import java.util.List;
 public interface Leases {
 
     /**
-     * Keeps a key in etcd while this process lives, and writes it again after its lease was lost. For service
-     * registries. If etcd refuses to write it again, the client logs a warning and goes on trying.
+     * Keeps a key in etcd while this process lives. For service registries. Replaces the value if the key exists.
+     *
+     * <p>The client watches the key. If its lease is lost, or it is deleted or has an older value, as after a restore,
+     * the client reports that to {@link dev.pinwheel.etcd.ClientListener#registrationLost} and writes it again. If
+     * another process has written the key, the client reports that, and waits until the key is absent. If etcd refuses
+     * the write, the client logs a warning and goes on trying.
+     *
+     * <p>Watching needs the right to read the key. Without it, the client logs one warning, and writes the key again
+     * only after its lease was lost.
+     *
+     * <p>If this fails with the outcome {@code UNKNOWN} and may have replaced a value, the key stays until {@code ttl}
+     * has passed.
      *
      * <pre>{@code
      * Put address = Put.of("services/web/7", "10.0.0.7:8080");
@@ -130,10 +140,13 @@ public interface Leases {
      */
     interface Registration extends AutoCloseable {
 
-        /** Writes another text to the same key. */
+        /**
+         * Writes another text to the same key, even if another process has written it last. No attempt of an earlier
+         * update can overwrite it, if the user may read the key.
+         */
         void update(String value);
 
-        /** Writes other bytes to the same key. */
+        /** Writes other bytes to the same key, as {@link #update(String)} does. */
         void update(Bytes value);
 
         /**

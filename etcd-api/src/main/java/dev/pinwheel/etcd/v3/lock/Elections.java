@@ -27,8 +27,10 @@ public interface Elections {
      * Runs {@code job} on a thread of its own whenever this candidate is the leader, and interrupts it when it no
      * longer is. Returns when the job completes as leader.
      *
-     * <p>After the loss of the leadership, whatever the job throws or returns is ignored, and the candidate stands for
-     * election again. This goes on while the cluster is not available. If this thread is interrupted, the job is, too.
+     * <p>After the loss of the leadership, the candidate stands for election again, whatever the job throws or returns.
+     * An exception that does not come from the loss goes to {@link dev.pinwheel.etcd.ClientListener#callbackFailed}.
+     * This goes on while the cluster is not available. If this thread is interrupted, the job is, too. Once a job has
+     * begun, each failure of this method has the outcome {@code UNKNOWN}.
      *
      * @throws RuntimeException what the job throws as leader
      */
@@ -61,7 +63,7 @@ public interface Elections {
     interface Leadership extends Lock {
 
         /**
-         * Replaces the value that the leader has campaigned with.
+         * Replaces the value that the leader has campaigned with. No attempt of an earlier call can overwrite it.
          *
          * @throws dev.pinwheel.etcd.LockLostException if the leadership is lost or closed
          */

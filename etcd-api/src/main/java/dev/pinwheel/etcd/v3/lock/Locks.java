@@ -36,6 +36,11 @@ public interface Locks {
     /**
      * Waits for the lock for some time.
      *
+     * <p>The time limits the wait for holders. A try that has begun is finished, so a time of zero gets a free lock.
+     * Each of its requests, at most five, may take until the time is up, or for 2 s if that is longer. So this ends at
+     * most 2 s late if the members are silent, and at most 10 s late if they are slow. The deadline for calls replaces
+     * the 2 s in a view of {@code withDeadline}, and until a new client has its first response.
+     *
      * @param atMost zero to try once
      * @return the lock; empty if others held it all the time. If the cluster was not available at the end, this throws
      *     an exception instead
@@ -49,7 +54,8 @@ public interface Locks {
      * when the job has ended and the lock is released.
      *
      * @return what the job has returned
-     * @throws dev.pinwheel.etcd.LockLostException if the lock was lost while the job ran
+     * @throws dev.pinwheel.etcd.LockLostException if the lock was lost while the job ran. Its outcome is
+     *     {@code UNKNOWN}, because the job may have written
      * @throws InterruptedException if this thread is interrupted, which also interrupts the job; or if the job throws
      *     it
      */

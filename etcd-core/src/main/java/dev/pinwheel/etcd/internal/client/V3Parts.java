@@ -45,7 +45,7 @@ record V3Parts(
         KeptLeases kept = new KeptLeases(streams, calls, engine.timer(), random);
         Watches watches = new Watches(streams, unclosed);
         LeaseServices leases =
-                new LeaseServices(kept, engine.timer(), new LossNotices(engine.events()), unclosed, random);
+                new LeaseServices(kept, watches, engine.timer(), new LossNotices(engine.events()), unclosed, random);
         ExactlyOnce once = new ExactlyOnce(kept, watches, calls, guards);
         return new V3Parts(
                 calls,
@@ -53,7 +53,7 @@ record V3Parts(
                 streamTransport,
                 streams,
                 leases,
-                new LockServices(leases, watches, new OpenLocks(engine.events())),
+                new LockServices(leases, new OpenLocks(engine.events())),
                 new KvServices(kept, watches, once, guards, new Turns()),
                 once);
     }

@@ -170,7 +170,7 @@ class LeaseMishapsTest {
         }
     }
 
-    private static EtcdClient client(RealEtcdCommand etcd, String user, String password) {
+    static EtcdClient client(RealEtcdCommand etcd, String user, String password) {
         return V3Clients.builder()
                 .endpoints(etcd.endpoints())
                 .credentials(user, password)
@@ -178,7 +178,7 @@ class LeaseMishapsTest {
     }
 
     /** The warnings of all clients that contain a text. */
-    private record Warnings(Logger logger, Handler handler, List<String> texts) implements AutoCloseable {
+    record Warnings(Logger logger, Handler handler, List<String> texts) implements AutoCloseable {
 
         static Warnings collect(String part) {
             List<String> texts = new CopyOnWriteArrayList<>();

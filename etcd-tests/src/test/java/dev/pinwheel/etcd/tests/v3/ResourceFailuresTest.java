@@ -48,7 +48,7 @@ class ResourceFailuresTest {
             // The next renewals report the loss before this response does.
             etcd.faults()
                     .next(1)
-                    .matching(Requests.path("/etcdserverpb.KV/Put"))
+                    .matching(Requests.path("/etcdserverpb.KV/Txn"))
                     .inject(Fault.delay(Duration.ofMillis(1500)));
             CompletableFuture.runAsync(() -> me.update("2")).get(20, TimeUnit.SECONDS);
             assertThat(client.kv().get("me").map(KeyValue::value)).contains("2");

@@ -1,12 +1,17 @@
 package dev.pinwheel.etcd.internal.v3.lease;
 
+import dev.pinwheel.etcd.EtcdException;
 import dev.pinwheel.etcd.Outcome;
+import dev.pinwheel.etcd.RefusedException;
 import dev.pinwheel.etcd.internal.engine.BackgroundWork;
 import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.v3.wire.Namespace;
 import dev.pinwheel.etcd.v3.kv.Put;
 import dev.pinwheel.etcd.v3.lease.Lease;
 import dev.pinwheel.etcd.v3.lease.Leases;
+import dev.pinwheel.etcd.v3.lease.Leases.Registration;
+import dev.pinwheel.etcd.v3.lease.Leases.TimeToLive;
+import dev.pinwheel.etcd.v3.lease.Leases.Times;
 import java.time.Duration;
 import java.util.List;
 
@@ -16,9 +21,7 @@ public record BlockingLeases(LeaseServices services, Calls calls, String namespa
     @Override
     public Registration register(Put put, Duration ttl) {
         return calls.observe(
-                "Lease/Register",
-                put,
-                on -> on.await(HeldRegistration.register(services, KeptKey.of(services, on, namespace, put, ttl))));
+                "Lease/Register", put, on -> on.await(HeldRegistration.register(services, on, namespace, put, ttl)));
     }
 
     @Override
@@ -48,11 +51,15 @@ public record BlockingLeases(LeaseServices services, Calls calls, String namespa
 
     private LeaseTiming renewOnce(long id) {
         String what = "the renewal of " + LeaseOperations.name(id);
-        return calls.observe(
-                "Lease/Renew",
-                what,
-                on -> on.await(
-                        BackgroundWork.bounded(what, () -> services.leases().renewOnce(on, id))));
+        return calls.observe("Lease/Renew", what, on -> {
+            try {
+                return on.await(
+                        BackgroundWork.bounded(what, () -> services.leases().renewOnce(on, id)));
+            } catch (EtcdException failure) {
+                // A stream does not tell whether a member has received the renewal.
+                throw failure instanceof RefusedException ? failure : Outcomes.unknown(failure);
+            }
+        });
     }
 
     @Override

@@ -14,9 +14,7 @@ public record FutureLeases(LeaseServices services, Calls calls, String namespace
     @Override
     public CompletableFuture<Registration> register(Put put, Duration ttl) {
         return calls.observeFuture(
-                "Lease/Register",
-                put,
-                on -> on.start(HeldRegistration.register(services, KeptKey.of(services, on, namespace, put, ttl))));
+                "Lease/Register", put, on -> on.start(HeldRegistration.register(services, on, namespace, put, ttl)));
     }
 
     @Override

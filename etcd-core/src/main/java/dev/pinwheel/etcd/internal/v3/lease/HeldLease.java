@@ -24,7 +24,9 @@ final class HeldLease implements Lease {
         return BackgroundWork.acquiring(
                 "the grant of a lease",
                 () -> services.leases().grantInTime(calls, ttl),
-                lease -> new HeldLease(services, calls, lease, here),
+                lease -> Handover.of(
+                        () -> new HeldLease(services, calls, lease, here),
+                        () -> services.leases().discard(lease)),
                 HeldLease::discard,
                 held -> held);
     }

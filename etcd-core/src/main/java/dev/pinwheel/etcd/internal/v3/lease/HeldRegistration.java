@@ -4,10 +4,13 @@ import dev.pinwheel.etcd.Bytes;
 import dev.pinwheel.etcd.Outcome;
 import dev.pinwheel.etcd.WatchPosition;
 import dev.pinwheel.etcd.internal.engine.BackgroundWork;
+import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.engine.Futures;
 import dev.pinwheel.etcd.internal.engine.Steps;
 import dev.pinwheel.etcd.internal.engine.UnclosedResources;
+import dev.pinwheel.etcd.v3.kv.Put;
 import dev.pinwheel.etcd.v3.lease.Leases.Registration;
+import java.time.Duration;
 
 /** A registration as the application has it. Thread-safe. */
 final class HeldRegistration implements Registration {
@@ -15,14 +18,24 @@ final class HeldRegistration implements Registration {
     private final UnclosedResources.Tracking tracking;
 
     /** Returns the step that registers a key for the application. */
-    static Steps<Registration> register(LeaseServices services, KeptKey key) {
+    static Steps<Registration> register(LeaseServices services, Calls calls, String namespace, Put put, Duration ttl) {
+        if (put.keepsValue()) {
+            throw new IllegalArgumentException(
+                    put + " keeps the value, but a registration writes one; give it with Put.of");
+        }
+        if (put.leaseId() != 0 || put.keepsLease() || put.ttl().isPresent()) {
+            throw new IllegalArgumentException(
+                    put + " has a lease or a time to live, but register() grants the lease; pass a Put without one");
+        }
+        KeptKey key = new KeptKey(services, calls, namespace, put, Ttl.require(ttl));
         Throwable here = new Throwable("registered here");
-        return BackgroundWork.acquiring(
+        return new BackgroundWork<Void, HeldRegistration, Registration>(
                 key.toString(),
                 key::start,
-                started -> new HeldRegistration(services, key, here),
+                started -> Handover.of(() -> new HeldRegistration(services, key, here), key::discard),
                 HeldRegistration::discard,
-                held -> held);
+                held -> held,
+                Outcome.UNKNOWN);
     }
 
     private HeldRegistration(LeaseServices services, KeptKey key, Throwable openedHere) {

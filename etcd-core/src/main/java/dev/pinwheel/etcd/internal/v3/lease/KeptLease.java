@@ -1,5 +1,6 @@
 package dev.pinwheel.etcd.internal.v3.lease;
 
+import dev.pinwheel.etcd.internal.engine.Futures;
 import dev.pinwheel.etcd.internal.engine.Timer;
 import dev.pinwheel.etcd.internal.v3.wire.LeaseMessages.Renewal;
 import java.net.URI;
@@ -178,7 +179,7 @@ public final class KeptLease {
         lose(reason);
     }
 
-    private void lose(String reason) {
+    void lose(String reason) {
         String message = LeaseOperations.name(id) + " was lost: " + reason;
         synchronized (this) {
             if (!endAsLost(message)) {
@@ -186,18 +187,16 @@ public final class KeptLease {
             }
             losses.add(id, message); // Before any thread can see the loss.
         }
-        whenLost.accept(this, reason);
+        Futures.guard(() -> whenLost.accept(this, reason), Futures::log);
         loss.complete(message);
     }
 
-    /** Stops the renewals and notifies the holders. Returns false if the lease has ended or was lost before. */
-    boolean clientClosed() {
+    /** Stops the renewals and notifies the holders, unless the lease has ended or was lost before. */
+    void clientClosed() {
         String message = "the client was closed";
-        boolean isFirst = endAsLost(message);
-        if (isFirst) {
+        if (endAsLost(message)) {
             loss.complete(message);
         }
-        return isFirst;
     }
 
     private synchronized boolean endAsLost(String reason) {

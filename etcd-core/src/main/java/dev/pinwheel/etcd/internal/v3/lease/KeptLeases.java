@@ -1,7 +1,5 @@
 package dev.pinwheel.etcd.internal.v3.lease;
 
-import dev.pinwheel.etcd.EtcdException;
-import dev.pinwheel.etcd.Outcome;
 import dev.pinwheel.etcd.internal.engine.CallExceptions;
 import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.engine.Futures;
@@ -11,27 +9,34 @@ import dev.pinwheel.etcd.internal.engine.Timer;
 import dev.pinwheel.etcd.internal.v3.GrpcStreams;
 import dev.pinwheel.etcd.internal.v3.kv.KeyLeases;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.BiFunction;
-import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /** Grants leases, keeps them alive, and revokes them when they are no longer needed. Thread-safe. */
 public final class KeptLeases implements KeyLeases {
+    /** How long {@link #close} waits for grants that are under way. Their leases have no keys yet. */
+    private static final Duration LAST_GRANTS = Duration.ofSeconds(1);
+
+    /** How long it waits if only leases remain that were given up before. In an outage, these are all lost ones. */
+    private static final Duration LAST_REVOCATIONS = Duration.ofSeconds(3);
+
     private final GrpcStreams streams;
     private final Timer timer;
     private final Pauses pauses;
     private final RandomGenerator random;
     private final Renewals renewals;
     private final Revocations revocations;
-    private final Set<KeptLease> kept = ConcurrentHashMap.newKeySet();
+    private final Grants grants;
     private final LostLeases losses = new LostLeases();
+
+    /** A lease leaves this set after the revocations have got it, so that {@link #close} finds it in one of them. */
+    private final Set<KeptLease> kept = ConcurrentHashMap.newKeySet();
 
     /** When to renew each lease for the first time: after an outage, all clients get new leases at the same time. */
     private final double firstRenewal;
@@ -47,6 +52,7 @@ public final class KeptLeases implements KeyLeases {
         this.firstRenewal = 0.2 + 0.8 * random.nextDouble();
         this.renewals = new Renewals(streams, timer);
         this.revocations = new Revocations(calls.within(Duration.ofSeconds(10)), timer, random);
+        this.grants = new Grants(revocations);
     }
 
     /**
@@ -55,44 +61,20 @@ public final class KeptLeases implements KeyLeases {
      * @param calls limits the time of the grant
      */
     public CompletableFuture<KeptLease> grant(Calls calls, Duration ttl) {
-        return grant(calls, ttl, this::keep, this::discard);
+        return unlessClosed(() -> grants.start(calls, ttl, this::keep, this::discard));
     }
 
     /** Grants a lease as {@link #grant} does. In an outage, asks again until the deadline of the calls. */
     CompletableFuture<KeptLease> grantInTime(Calls calls, Duration ttl) {
-        return RepeatedWork.start(calls, pauses, random, within -> grant(within, ttl), this::discard);
+        return RepeatedWork.start(
+                "the grant of a lease", calls, pauses, random, within -> grant(within, ttl), this::discard);
     }
 
     /** Grants a lease in the same way, but does not keep it alive. Returns its id. */
     CompletableFuture<Long> grantOnce(Calls calls, Duration ttl) {
-        return RepeatedWork.start(
-                calls,
-                pauses,
-                random,
-                within -> grant(within, ttl, (id, timing) -> id, revocations::later),
-                revocations::later);
-    }
-
-    private <T> CompletableFuture<T> grant(
-            Calls calls, Duration ttl, BiFunction<Long, LeaseTiming, T> granted, Consumer<T> discard) {
-        long id = LeaseOperations.newId();
-        Steps<LeaseTiming> grant = LeaseOperations.grant(id, ttl);
-        if (isClosed) {
-            return CompletableFuture.failedFuture(CallExceptions.clientClosed());
-        }
-        CompletableFuture<T> result = new CompletableFuture<>();
-        Futures.whenDone(calls.startInBackground(grant), (timing, failure) -> {
-            if (failure != null) {
-                discardAfter(failure, id);
-                result.completeExceptionally(failure);
-                return;
-            }
-            T lease = granted.apply(id, timing);
-            if (!result.complete(lease)) {
-                discard.accept(lease);
-            }
-        });
-        return result;
+        Function<Calls, CompletableFuture<Long>> grant =
+                within -> unlessClosed(() -> grants.start(within, ttl, (id, timing) -> id, revocations::later));
+        return RepeatedWork.start("the grant of a lease", calls, pauses, random, grant, revocations::later);
     }
 
     /** Runs the next step of repeated work after a pause. If the client is closed, at once: the step then fails. */
@@ -102,10 +84,14 @@ public final class KeptLeases implements KeyLeases {
 
     /** Renews a lease once. In an outage, tries again until the deadline of the calls. */
     CompletableFuture<LeaseTiming> renewOnce(Calls calls, long id) {
-        Function<Calls, CompletableFuture<LeaseTiming>> renewal = within -> isClosed
-                ? CompletableFuture.failedFuture(CallExceptions.clientClosed())
-                : SingleRenewal.start(streams, id);
-        return RepeatedWork.start(calls, pauses, random, renewal, renewed -> {});
+        Function<Calls, CompletableFuture<LeaseTiming>> renewal =
+                within -> unlessClosed(() -> SingleRenewal.start(streams, id));
+        return RepeatedWork.start(
+                "the renewal of " + LeaseOperations.name(id), calls, pauses, random, renewal, renewed -> {});
+    }
+
+    private <T> CompletableFuture<T> unlessClosed(Supplier<CompletableFuture<T>> work) {
+        return isClosed ? CompletableFuture.failedFuture(CallExceptions.clientClosed()) : work.get();
     }
 
     /** Keeps a lease alive that exists. */
@@ -123,9 +109,20 @@ public final class KeptLeases implements KeyLeases {
 
     /** What the holders of a lost lease have written must not remain. */
     private void lost(KeptLease lease, String reason) {
-        kept.remove(lease);
-        revocations.later(lease.id());
+        if (kept.contains(lease)) {
+            revocations.later(lease.id());
+            kept.remove(lease);
+        }
         streams.engine().events().leaseLost(lease.id(), lease.ttl(), reason);
+    }
+
+    /** Counts all leases as lost, because the client follows another cluster now. Revokes none of them there. */
+    public void loseAll(String reason) {
+        grants.clusterChanged();
+        List<KeptLease> old = List.copyOf(kept);
+        old.forEach(kept::remove);
+        revocations.forgetAll();
+        old.forEach(lease -> lease.lose(reason));
     }
 
     /** Returns how many leases the client keeps alive. */
@@ -137,21 +134,29 @@ public final class KeptLeases implements KeyLeases {
      * Ends a lease.
      *
      * @param calls limits how long the result takes
-     * @return whether the lease existed until now, as far as that is known
+     * @return whether etcd has confirmed that the lease is gone
      */
     public CompletableFuture<Boolean> end(KeptLease lease, Calls calls) {
+        if (!kept.contains(lease) || !lease.end()) {
+            return CompletableFuture.completedFuture(false); // It was lost, or has ended before.
+        }
+        CompletableFuture<Boolean> isGone = revocations.now(lease.id(), calls);
         kept.remove(lease);
-        return lease.end()
-                ? revocations.now(lease.id(), calls)
-                : CompletableFuture.completedFuture(false); // It is being revoked.
+        return isGone;
     }
 
     /** Ends a lease in the background. */
     public void discard(KeptLease lease) {
-        kept.remove(lease);
-        if (lease.end()) {
+        if (kept.contains(lease) && lease.end()) {
             revocations.later(lease.id());
+            kept.remove(lease);
         }
+    }
+
+    /** Stops the renewals of a lease that may have keys which must not be deleted early. */
+    void letExpire(KeptLease lease) {
+        kept.remove(lease);
+        lease.end();
     }
 
     @Override
@@ -178,27 +183,32 @@ public final class KeptLeases implements KeyLeases {
         }
     }
 
-    /** Revokes a lease whose grant has failed, if etcd may have granted it. */
-    private void discardAfter(Throwable failure, long id) {
-        boolean neverExisted = failure instanceof IllegalStateException
-                || (failure instanceof EtcdException known && known.outcome() == Outcome.NOT_APPLIED);
-        if (!neverExisted) {
-            revocations.inDoubt(id);
-        }
-    }
-
-    /** Ends all leases. Returns as soon as etcd has done it, or the deadline of {@code calls} has passed. */
+    /**
+     * Ends all leases, also those that were given up and are not revoked yet. Returns as soon as etcd has done it, or
+     * the deadline of {@code calls} has passed.
+     */
     public void close(Calls calls) {
         isClosed = true;
         Calls together = calls.asOne();
-        List<CompletableFuture<Boolean>> ends = new ArrayList<>();
-        for (KeptLease lease : List.copyOf(kept)) {
-            kept.remove(lease);
-            if (lease.clientClosed()) {
-                ends.add(revocations.now(lease.id(), together));
-            }
-        }
+        List<KeptLease> last = List.copyOf(kept);
+        last.forEach(KeptLease::clientClosed);
         pauses.close();
-        Futures.awaitEnd(CompletableFuture.allOf(ends.toArray(CompletableFuture[]::new)));
+        awaitEnd(grants.ends(), LAST_GRANTS);
+        CompletableFuture<Void> revoked =
+                revocations.finish(last.stream().map(KeptLease::id).toList(), together);
+        last.forEach(kept::remove);
+        if (last.isEmpty()) {
+            awaitEnd(revoked, LAST_REVOCATIONS);
+        } else {
+            Futures.awaitEnd(revoked);
+        }
+    }
+
+    private void awaitEnd(CompletableFuture<Void> work, Duration atMost) {
+        if (!work.isDone()) {
+            Timer.Task late = timer.after(atMost, () -> work.complete(null));
+            Futures.awaitEnd(work);
+            late.cancel();
+        }
     }
 }

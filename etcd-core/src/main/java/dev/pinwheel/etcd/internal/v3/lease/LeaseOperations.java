@@ -50,7 +50,7 @@ final class LeaseOperations {
     }
 
     /** Reads how long a lease still lives that an earlier attempt has granted. On a busy system, it may have ended. */
-    private static Steps<LeaseTiming> readOrGrant(long id, Duration ttl) {
+    static Steps<LeaseTiming> readOrGrant(long id, Duration ttl) {
         ApiCall<Times> times = times(id);
         ApiCall<LeaseTiming> timing = new ApiCall<>(times.request(), (request, response) -> {
             Times found = times.reader().read(request, response);
@@ -61,7 +61,7 @@ final class LeaseOperations {
             if (Refusals.is(failure, Reason.LEASE_NOT_FOUND)) {
                 return grant(id, ttl);
             }
-            throw failure;
+            throw Outcomes.unknown(failure);
         });
     }
 

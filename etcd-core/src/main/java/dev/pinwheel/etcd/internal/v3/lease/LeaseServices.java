@@ -2,8 +2,14 @@ package dev.pinwheel.etcd.internal.v3.lease;
 
 import dev.pinwheel.etcd.internal.engine.Timer;
 import dev.pinwheel.etcd.internal.engine.UnclosedResources;
+import dev.pinwheel.etcd.internal.v3.watch.Watches;
 import java.util.random.RandomGenerator;
 
 /** What the leases of all views of a client share. */
 public record LeaseServices(
-        KeptLeases leases, Timer timer, LossNotices notices, UnclosedResources unclosed, RandomGenerator random) {}
+        KeptLeases leases,
+        Watches watches,
+        Timer timer,
+        LossNotices notices,
+        UnclosedResources unclosed,
+        RandomGenerator random) {}

@@ -1,6 +1,7 @@
 package dev.pinwheel.etcd.internal.v3.lease;
 
 import dev.pinwheel.etcd.internal.engine.ClientEvents;
+import dev.pinwheel.etcd.internal.engine.Futures;
 import java.time.Duration;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
@@ -37,15 +38,11 @@ public final class LossNotices implements AutoCloseable {
 
     void run(Runnable notice) {
         try {
-            threads.execute(() -> {
-                try {
-                    notice.run();
-                } catch (Throwable thrown) {
-                    events.callbackFailed(thrown);
-                }
-            });
+            threads.execute(() -> Futures.guard(notice, events::callbackFailed));
         } catch (RejectedExecutionException closed) {
             // Nothing is lost by the closing of the client.
+        } catch (Throwable noThread) {
+            events.callbackFailed(noThread); // The other notices must still be tried.
         }
     }
 

@@ -1,5 +1,6 @@
 package dev.pinwheel.etcd.internal.v3.lease;
 
+import dev.pinwheel.etcd.EtcdException;
 import dev.pinwheel.etcd.RefusedException;
 import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.engine.Futures;
@@ -8,8 +9,12 @@ import dev.pinwheel.etcd.internal.stream.SerialExecutor;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -25,7 +30,13 @@ final class Revocations {
     private final Calls calls;
     private final Timer timer;
     private final RandomGenerator random;
-    private final SerialExecutor steps = new SerialExecutor(Runnable::run);
+    private final SerialExecutor steps = new SerialExecutor(Runnable::run, this::broke);
+
+    /** The leases whose revocation no member has answered yet. */
+    private final Set<Long> open = ConcurrentHashMap.newKeySet();
+
+    private final Set<Future<?>> requests = ConcurrentHashMap.newKeySet();
+    private final AtomicInteger cluster = new AtomicInteger();
 
     // Only the steps use the fields below.
     private final Set<Long> waiting = new LinkedHashSet<>();
@@ -43,32 +54,62 @@ final class Revocations {
      * Revokes a lease now.
      *
      * @param within limits the first attempt; later ones go on without the caller
-     * @return whether the lease existed; true if no member has answered
+     * @return whether etcd has confirmed that the lease is gone
      */
     CompletableFuture<Boolean> now(long id, Calls within) {
-        return start(id, within).handle((existed, failure) -> {
-            if (failure == null) {
-                return existed;
-            }
-            if (isRepeated(id, failure)) {
-                later(id);
-            }
-            return true;
-        });
+        open.add(id);
+        CompletableFuture<Boolean> isGone = new CompletableFuture<>();
+        Futures.whenDone(
+                start(id, within),
+                (existed, failure) -> {
+                    if (!settle(id, failure)) {
+                        enqueue(id);
+                    }
+                    isGone.complete(failure == null);
+                },
+                thrown -> {
+                    Futures.log(thrown);
+                    isGone.complete(false);
+                });
+        return isGone;
     }
 
     /** Revokes a lease soon. Only a few of these calls run at a time. */
     void later(long id) {
-        steps.execute(() -> {
-            waiting.add(id);
-            next();
-        });
+        open.add(id);
+        enqueue(id);
     }
 
     /** Revokes a lease whose grant may still be under way: a revocation can overtake it. */
     void inDoubt(long id) {
+        int granting = cluster.get();
         later(id);
-        timer.after(GRANT_UNDER_WAY, () -> later(id));
+        timer.after(GRANT_UNDER_WAY, () -> {
+            if (cluster.get() == granting) {
+                later(id);
+            }
+        });
+    }
+
+    /** Revokes these leases and all that still wait, at once. The result completes when each attempt has ended. */
+    CompletableFuture<Void> finish(List<Long> ids, Calls within) {
+        open.addAll(ids);
+        return CompletableFuture.allOf(
+                List.copyOf(open).stream().map(id -> now(id, within)).toArray(CompletableFuture[]::new));
+    }
+
+    /** Gives up all revocations, because their ids belong to another cluster. */
+    void forgetAll() {
+        cluster.incrementAndGet();
+        open.clear();
+        requests.forEach(request -> request.cancel(false));
+    }
+
+    private void enqueue(long id) {
+        steps.execute(() -> {
+            waiting.add(id);
+            next();
+        });
     }
 
     private void next() {
@@ -76,14 +117,16 @@ final class Revocations {
         while (!isPausing && running < most && !waiting.isEmpty()) {
             long id = waiting.iterator().next();
             waiting.remove(id);
-            running++;
-            Futures.whenDone(start(id, calls), (existed, failure) -> steps.execute(() -> ended(id, failure)));
+            if (open.contains(id)) {
+                Futures.whenDone(start(id, calls), (existed, failure) -> steps.execute(() -> ended(id, failure)));
+                running++;
+            }
         }
     }
 
     private void ended(long id, @Nullable Throwable failure) {
         running--;
-        if (failure == null || !isRepeated(id, failure)) {
+        if (settle(id, failure)) {
             failures = 0;
         } else {
             waiting.add(id);
@@ -105,17 +148,36 @@ final class Revocations {
         }
     }
 
-    private CompletableFuture<Boolean> start(long id, Calls calls) {
-        return calls.startInBackground(LeaseOperations.revoke(id));
+    /** The leases that wait end by themselves. Later ones are revoked as usual. */
+    private void broke(Throwable thrown) {
+        open.removeAll(waiting);
+        waiting.clear();
+        isPausing = false;
+        failures = 0;
+        Futures.log(thrown);
     }
 
-    private static boolean isRepeated(long id, Throwable failure) {
-        if (failure instanceof RefusedException) {
+    @SuppressWarnings("CollectionUndefinedEquality") // A future equals only itself.
+    private CompletableFuture<Boolean> start(long id, Calls within) {
+        CompletableFuture<Boolean> request = within.startInBackground(LeaseOperations.revoke(id));
+        requests.add(request);
+        Futures.whenDone(request, (existed, failure) -> requests.remove(request));
+        return request;
+    }
+
+    /** Ends the revocation of a lease, unless another attempt can help. Returns whether it has ended. */
+    private boolean settle(long id, @Nullable Throwable failure) {
+        if (failure instanceof EtcdException && !(failure instanceof RefusedException)) {
+            return !open.contains(id);
+        }
+        boolean wasOpen = open.remove(id);
+        if (failure instanceof RefusedException && wasOpen) {
             LOG.log(
                     Level.WARNING,
                     LeaseOperations.name(id) + " cannot be revoked, and ends by itself: " + failure.getMessage());
-            return false;
+        } else if (failure != null && wasOpen) {
+            Futures.log(failure);
         }
-        return !(failure instanceof IllegalStateException); // The client is closed.
+        return true;
     }
 }

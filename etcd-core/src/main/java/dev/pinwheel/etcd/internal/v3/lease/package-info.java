@@ -4,6 +4,9 @@
  * <p>{@link dev.pinwheel.etcd.internal.v3.lease.LeaseTiming} decides when a lease is renewed and when it is lost. Each
  * {@link dev.pinwheel.etcd.internal.v3.lease.KeptLease} follows it with a timer.
  * {@link dev.pinwheel.etcd.internal.v3.lease.Renewals} sends the renewals of many leases together.
+ *
+ * <p>{@link dev.pinwheel.etcd.internal.v3.lease.KeyState} decides when a registration writes its key, and
+ * {@link dev.pinwheel.etcd.internal.v3.lease.KeptKey} does it.
  */
 @NullMarked
 package dev.pinwheel.etcd.internal.v3.lease;

@@ -1,26 +1,33 @@
 package dev.pinwheel.etcd.internal.v3.lock;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.pinwheel.etcd.Bytes;
+import dev.pinwheel.etcd.DeadlineExceededException;
+import dev.pinwheel.etcd.EtcdException;
 import dev.pinwheel.etcd.RefusedException.Reason;
+import dev.pinwheel.etcd.internal.engine.Calls;
+import dev.pinwheel.etcd.internal.engine.Deadline;
 import dev.pinwheel.etcd.internal.engine.Futures;
 import dev.pinwheel.etcd.internal.engine.Timer;
 import dev.pinwheel.etcd.internal.stream.SerialExecutor;
 import dev.pinwheel.etcd.internal.v3.Refusals;
 import dev.pinwheel.etcd.internal.v3.lease.KeptLease;
+import dev.pinwheel.etcd.internal.v3.lease.Outcomes;
 import dev.pinwheel.etcd.internal.v3.lease.Retries;
-import dev.pinwheel.etcd.v3.kv.Txn;
+import dev.pinwheel.etcd.v3.kv.KeyValue;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Enters a queue and waits until the contender is first. Leaves no key and no lease behind if that does not happen
- * (L5). Thread-safe.
+ * Does what a {@link Contender} decides, until it is first in its queue. Leaves no key and no lease behind if that does
+ * not happen (L5). Thread-safe.
  *
- * <p>If the lease is lost while the contender waits, it enters again, at the end of the queue. An outage does not end
- * the wait, unless no member has ever answered the client: then the endpoints may be wrong.
+ * <p>An outage does not end the wait, unless no member has ever answered the client: then the endpoints may be wrong.
  */
 final class Acquisition {
     /** Some versions of etcd lose an event after a compaction, so a contender also looks by itself. */
@@ -30,27 +37,25 @@ final class Acquisition {
     private final LockQueue queue;
     private final Bytes value;
     private final Duration ttl;
+    private final Optional<WaitLimit> limit;
     private final CompletableFuture<Optional<Holding>> result = new CompletableFuture<>();
-    private final SerialExecutor steps = new SerialExecutor(Runnable::run);
+    private final SerialExecutor steps = new SerialExecutor(Runnable::run, this::broke);
     private final Retries retries;
 
     // Only the steps use the fields below.
+    private Contender state;
     private @Nullable KeptLease lease;
-    private long entered; // 0 before the contender is in the queue.
-    private CompletableFuture<Void> ownDeletion = new CompletableFuture<>();
-    private CompletableFuture<Void> predecessorDeletion = new CompletableFuture<>();
-    private CompletableFuture<?> request = new CompletableFuture<>();
-    private Timer.Task next = Timer.Task.NEVER;
-    private Timer.Task timeLimit = Timer.Task.NEVER;
-    private boolean isTimeUp;
-    private boolean isWaiting;
-    private @Nullable Throwable obstacle; // The failure after which it pauses.
+    private @Nullable CompletableFuture<Void> ownDeletion;
+    private @Nullable CompletableFuture<?> running; // The current task. The results of earlier ones are dropped.
+    private Timer.Task timeout = Timer.Task.NEVER;
 
-    private Acquisition(Queues queues, LockQueue queue, Bytes value, Duration ttl) {
+    private Acquisition(Queues queues, LockQueue queue, Bytes value, Duration ttl, Optional<Duration> atMost) {
         this.queues = queues;
         this.queue = queue;
         this.value = value;
         this.ttl = ttl;
+        this.limit = atMost.map(time -> new WaitLimit(Deadline.in(time)));
+        this.state = atMost.filter(Duration::isZero).isPresent() ? Contender.once() : Contender.waiting();
         this.retries =
                 new Retries("acquiring the " + queue, queues.services().lease().random());
     }
@@ -63,7 +68,7 @@ final class Acquisition {
      */
     static CompletableFuture<Optional<Holding>> start(
             Queues queues, LockQueue queue, Bytes value, Duration ttl, Optional<Duration> atMost) {
-        Acquisition acquisition = new Acquisition(queues, queue, value, ttl);
+        Acquisition acquisition = new Acquisition(queues, queue, value, ttl, atMost);
         CompletableFuture<Optional<Holding>> result = acquisition.result;
         queues.services().open().waitsUntil(result);
         Futures.whenDone(result, (held, failure) -> {
@@ -73,211 +78,188 @@ final class Acquisition {
         });
         acquisition.steps.execute(() -> {
             atMost.ifPresent(acquisition::limit);
-            acquisition.begin();
+            acquisition.act();
         });
         return result;
     }
 
     private void limit(Duration atMost) {
         retries.logNothing();
-        timeLimit = queues.calls()
-                .engine()
-                .timer()
-                .after(
-                        atMost,
-                        () -> steps.execute(() -> {
-                            isTimeUp = true;
-                            if (isWaiting) {
-                                giveUp();
-                            } else if (obstacle != null) {
-                                fail(obstacle);
-                            }
-                        }));
+        Timer.Task timeUp = timer().after(atMost, () -> steps.execute(() -> advance(state.timeUp())));
+        Futures.whenDone(result, (held, failure) -> timeUp.cancel());
     }
 
-    private void begin() {
-        CompletableFuture<KeptLease> grant = queues.leases().grant(queues.calls(), ttl);
-        request = grant;
-        Futures.whenDone(
-                grant,
-                (granted, failure) -> steps.execute(() -> {
-                    if (failure != null) {
-                        goOnAfter(failure, this::beginUnlessDone);
-                    } else if (result.isDone()) {
-                        queues.leases().discard(granted);
-                    } else {
-                        lease = granted;
-                        Futures.onSuccess(
-                                granted.loss(), done -> steps.execute(() -> ifCurrent(granted, this::beginAgain)));
-                        enter(granted);
-                    }
-                }));
-    }
-
-    private void beginUnlessDone() {
-        if (!result.isDone()) {
-            begin();
+    private void advance(Contender next) {
+        if (!state.hasEnded() && !result.isDone()) {
+            boolean isNewTask = !next.task().equals(state.task());
+            state = next;
+            if (isNewTask) {
+                stopTask();
+                act();
+            }
         }
     }
 
-    private void beginAgain() {
-        leave();
-        begin();
-    }
-
-    private void enter(KeptLease contender) {
-        send(contender, queue.enter(contender.id(), value), () -> enter(contender), queue::entered);
-    }
-
-    private void look(KeptLease contender) {
-        look(contender, 1);
-    }
-
-    private void look(KeptLease contender, int keys) {
-        isWaiting = false;
-        next.cancel();
-        predecessorDeletion.cancel(false);
-        long when = entered;
-        send(
-                contender,
-                queue.look(contender.id(), when, keys),
-                () -> look(contender, keys),
-                found -> queue.looked(found, when, keys));
-    }
-
-    private void send(KeptLease contender, Txn txn, Runnable again, Function<Txn.Result, Place> reader) {
-        CompletableFuture<Txn.Result> sent = queues.commit(txn);
-        request = sent;
-        Futures.whenDone(
-                sent,
-                (found, failure) -> steps.execute(() -> ifCurrent(contender, () -> {
-                    if (failure == null) {
-                        retries.succeeded();
-                        arrived(contender, reader.apply(found));
-                    } else if (Refusals.is(failure, Reason.LEASE_NOT_FOUND)) {
-                        beginAgain();
-                    } else {
-                        goOnAfter(failure, () -> ifCurrent(contender, again));
-                    }
-                })));
-    }
-
-    /** Waits until an outage is over, or a full disk has space again: a contender waits as long as it takes. */
-    private void goOnAfter(Throwable failure, Runnable step) {
-        boolean canPass = queues.calls().isOutage(failure) || Refusals.is(failure, Reason.OUT_OF_SPACE);
-        if (isTimeUp || !canPass) {
-            fail(failure);
-            return;
-        }
-        obstacle = failure;
-        stepAfter(retries.pauseAfter(failure), step);
-    }
-
-    private void stepAfter(Duration pause, Runnable step) {
-        next = queues.leases()
-                .after(
-                        pause,
-                        () -> steps.execute(() -> {
-                            obstacle = null;
-                            step.run();
-                        }));
-    }
-
-    private void ifCurrent(KeptLease contender, Runnable step) {
-        if (lease == contender && !result.isDone()) {
-            step.run();
-        }
-    }
-
-    private void arrived(KeptLease contender, Place place) {
-        if (place instanceof Place.First first) {
-            watchOwnKey(contender, first.entered(), first.revision());
-            hold(contender);
-        } else if (place instanceof Place.Waiting waiting) {
-            watchOwnKey(contender, waiting.entered(), waiting.revision());
-            look(contender);
-        } else if (place instanceof Place.Behind behind) {
-            waitFor(contender, behind);
-        } else if (place instanceof Place.Hidden) {
-            look(contender, LockQueue.MOST_DATA);
-        } else if (place instanceof Place.Blocked blocked) {
-            fail(queue.blockedBy(blocked.foreign()));
-        } else {
-            beginAgain();
-        }
-    }
-
-    private void watchOwnKey(KeptLease contender, long revision, long now) {
-        if (entered == 0) {
-            entered = revision;
-            ownDeletion = queues.deletion(queue.keyOf(contender.id()), revision, now);
-            whenDeleted(ownDeletion, contender, this::beginAgain);
-        }
-    }
-
-    private void waitFor(KeptLease contender, Place.Behind behind) {
-        if (isTimeUp) {
-            giveUp();
-            return;
-        }
-        isWaiting = true;
-        predecessorDeletion =
-                queues.deletion(behind.predecessor().key(), behind.predecessor().createRevision(), behind.revision());
-        whenDeleted(predecessorDeletion, contender, () -> look(contender));
-        stepAfter(LONGEST_WAIT, () -> ifCurrent(contender, () -> look(contender)));
-    }
-
-    private void whenDeleted(CompletableFuture<Void> deletion, KeptLease contender, Runnable then) {
-        Futures.onSuccess(deletion, done -> steps.execute(() -> ifCurrent(contender, then)));
-    }
-
-    private void hold(KeptLease contender) {
-        Holding holding = Holding.of(queue, contender, entered, ownDeletion);
-        timeLimit.cancel();
-        next.cancel();
-        predecessorDeletion.cancel(false);
-        if (!result.complete(Optional.of(holding))) {
+    private void act() {
+        Contender.Task task = state.task();
+        if (task instanceof Contender.Peek) {
+            request(queues.isTaken(queue), isTaken -> state.peeked(isTaken));
+        } else if (task instanceof Contender.Grant) {
+            leave();
+            request(queues.leases().grant(queues.calls(), ttl), this::granted);
+        } else if (task instanceof Contender.Enter) {
+            request(queues.write(queue, lease().id(), value), this::arrived);
+        } else if (task instanceof Contender.Look) {
+            request(queues.look(queue, lease().id(), state.entered()), this::arrived);
+        } else if (task instanceof Contender.Wait wait) {
+            KeyValue other = wait.place().predecessor();
+            sleep(
+                    queues.deletion(
+                            other.key(), other.createRevision(), wait.place().revision()),
+                    LONGEST_WAIT);
+        } else if (task instanceof Contender.Pause pause) {
+            Duration time = retries.pauseAfter(pause.failure());
+            sleep(new CompletableFuture<>(), time);
+        } else if (task instanceof Contender.Fail fail) {
+            fail(fail.failure());
+        } else if (task instanceof Contender.GiveUp) {
+            end(isGone -> result.complete(Optional.empty()));
+        } else if (!result.complete(Optional.of(Holding.of(
+                queue,
+                lease(),
+                state.entered(),
+                requireNonNull(ownDeletion, "set with the place"),
+                queues.leases())))) {
             leave();
         }
     }
 
-    /** Leaves the queue, and then ends without the lock. */
-    private void giveUp() {
-        end(() -> result.complete(Optional.empty()));
+    private <T> void request(CompletableFuture<T> sent, Function<T, Contender> next) {
+        run(sent, next);
+        limit.flatMap(times -> times.forRequest(queues.calls()))
+                .ifPresent(time -> timeout = timer().after(
+                                time,
+                                () -> steps.execute(() -> {
+                                    if (running == sent) {
+                                        advance(state.failed(unanswered(time), false));
+                                    }
+                                })));
+    }
+
+    private DeadlineExceededException unanswered(Duration time) {
+        return new DeadlineExceededException(
+                "the time to acquire the " + queue + " is up, and no member has answered for " + time.toMillis()
+                        + " ms",
+                state.outcome());
+    }
+
+    private void sleep(CompletableFuture<Void> end, Duration atMost) {
+        run(end, done -> state.woken());
+        timeout = queues.leases().after(atMost, () -> end.complete(null));
+    }
+
+    private <T> void run(CompletableFuture<T> task, Function<T, Contender> next) {
+        running = task;
+        Futures.whenDone(
+                task,
+                (found, failure) -> steps.execute(() -> {
+                    if (running == task) {
+                        advance(failure == null ? next.apply(found) : failed(failure));
+                    } else if (found instanceof KeptLease unused) {
+                        queues.leases().discard(unused);
+                    }
+                }));
+    }
+
+    /** Waits until an outage is over, or a full disk has space again: a contender waits as long as it takes. */
+    private Contender failed(Throwable failure) {
+        return Refusals.is(failure, Reason.LEASE_NOT_FOUND)
+                ? state.lostPlace(queue)
+                : state.failed(failure, queues.calls().isOutage(failure) || Refusals.is(failure, Reason.OUT_OF_SPACE));
+    }
+
+    private Contender granted(KeptLease granted) {
+        lease = granted;
+        follow(granted.loss(), granted);
+        return state.granted();
+    }
+
+    private Contender arrived(Place place) {
+        retries.succeeded();
+        if (ownDeletion == null && place instanceof Place.Entered own) {
+            ownDeletion = queues.deletion(queue.keyOf(lease().id()), own.entered(), own.revision());
+            follow(ownDeletion, lease());
+        }
+        return state.arrived(place, queue);
+    }
+
+    private void follow(CompletableFuture<?> loss, KeptLease contender) {
+        Futures.whenDone(
+                loss,
+                (lost, failure) -> steps.execute(() -> {
+                    if (lease == contender) {
+                        advance(failure == null ? state.lostPlace(queue) : state.failed(failure, false));
+                    }
+                }));
     }
 
     private void fail(Throwable failure) {
-        end(() -> result.completeExceptionally(failure));
+        Consumer<Boolean> last = isGone -> result.completeExceptionally(
+                state.mayHaveKey() && !isGone && failure instanceof EtcdException
+                        ? Outcomes.unknown(failure)
+                        : failure);
+        if (queues.calls().isOutage(failure)) {
+            leave(); // The revocation would not be answered either.
+            last.accept(false);
+        } else {
+            end(last);
+        }
     }
 
-    private void end(Runnable last) {
-        timeLimit.cancel();
-        KeptLease left = lease;
-        stop();
-        if (left == null) {
-            last.run();
+    /** Leaves the queue, and then tells whether etcd has confirmed that. */
+    private void end(Consumer<Boolean> last) {
+        Calls within = limit.map(times -> times.forLeaving(queues.calls())).orElse(queues.calls());
+        CompletableFuture<Boolean> left = lease == null
+                ? CompletableFuture.completedFuture(false)
+                : queues.leases().end(lease, within);
+        leave();
+        Futures.whenDone(left, (isGone, failure) -> steps.execute(() -> last.accept(failure == null && isGone)));
+    }
+
+    private void broke(Throwable thrown) {
+        if (result.completeExceptionally(Outcomes.broken("acquiring the " + queue, thrown, state.outcome()))) {
+            leave();
         } else {
-            Futures.onSuccess(queues.leases().end(left, queues.calls()), done -> last.run());
+            Futures.log(thrown);
         }
     }
 
     /** Leaves the queue in the background. */
     private void leave() {
-        KeptLease left = lease;
-        stop();
-        if (left != null) {
-            queues.leases().discard(left);
+        if (lease != null) {
+            queues.leases().discard(lease);
+            lease = null;
+        }
+        if (ownDeletion != null) {
+            ownDeletion.cancel(false);
+            ownDeletion = null;
+        }
+        stopTask();
+    }
+
+    private void stopTask() {
+        timeout.cancel();
+        if (running != null) {
+            running.cancel(false);
+            running = null;
         }
     }
 
-    private void stop() {
-        lease = null;
-        entered = 0;
-        isWaiting = false;
-        obstacle = null;
-        next.cancel();
-        request.cancel(false);
-        ownDeletion.cancel(false);
-        predecessorDeletion.cancel(false);
+    private KeptLease lease() {
+        return requireNonNull(lease, "granted before the contender enters");
+    }
+
+    private Timer timer() {
+        return queues.services().lease().timer();
     }
 }

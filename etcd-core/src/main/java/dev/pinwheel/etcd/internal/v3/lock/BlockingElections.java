@@ -1,14 +1,18 @@
 package dev.pinwheel.etcd.internal.v3.lock;
 
 import dev.pinwheel.etcd.CallCancelledException;
+import dev.pinwheel.etcd.CallObserver.Observation;
+import dev.pinwheel.etcd.EtcdException;
 import dev.pinwheel.etcd.LockLostException;
 import dev.pinwheel.etcd.Outcome;
 import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.engine.ObservedCall;
+import dev.pinwheel.etcd.internal.engine.Steps;
+import dev.pinwheel.etcd.internal.v3.lease.Outcomes;
 import dev.pinwheel.etcd.internal.v3.lease.Ttl;
-import dev.pinwheel.etcd.v3.kv.Get;
 import dev.pinwheel.etcd.v3.kv.KeyValue;
 import dev.pinwheel.etcd.v3.lock.Elections;
+import dev.pinwheel.etcd.v3.lock.Elections.Leadership;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -40,35 +44,32 @@ public record BlockingElections(Queues queues, Duration ttl) implements Election
     @Override
     public Optional<String> leader(String election) {
         LockQueue queue = LockQueue.election(election);
-        return queues.calls().observe("Election/Leader", queue, on -> leader(on, queue));
-    }
-
-    private Optional<String> leader(Calls on, LockQueue queue) {
-        Get.Result oldest = on.await(queues.operations().get(queue.oldest()));
-        boolean isData =
-                oldest.first().filter(entry -> !queue.isContender(entry)).isPresent();
-        Get.Result found =
-                isData ? on.await(queues.operations().get(queue.oldest().limit(LockQueue.MOST_DATA))) : oldest;
-        return found.entries().stream().filter(queue::isContender).findFirst().map(KeyValue::value);
+        Steps<Optional<KeyValue>> search = new Candidates(queue, queues.operations()).leader();
+        return queues.calls()
+                .observe("Election/Leader", queue, on -> on.await(search).map(KeyValue::value));
     }
 
     @Override
     public void lead(String election, String candidate, Job job) {
-        HeldLeadership leadership;
-        do {
-            leadership = (HeldLeadership) campaign(election, candidate);
-        } while (!isCompleted(leadership, job));
+        Leadership leadership = campaign(election, candidate);
+        while (!isCompleted((HeldLeadership) leadership, job)) {
+            try {
+                leadership = campaign(election, candidate);
+            } catch (EtcdException failure) {
+                throw Outcomes.unknown(failure); // The job has run.
+            }
+        }
     }
 
     /** Runs the job. Returns false if the leadership was lost, whatever the job has done then. */
-    private static boolean isCompleted(HeldLeadership leadership, Job job) {
+    private boolean isCompleted(HeldLeadership leadership, Job job) {
         Throwable thrown = null;
         try {
             JobThread.run(leadership.lock(), () -> {
                 job.run(leadership);
                 return true;
             });
-        } catch (InterruptedException | RuntimeException | Error failure) {
+        } catch (Throwable failure) {
             thrown = failure;
         }
         boolean wasHeld = isHeldUntilClosed(leadership);
@@ -78,7 +79,16 @@ public record BlockingElections(Queues queues, Duration ttl) implements Election
         if (wasHeld && thrown != null) {
             throw asLeader(leadership, thrown);
         }
+        if (thrown != null && !followsFromLoss(thrown)) {
+            queues.calls().engine().events().callbackFailed(thrown);
+        }
         return wasHeld;
+    }
+
+    private static boolean followsFromLoss(Throwable thrown) {
+        return thrown instanceof InterruptedException
+                || thrown instanceof CallCancelledException
+                || thrown instanceof LockLostException;
     }
 
     private static boolean isHeldUntilClosed(HeldLeadership leadership) {
@@ -100,8 +110,7 @@ public record BlockingElections(Queues queues, Duration ttl) implements Election
 
     private static CallCancelledException interrupted(HeldLeadership leadership, @Nullable Throwable thrown) {
         CallCancelledException cancelled = new CallCancelledException(
-                "the job of the " + leadership + " was cancelled, because its thread was interrupted",
-                Outcome.NOT_APPLIED);
+                "the job of the " + leadership + " was cancelled, because its thread was interrupted", Outcome.UNKNOWN);
         if (thrown != null) {
             cancelled.addSuppressed(thrown);
         }

@@ -40,20 +40,12 @@ public record BlockingLocks(Queues queues, Duration ttl) implements Locks {
             throw new IllegalArgumentException("atMost is " + atMost + "; give zero to try once, or a time to wait");
         }
         LockQueue queue = LockQueue.lock(name);
-        return queues.calls().observe(ObservedCall.ACQUIRE, queue, on -> {
-            if (atMost.isZero() && isTaken(on, queue)) {
-                return Optional.empty();
-            }
-            return on.await(queues.with(on).enter(queue, "", ttl, Optional.of(atMost), held -> held.map(lock -> lock)));
-        });
-    }
-
-    /** A read is enough to see that others hold the lock. To enter the queue and leave it again takes three writes. */
-    private boolean isTaken(Calls on, LockQueue queue) {
-        return on.await(queues.operations().get(queue.oldest()))
-                .first()
-                .filter(queue::isContender)
-                .isPresent();
+        return queues.calls()
+                .observe(
+                        ObservedCall.ACQUIRE,
+                        queue,
+                        on -> on.await(queues.with(on)
+                                .enter(queue, "", ttl, Optional.of(atMost), held -> held.map(lock -> lock))));
     }
 
     @Override
@@ -66,23 +58,32 @@ public record BlockingLocks(Queues queues, Duration ttl) implements Locks {
         }
     }
 
+    /** The job may have written anything, so a loss has the outcome {@code UNKNOWN}. */
     private <T> T runWhileHeld(String name, Job<T> job) throws InterruptedException {
-        try (HeldLock lock = acquireForJob(name)) {
-            T result;
+        HeldLock lock = acquireForJob(name);
+        T result;
+        try {
+            result = JobThread.run(lock, () -> job.run(lock));
+        } catch (Throwable thrown) {
             try {
-                result = JobThread.run(lock, () -> job.run(lock));
-            } catch (InterruptedException | RuntimeException | Error thrown) {
-                if (lock.isHeld()) {
-                    throw thrown;
-                }
-                LockLostException lost = lock.lost(Outcome.NOT_APPLIED);
+                release(lock);
+            } catch (LockLostException lost) {
                 lost.addSuppressed(thrown);
                 throw lost;
             }
+            throw thrown;
+        }
+        release(lock);
+        return result;
+    }
+
+    private static void release(HeldLock lock) {
+        try {
             if (!lock.isHeld()) {
-                throw lock.lost(Outcome.NOT_APPLIED);
+                throw lock.lost(Outcome.UNKNOWN);
             }
-            return result;
+        } finally {
+            lock.close(Outcome.UNKNOWN);
         }
     }
 

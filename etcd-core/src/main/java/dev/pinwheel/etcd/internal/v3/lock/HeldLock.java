@@ -3,13 +3,10 @@ package dev.pinwheel.etcd.internal.v3.lock;
 import dev.pinwheel.etcd.Bytes;
 import dev.pinwheel.etcd.LockLostException;
 import dev.pinwheel.etcd.Outcome;
-import dev.pinwheel.etcd.internal.engine.BackgroundWork;
-import dev.pinwheel.etcd.internal.engine.Steps;
 import dev.pinwheel.etcd.internal.engine.UnclosedResources;
 import dev.pinwheel.etcd.internal.v3.kv.Guard;
 import dev.pinwheel.etcd.internal.v3.lease.LeaseServices;
 import dev.pinwheel.etcd.internal.v3.lease.LossActions;
-import dev.pinwheel.etcd.v3.kv.Txn;
 import dev.pinwheel.etcd.v3.lock.Lock;
 import java.util.concurrent.atomic.AtomicBoolean;
 
@@ -17,6 +14,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 final class HeldLock implements Lock, Guard {
     private final Queues queues;
     private final Holding holding;
+    private final Proclamations proclamations;
     private final LossActions actions;
     private final UnclosedResources.Tracking tracking;
     private final AtomicBoolean isClosed = new AtomicBoolean();
@@ -30,6 +28,7 @@ final class HeldLock implements Lock, Guard {
     HeldLock(Queues queues, Holding holding, Throwable openedHere) {
         this.queues = queues;
         this.holding = holding;
+        this.proclamations = new Proclamations(queues.operations(), holding);
         queues.services().open().add(holding);
         LeaseServices services = queues.services().lease();
         this.actions = LossActions.after(holding.loss(), services.notices());
@@ -87,17 +86,20 @@ final class HeldLock implements Lock, Guard {
     void write(Bytes value) {
         String what = "the write to the " + holding.queue();
         queues.calls().observeAction("Election/Proclaim", what, on -> {
-            Txn write = holding.queue().write(holding.lease().id(), fencingToken(), value);
-            Steps<Txn.Result> commit =
-                    BackgroundWork.of(what, () -> queues.with(on).commit(write), Outcome.UNKNOWN);
-            if (!on.await(commit).succeeded()) {
+            if (!isHeld()) {
                 throw lost(Outcome.NOT_APPLIED);
             }
+            on.await(proclamations.write(value, this::lost));
         });
     }
 
     @Override
     public void close() {
+        close(Outcome.NOT_APPLIED);
+    }
+
+    /** Releases the lock. If it was lost unnoticed, throws an exception with this outcome. */
+    void close(Outcome ifLost) {
         if (!isClosed.compareAndSet(false, true)) {
             return;
         }
@@ -113,7 +115,7 @@ final class HeldLock implements Lock, Guard {
             throw new LockLostException(
                     "the " + holding.queue() + " was lost before it was closed, so another process may have worked at"
                             + " the same time: " + holding.lossReason(),
-                    Outcome.NOT_APPLIED);
+                    ifLost);
         }
     }
 

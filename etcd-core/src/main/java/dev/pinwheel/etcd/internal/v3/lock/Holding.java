@@ -2,6 +2,7 @@ package dev.pinwheel.etcd.internal.v3.lock;
 
 import dev.pinwheel.etcd.internal.engine.Futures;
 import dev.pinwheel.etcd.internal.v3.lease.KeptLease;
+import dev.pinwheel.etcd.internal.v3.lease.KeptLeases;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -18,10 +19,18 @@ record Holding(
         CompletableFuture<Void> keyDeletion,
         CompletableFuture<String> loss) {
 
-    static Holding of(LockQueue queue, KeptLease lease, long token, CompletableFuture<Void> keyDeletion) {
+    static Holding of(
+            LockQueue queue, KeptLease lease, long token, CompletableFuture<Void> keyDeletion, KeptLeases leases) {
         Holding holding = new Holding(queue, lease, token, keyDeletion, new CompletableFuture<>());
         Futures.onSuccess(lease.loss(), reason -> holding.lose());
-        Futures.onSuccess(keyDeletion, done -> holding.lose());
+        Futures.whenDone(keyDeletion, (done, failure) -> {
+            if (failure == null) {
+                holding.lose();
+            } else if (!keyDeletion.isCancelled()) {
+                holding.loss.complete(String.valueOf(failure.getMessage())); // A deletion would not be noticed.
+                leases.discard(lease);
+            }
+        });
         return holding;
     }
 

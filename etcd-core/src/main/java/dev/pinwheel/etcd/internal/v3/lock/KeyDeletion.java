@@ -1,10 +1,12 @@
 package dev.pinwheel.etcd.internal.v3.lock;
 
+import dev.pinwheel.etcd.Bytes;
+import dev.pinwheel.etcd.Outcome;
 import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.engine.Futures;
-import dev.pinwheel.etcd.internal.engine.Timer;
 import dev.pinwheel.etcd.internal.stream.Source;
 import dev.pinwheel.etcd.internal.v3.kv.KvOperations;
+import dev.pinwheel.etcd.internal.v3.lease.Outcomes;
 import dev.pinwheel.etcd.v3.kv.Get;
 import dev.pinwheel.etcd.v3.kv.KeyRange;
 import dev.pinwheel.etcd.v3.watch.WatchEvent;
@@ -50,7 +52,7 @@ final class KeyDeletion implements Source.Listener<WatchEvent> {
 
     private void watchAfter(long revision) {
         WatchOptions options = WatchOptions.after(revision).withoutPuts();
-        Source watch = services.watches().open(operations.watched(KeyRange.key(key), calls), options, this);
+        Source watch = services.lease().watches().open(operations.watched(KeyRange.key(key), calls), options, this);
         watch.request(1);
         Futures.whenDone(deleted, (done, cancelled) -> watch.cancel());
     }
@@ -62,9 +64,12 @@ final class KeyDeletion implements Source.Listener<WatchEvent> {
 
     @Override
     public void ended(Supplier<RuntimeException> reason) {
+        readLater();
+    }
+
+    private void readLater() {
         if (!deleted.isDone()) {
-            Timer timer = services.lease().timer();
-            timer.after(PAUSE, this::read);
+            services.lease().timer().after(PAUSE, () -> Futures.guard(this::read, this::broke));
         }
     }
 
@@ -72,20 +77,24 @@ final class KeyDeletion implements Source.Listener<WatchEvent> {
         if (deleted.isDone()) {
             return;
         }
-        try {
-            Futures.whenDone(calls.start(operations.get(Get.key(key))), (found, failure) -> {
-                if (failure != null) {
-                    ended(() -> new IllegalStateException(failure));
-                } else if (found.first()
-                        .filter(entry -> entry.createRevision() == created)
-                        .isEmpty()) {
-                    deleted.complete(null);
-                } else {
-                    watchAfter(found.revision());
-                }
-            });
-        } catch (IllegalStateException closed) {
-            deleted.cancel(false);
-        }
+        Futures.whenDone(
+                calls.startInBackground(operations.get(Get.key(key))),
+                (found, failure) -> {
+                    if (failure != null) {
+                        readLater(); // The timer of a closed client runs nothing.
+                    } else if (found.first()
+                            .filter(entry -> entry.createRevision() == created)
+                            .isEmpty()) {
+                        deleted.complete(null);
+                    } else {
+                        watchAfter(found.revision());
+                    }
+                },
+                this::broke);
+    }
+
+    private void broke(Throwable thrown) {
+        deleted.completeExceptionally(Outcomes.broken("the watch of " + Bytes.utf8(key), thrown, Outcome.NOT_APPLIED));
+        Futures.log(thrown);
     }
 }

@@ -3,7 +3,6 @@ package dev.pinwheel.etcd.internal.v3.lock;
 import static java.util.Objects.requireNonNull;
 
 import dev.pinwheel.etcd.internal.engine.Calls;
-import dev.pinwheel.etcd.v3.kv.KeyRange;
 import dev.pinwheel.etcd.v3.kv.KeyValue;
 import dev.pinwheel.etcd.v3.lock.Elections.Observation;
 import dev.pinwheel.etcd.v3.watch.Mirror;
@@ -16,12 +15,13 @@ import java.util.function.Consumer;
 record LeaderObservation(Mirror candidates) implements Observation {
 
     static LeaderObservation start(Queues queues, Calls calls, LockQueue queue, Consumer<Optional<String>> listener) {
-        KeyRange keys = KeyRange.prefix(queue.name() + "/");
-        Mirror candidates =
-                queues.services().watches().mirror(queues.operations().watched(keys, calls), calls);
+        Mirror candidates = queues.services()
+                .lease()
+                .watches()
+                .mirror(queues.operations().watched(queue.contenders(), calls), calls);
         try {
             candidates.onChange(new Changes(queue, requireNonNull(listener, "listener")));
-        } catch (RuntimeException | Error thrown) {
+        } catch (Throwable thrown) {
             candidates.close();
             throw thrown;
         }

@@ -8,6 +8,7 @@ import dev.pinwheel.etcd.v3.kv.Delete;
 import dev.pinwheel.etcd.v3.kv.Get;
 import dev.pinwheel.etcd.v3.kv.Get.SortKey;
 import dev.pinwheel.etcd.v3.kv.Get.SortOrder;
+import dev.pinwheel.etcd.v3.kv.KeyRange;
 import dev.pinwheel.etcd.v3.kv.KeyValue;
 import dev.pinwheel.etcd.v3.kv.Put;
 import dev.pinwheel.etcd.v3.kv.Txn;
@@ -19,13 +20,10 @@ import java.util.stream.Stream;
  * The queue of a lock or an election: its requests, and what the responses mean. The format is that of Go's
  * {@code concurrency} package: each contender has a key {@code name/lease-id}, and the oldest one is first (L3).
  *
- * <p>Data below the name of an election does not disturb it. Below the name of a lock it is a mistake, which is
- * reported: contenders of other programs would wait for it for ever.
+ * <p>Data below the name of an election does not disturb it; see {@link Candidates}. Below the name of a lock it is a
+ * mistake, which is reported: contenders of other programs would wait for it for ever.
  */
 record LockQueue(Kind kind, String name) {
-    /** How many keys to look at if the one directly before a candidate is data. */
-    static final int MOST_DATA = 1000;
-
     /** What a queue is for. Messages call it so. */
     enum Kind {
         LOCK("lock"),
@@ -66,28 +64,30 @@ record LockQueue(Kind kind, String name) {
         return prefix() + Long.toHexString(leaseId);
     }
 
+    /** Returns a range with the keys of all contenders: their ids begin with a digit other than 0. */
+    KeyRange contenders() {
+        return KeyRange.between(prefix() + "1", prefix() + "g");
+    }
+
     /** Enters the queue, unless an earlier attempt has done it. So it can be repeated. */
     Txn enter(long leaseId, Bytes value) {
         String key = keyOf(leaseId);
+        Get others = kind == Kind.LOCK ? oldest() : Get.range(contenders()).limit(1);
         return Txn.when(Condition.missing(key))
-                .then(Put.of(key, value).withLease(leaseId), Get.key(key), oldest())
-                .otherwise(Get.key(key), oldest());
+                .then(Put.of(key, value).withLease(leaseId), Get.key(key), others)
+                .otherwise(Get.key(key), others);
     }
 
-    /**
-     * Looks for the contender directly before one that has entered the queue at a revision.
-     *
-     * @param keys how many keys before it to read
-     */
-    Txn look(long leaseId, long entered, int keys) {
+    /** Looks for the contender of a lock directly before one that has entered the queue at a revision. */
+    Get[] look(long leaseId, long entered) {
         Get before = Get.prefix(prefix())
                 .createdBetween(0, entered - 1)
                 .sortBy(SortKey.CREATE_REVISION, SortOrder.DESCENDING)
-                .limit(keys);
-        return Txn.when().then(before, Get.key(keyOf(leaseId)), oldest());
+                .limit(1);
+        return new Get[] {before, Get.key(keyOf(leaseId)), oldest()};
     }
 
-    /** Reads who is first. */
+    /** Reads who holds a lock. */
     Get oldest() {
         return Get.prefix(prefix())
                 .sortBy(SortKey.CREATE_REVISION, SortOrder.ASCENDING)
@@ -100,11 +100,14 @@ record LockQueue(Kind kind, String name) {
         return Txn.when(Condition.createRevision(key).is(entered)).then(Delete.key(key));
     }
 
-    /** Writes another value, if the contender is still in the queue. */
-    Txn write(long leaseId, long entered, Bytes value) {
+    /** Writes another value, if the contender's key was last modified at this revision. Reads the key otherwise. */
+    Txn write(long leaseId, long entered, long modified, Bytes value) {
         String key = keyOf(leaseId);
-        return Txn.when(Condition.createRevision(key).is(entered))
-                .then(Put.of(key, value).withLease(leaseId));
+        return Txn.when(
+                        Condition.createRevision(key).is(entered),
+                        Condition.modRevision(key).is(modified))
+                .then(Put.of(key, value).withLease(leaseId))
+                .otherwise(Get.key(key));
     }
 
     /** Returns where the contender was after {@link #enter}. */
@@ -115,12 +118,17 @@ record LockQueue(Kind kind, String name) {
         }
         KeyValue own = found.get(0);
         long revision = result.header().revision();
-        return place(own, found.get(1), List.of(), revision)
-                .orElseGet(() -> new Place.Waiting(own.createRevision(), revision));
+        Place waiting = new Place.Waiting(own.createRevision(), revision);
+        if (kind == Kind.LOCK) {
+            return place(own, found.get(1), List.of(), revision).orElse(waiting);
+        }
+        boolean isAlone = own.equals(found.get(1))
+                && !result.get(result.results().size() - 1).hasMore();
+        return isAlone ? new Place.First(own.createRevision(), revision) : waiting;
     }
 
     /** Returns where the contender was in the response to {@link #look}. */
-    Place looked(Txn.Result result, long entered, int keys) {
+    Place looked(Txn.Result result, long entered) {
         List<KeyValue> before = result.get(0).entries();
         List<KeyValue> found = lastEntries(result, 2);
         if (found.size() < 2 || found.get(0).createRevision() != entered) {
@@ -128,18 +136,8 @@ record LockQueue(Kind kind, String name) {
         }
         long revision = result.header().revision();
         return place(found.get(0), found.get(1), before, revision)
-                .or(() -> before.stream()
-                        .filter(this::isContender)
-                        .findFirst()
-                        .map(predecessor -> new Place.Behind(predecessor, revision)))
-                .orElseGet(() -> behindData(before, entered, keys, revision));
-    }
-
-    private static Place behindData(List<KeyValue> data, long entered, int keys, long revision) {
-        if (data.size() < keys) {
-            return new Place.First(entered, revision);
-        }
-        return keys < MOST_DATA ? new Place.Hidden() : new Place.Blocked(data.get(0));
+                .or(() -> before.stream().findFirst().map(predecessor -> new Place.Behind(predecessor, revision)))
+                .orElseGet(() -> new Place.First(entered, revision));
     }
 
     private Optional<Place> place(KeyValue own, KeyValue oldest, List<KeyValue> before, long revision) {
@@ -147,7 +145,7 @@ record LockQueue(Kind kind, String name) {
             return Optional.of(new Place.First(own.createRevision(), revision));
         }
         return Stream.concat(Stream.of(oldest), before.stream())
-                .filter(entry -> kind == Kind.LOCK && !isContender(entry))
+                .filter(entry -> !isContender(entry))
                 .findFirst()
                 .map(Place.Blocked::new);
     }
@@ -161,7 +159,7 @@ record LockQueue(Kind kind, String name) {
 
     /** Whether a key below the name belongs to a contender, and so disappears one day. */
     boolean isContender(KeyValue entry) {
-        return entry.keyBytes().equals(Bytes.utf8(keyOf(entry.leaseId())));
+        return entry.leaseId() != 0 && entry.keyBytes().equals(Bytes.utf8(keyOf(entry.leaseId())));
     }
 
     /** Returns the exception for a queue that does not move. */

@@ -1,7 +1,6 @@
 package dev.pinwheel.etcd.internal.v3.lock;
 
 import dev.pinwheel.etcd.internal.v3.lease.LeaseServices;
-import dev.pinwheel.etcd.internal.v3.watch.Watches;
 
 /** What the locks and elections of all views of a client share. */
-public record LockServices(LeaseServices lease, Watches watches, OpenLocks open) {}
+public record LockServices(LeaseServices lease, OpenLocks open) {}

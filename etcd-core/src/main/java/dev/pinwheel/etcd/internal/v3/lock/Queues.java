@@ -4,8 +4,10 @@ import dev.pinwheel.etcd.Bytes;
 import dev.pinwheel.etcd.internal.engine.ApiCall;
 import dev.pinwheel.etcd.internal.engine.BackgroundWork;
 import dev.pinwheel.etcd.internal.engine.Calls;
+import dev.pinwheel.etcd.internal.engine.Futures;
 import dev.pinwheel.etcd.internal.engine.Steps;
 import dev.pinwheel.etcd.internal.v3.kv.KvOperations;
+import dev.pinwheel.etcd.internal.v3.lease.Handover;
 import dev.pinwheel.etcd.internal.v3.lease.KeptLeases;
 import dev.pinwheel.etcd.v3.kv.Txn;
 import dev.pinwheel.etcd.v3.lock.Elections.Leadership;
@@ -51,7 +53,8 @@ record Queues(LockServices services, Calls calls, String namespace, KvOperations
         return BackgroundWork.acquiring(
                 (queue.kind() == LockQueue.Kind.LOCK ? "the wait for the " : "the campaign for the ") + queue,
                 () -> Acquisition.start(this, queue, Bytes.utf8(value), ttl, atMost),
-                place -> place.map(holding -> new HeldLock(this, holding, here)),
+                place -> place.map(
+                        holding -> Handover.of(() -> new HeldLock(this, holding, here), () -> discard(holding))),
                 held -> held.ifPresent(HeldLock::discard),
                 result);
     }
@@ -60,9 +63,25 @@ record Queues(LockServices services, Calls calls, String namespace, KvOperations
         return services.lease().leases();
     }
 
-    /** Commits a transaction that can be repeated. */
-    CompletableFuture<Txn.Result> commit(Txn txn) {
-        return calls.startInBackground(operations.commitRepeatably(txn));
+    /** Reads whether a contender holds a lock. */
+    CompletableFuture<Boolean> isTaken(LockQueue queue) {
+        return calls.startInBackground(operations
+                .get(queue.oldest())
+                .map(oldest -> oldest.first().filter(queue::isContender).isPresent()));
+    }
+
+    /** Writes the key of a contender, and finds its place. */
+    CompletableFuture<Place> write(LockQueue queue, long leaseId, Bytes value) {
+        return calls.startInBackground(
+                operations.commitRepeatably(queue.enter(leaseId, value)).map(queue::entered));
+    }
+
+    /** Finds the place of a contender that has entered at a revision. */
+    CompletableFuture<Place> look(LockQueue queue, long leaseId, long entered) {
+        return calls.startInBackground(
+                queue.kind() == LockQueue.Kind.LOCK
+                        ? operations.read(queue.look(leaseId, entered)).map(found -> queue.looked(found, entered))
+                        : new Candidates(queue, operations).place(leaseId, entered, calls));
     }
 
     /** Returns a future that completes when a key of a contender is deleted; see {@link KeyDeletion#of}. */
@@ -76,16 +95,18 @@ record Queues(LockServices services, Calls calls, String namespace, KvOperations
         holding.keyDeletion().cancel(false); // From now on, its deletion is no loss.
         Calls together = calls.asOne();
         if (!wasHeld) {
-            return leases().end(holding.lease(), together).thenApply(existed -> false);
+            return leases().end(holding.lease(), together).thenApply(isGone -> false);
         }
         ApiCall<Txn.Result> leave = operations.commitRepeatably(
                 holding.queue().leave(holding.lease().id(), holding.token()));
         ApiCall<Boolean> left = new ApiCall<>(
                 leave.request(),
                 (request, response) -> leave.reader().read(request, response).succeeded() || response.isRepeated());
-        return together.startInBackground(left)
-                .exceptionally(unanswered -> true)
-                .thenCompose(held -> leases().end(holding.lease(), together).thenApply(existed -> held));
+        CompletableFuture<Boolean> leaving = together.startInBackground(left);
+        // After a loss, the token may be a revision of another cluster.
+        Futures.onSuccess(holding.lease().loss(), reason -> leaving.cancel(false));
+        return leaving.exceptionally(unanswered -> true)
+                .thenCompose(held -> leases().end(holding.lease(), together).thenApply(isGone -> held));
     }
 
     /** Gives up a place in the background. */

@@ -72,17 +72,17 @@ class LockQueueTest {
         List<OperationResult> results = new ArrayList<>();
         Stream.of(Optional.ofNullable(before), Optional.ofNullable(own), Optional.ofNullable(oldest))
                 .forEach(entry -> results.add(found(entry.stream().toArray(KeyValue[]::new))));
-        assertThat(QUEUE.looked(new Txn.Result(header(), true, results), 7, 1)).isEqualTo(expected);
+        assertThat(QUEUE.looked(new Txn.Result(header(), true, results), 7)).isEqualTo(expected);
     }
 
     @Test
-    void dataBelowAnElection_isSkipped() {
+    void candidate_isFirstAtOnceOnlyIfItIsAlone() {
         LockQueue election = new LockQueue(Kind.ELECTION, "a");
-        Txn.Result data = new Txn.Result(header(), true, List.of(found(DATA), found(OWN), found(DATA)));
-        assertThat(election.looked(data, 7, 1)).isEqualTo(new Place.Hidden());
-        assertThat(election.looked(data, 7, 2)).isEqualTo(new Place.First(7, REVISION));
-        Txn.Result leader = new Txn.Result(header(), true, List.of(found(DATA, HOLDER), found(OWN), found(HOLDER)));
-        assertThat(election.looked(leader, 7, 1000)).isEqualTo(new Place.Behind(HOLDER, REVISION));
+        Get.Result more = new Get.Result(header(), List.of(OWN), 2, true, REVISION);
+        assertThat(Stream.of(found(OWN), more, found(DATA))
+                        .map(others -> election.entered(new Txn.Result(header(), false, List.of(found(OWN), others)))))
+                .containsExactly(
+                        new Place.First(7, REVISION), new Place.Waiting(7, REVISION), new Place.Waiting(7, REVISION));
     }
 
     @Test // L3: lower-case hexadecimal without leading zeros.

@@ -1,0 +1,87 @@
+package dev.pinwheel.etcd.internal.v3.lease;
+
+import dev.pinwheel.etcd.EtcdException;
+import dev.pinwheel.etcd.Outcome;
+import dev.pinwheel.etcd.internal.engine.Calls;
+import dev.pinwheel.etcd.internal.engine.Futures;
+import dev.pinwheel.etcd.internal.engine.Steps;
+import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
+
+/** Asks for leases, and revokes those that etcd may have granted but no caller gets. Thread-safe. */
+final class Grants {
+    private final Revocations revocations;
+    private final Set<CompletableFuture<?>> running = ConcurrentHashMap.newKeySet();
+    private final AtomicInteger cluster = new AtomicInteger();
+
+    Grants(Revocations revocations) {
+        this.revocations = revocations;
+    }
+
+    /**
+     * Asks for a lease once.
+     *
+     * @param take takes over the lease with this id
+     * @param discard gives it back if the future was cancelled meanwhile
+     */
+    @SuppressWarnings("CollectionUndefinedEquality") // A future equals only itself.
+    <T> CompletableFuture<T> start(
+            Calls calls, Duration ttl, BiFunction<Long, LeaseTiming, T> take, Consumer<T> discard) {
+        long id = LeaseOperations.newId();
+        CompletableFuture<LeaseTiming> grant = calls.startInBackground(inThisCluster(id, ttl));
+        CompletableFuture<T> result = new CompletableFuture<>();
+        CompletableFuture<Void> handled = new CompletableFuture<>();
+        running.add(handled);
+        Futures.onSuccess(handled, done -> running.remove(handled));
+        Futures.whenDone(
+                grant,
+                (timing, failure) -> {
+                    if (failure != null) {
+                        discardAfter(failure, id);
+                        result.completeExceptionally(failure);
+                    } else {
+                        T lease = take.apply(id, timing);
+                        if (!result.complete(lease)) {
+                            discard.accept(lease);
+                        }
+                    }
+                    handled.complete(null);
+                },
+                thrown -> {
+                    result.completeExceptionally(Outcomes.broken("the grant of a lease", thrown, Outcome.UNKNOWN));
+                    handled.complete(null);
+                    revocations.inDoubt(id);
+                });
+        return result;
+    }
+
+    /** Asks again if the earlier cluster may have answered. A lease that exists already is read instead. */
+    private Steps<LeaseTiming> inThisCluster(long id, Duration ttl) {
+        int asked = cluster.get();
+        return LeaseOperations.grant(id, ttl)
+                .then(timing -> cluster.get() == asked ? Steps.done(timing) : LeaseOperations.readOrGrant(id, ttl));
+    }
+
+    private void discardAfter(Throwable failure, long id) {
+        boolean neverExisted = failure instanceof IllegalStateException
+                || (failure instanceof EtcdException known && known.outcome() == Outcome.NOT_APPLIED);
+        if (!neverExisted) {
+            revocations.inDoubt(id);
+        }
+    }
+
+    /** The client follows another cluster from now on. */
+    void clusterChanged() {
+        cluster.incrementAndGet();
+    }
+
+    /** Returns a future that completes when the grants that are under way have ended. */
+    CompletableFuture<Void> ends() {
+        return CompletableFuture.allOf(running.toArray(CompletableFuture[]::new));
+    }
+}

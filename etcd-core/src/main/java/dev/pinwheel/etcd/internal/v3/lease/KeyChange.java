@@ -1,0 +1,53 @@
+package dev.pinwheel.etcd.internal.v3.lease;
+
+import dev.pinwheel.etcd.Bytes;
+import dev.pinwheel.etcd.Outcome;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * A value that a caller wants to write to the key of a registration, and waits for until the deadline. Not thread-safe.
+ */
+final class KeyChange {
+    private final Bytes value;
+    private final TimedRetries retries;
+    private final CompletableFuture<Void> done = new CompletableFuture<>();
+    private boolean isInDoubt;
+    private boolean isSending;
+
+    KeyChange(Bytes value, TimedRetries retries) {
+        this.value = value;
+        this.retries = retries;
+    }
+
+    Bytes value() {
+        return value;
+    }
+
+    TimedRetries retries() {
+        return retries;
+    }
+
+    /** Returns the future of the caller, who may cancel it. */
+    CompletableFuture<Void> done() {
+        return done;
+    }
+
+    void sending() {
+        isSending = true;
+    }
+
+    /** The request has ended. */
+    void sent(boolean mayBeApplied) {
+        isSending = false;
+        isInDoubt |= mayBeApplied;
+    }
+
+    /** Returns whether one of the requests may have been applied. */
+    Outcome outcome() {
+        return isInDoubt || isSending ? Outcome.UNKNOWN : Outcome.NOT_APPLIED;
+    }
+
+    void fail(Throwable failure) {
+        done.completeExceptionally(outcome() == Outcome.UNKNOWN ? Outcomes.unknown(failure) : failure);
+    }
+}

@@ -1,0 +1,129 @@
+package dev.pinwheel.etcd.internal.v3.lease;
+
+import dev.pinwheel.etcd.Bytes;
+import dev.pinwheel.etcd.v3.kv.Condition;
+import dev.pinwheel.etcd.v3.kv.Get;
+import dev.pinwheel.etcd.v3.kv.KeyRange;
+import dev.pinwheel.etcd.v3.kv.KeyValue;
+import dev.pinwheel.etcd.v3.kv.Put;
+import dev.pinwheel.etcd.v3.kv.Txn;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * What a registration knows about its key. Decides whether to write the key again, and under which condition.
+ * Immutable, without I/O or clock.
+ *
+ * @param value the latest value that is known to have been written; at first, the one to write
+ * @param inDoubt values of later updates that have failed, but may still be applied
+ * @param leases the latest leases of the registration
+ * @param lease the one that is alive, or 0
+ * @param seen the key as the last response has shown it
+ * @param writtenAt the revision at which {@code value} was written, or 0
+ */
+record KeyState(
+        Bytes key,
+        Bytes value,
+        List<Bytes> inDoubt,
+        List<Long> leases,
+        long lease,
+        Optional<KeyValue> seen,
+        long writtenAt) {
+    /** A key on an older lease counts as that of another process, until the lease expires. */
+    private static final int MOST_REMEMBERED = 16;
+
+    /** How the key differs from what the registration wants. */
+    enum Finding {
+        /** It has the latest value, on the lease that is alive. */
+        CURRENT,
+        /** It is absent. */
+        MISSING,
+        /** It has an older value of this registration, or a lease that was given up. */
+        OUTDATED,
+        /** Another process has written it. */
+        TAKEN
+    }
+
+    static KeyState of(Bytes key, Bytes value) {
+        return new KeyState(key, value, List.of(), List.of(), 0, Optional.empty(), 0);
+    }
+
+    Finding finding() {
+        if (seen.isEmpty()) {
+            return Finding.MISSING;
+        }
+        KeyValue entry = seen.get();
+        if (entry.leaseId() != lease || lease == 0) {
+            return leases.contains(entry.leaseId()) ? Finding.OUTDATED : Finding.TAKEN;
+        }
+        if (entry.valueBytes().equals(value)) {
+            return Finding.CURRENT;
+        }
+        // A backup has an earlier revision. A late write can only be applied if it creates the key.
+        return entry.modRevision() < writtenAt || entry.version() == 1 ? Finding.OUTDATED : Finding.TAKEN;
+    }
+
+    /** Whether to write the value again. Two processes that did this with a key of the other would never stop. */
+    boolean needsWrite() {
+        return finding() == Finding.MISSING || finding() == Finding.OUTDATED;
+    }
+
+    /** Whether the key is known to have been written with this value, on the lease that is alive. */
+    boolean has(Bytes wanted) {
+        return writtenAt != 0 && value.equals(wanted) && finding() == Finding.CURRENT;
+    }
+
+    /**
+     * Returns a write that is applied only to the key as it was seen, and reads the key otherwise. So no copy of it can
+     * overwrite a later write. Revisions repeat after a restore, so it also compares the lease.
+     */
+    Txn write(Put put) {
+        KeyRange range = KeyRange.key(key);
+        return Txn.when(
+                        Condition.modRevision(range)
+                                .is(seen.map(KeyValue::modRevision).orElse(0L)),
+                        Condition.lease(range).is(seen.map(KeyValue::leaseId).orElse(0L)))
+                .then(put)
+                .otherwise(Get.range(range));
+    }
+
+    KeyState granted(long id) {
+        return new KeyState(key, value, inDoubt, append(leases, id), id, seen, writtenAt);
+    }
+
+    KeyState leaseLost() {
+        return new KeyState(key, value, inDoubt, leases, 0, seen, writtenAt);
+    }
+
+    /** etcd has applied a write. */
+    KeyState written(Put put, long revision) {
+        long created = seen.map(KeyValue::createRevision).orElse(revision);
+        long version = seen.map(KeyValue::version).orElse(0L) + 1;
+        return own(new KeyValue(key, put.valueBytes(), created, revision, version, put.leaseId()));
+    }
+
+    /** A write of this value may have been applied, or may still be. */
+    KeyState perhapsWritten(Bytes other) {
+        return inDoubt.contains(other)
+                ? this
+                : new KeyState(key, value, append(inDoubt, other), leases, lease, seen, writtenAt);
+    }
+
+    /** A response has shown the key. If an update in doubt was applied, its value counts from now on. */
+    KeyState found(Optional<KeyValue> now) {
+        return now.filter(entry ->
+                        !now.equals(seen) && leases.contains(entry.leaseId()) && inDoubt.contains(entry.valueBytes()))
+                .map(this::own)
+                .orElseGet(() -> new KeyState(key, value, inDoubt, leases, lease, now, writtenAt));
+    }
+
+    private KeyState own(KeyValue entry) {
+        return new KeyState(key, entry.valueBytes(), List.of(), leases, lease, Optional.of(entry), entry.modRevision());
+    }
+
+    private static <T> List<T> append(List<T> latest, T next) {
+        return Stream.concat(latest.stream().skip(latest.size() < MOST_REMEMBERED ? 0 : 1), Stream.of(next))
+                .toList();
+    }
+}

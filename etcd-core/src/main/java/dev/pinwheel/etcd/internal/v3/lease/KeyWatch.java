@@ -1,0 +1,129 @@
+package dev.pinwheel.etcd.internal.v3.lease;
+
+import dev.pinwheel.etcd.WatchPosition;
+import dev.pinwheel.etcd.internal.engine.Timer;
+import dev.pinwheel.etcd.internal.stream.Source;
+import dev.pinwheel.etcd.internal.v3.watch.WatchedRange;
+import dev.pinwheel.etcd.v3.watch.WatchEvent;
+import dev.pinwheel.etcd.v3.watch.WatchOptions;
+import java.time.Duration;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Tells a registration when it has to read its key. Only the steps of the registration call it. */
+final class KeyWatch {
+    /** A watch can miss a restore, and some versions of etcd lose a deletion after a compaction. */
+    private static final Duration LONGEST_WAIT = Duration.ofSeconds(30);
+
+    private final LeaseServices services;
+    private final WatchedRange range;
+    private final Executor steps;
+    private final Runnable whenDue;
+
+    private @Nullable Changes watch;
+    private Timer.Task next = Timer.Task.NEVER;
+    private long known; // The revision of the last response.
+    private long changed; // That of the last event, which can come before the response to the same write.
+    private boolean isDue;
+    private int failures;
+
+    /**
+     * Watches nothing yet.
+     *
+     * @param whenDue runs as a step when a read may have become due
+     */
+    KeyWatch(LeaseServices services, WatchedRange range, Executor steps, Runnable whenDue) {
+        this.services = services;
+        this.range = range;
+        this.steps = steps;
+        this.whenDue = whenDue;
+    }
+
+    boolean isReadDue() {
+        return isDue || changed > known;
+    }
+
+    /** A read begins. It sees all changes that were reported until now. */
+    void reading() {
+        isDue = false;
+        changed = 0;
+    }
+
+    /** A response has shown the key at this position. */
+    void seenAt(WatchPosition position) {
+        known = position.revision();
+        readAfter(LONGEST_WAIT);
+        if (watch == null) {
+            watch = new Changes(position);
+        }
+    }
+
+    /** The read or the watch has failed. */
+    void failed() {
+        readAfter(Retries.pause(++failures, services.random()));
+    }
+
+    /** The user may not read the key. That can change. */
+    void refused() {
+        stop();
+        reading();
+        readAfter(LONGEST_WAIT);
+    }
+
+    void stop() {
+        next.cancel();
+        if (watch != null) {
+            watch.source.cancel();
+            watch = null;
+        }
+    }
+
+    private void readAfter(Duration pause) {
+        next.cancel();
+        next = services.timer()
+                .after(
+                        pause,
+                        () -> steps.execute(() -> {
+                            failures = pause.equals(LONGEST_WAIT) ? 0 : failures;
+                            isDue = true;
+                            whenDue.run();
+                        }));
+    }
+
+    private final class Changes implements Source.Listener<WatchEvent> {
+        private final Source source;
+
+        Changes(WatchPosition after) {
+            source = services.watches().open(range, WatchOptions.from(after), this);
+            source.request(1);
+        }
+
+        @Override
+        public void event(WatchEvent event) {
+            ifCurrent(() -> {
+                changed = event.position().revision();
+                failures = 0;
+                source.request(1);
+                whenDue.run();
+            });
+        }
+
+        @Override
+        public void ended(Supplier<RuntimeException> reason) {
+            ifCurrent(() -> {
+                watch = null;
+                changed = 0;
+                failed();
+            });
+        }
+
+        private void ifCurrent(Runnable step) {
+            steps.execute(() -> {
+                if (watch == this) {
+                    step.run();
+                }
+            });
+        }
+    }
+}

@@ -1,0 +1,47 @@
+package dev.pinwheel.etcd.internal.v3.lease;
+
+import dev.pinwheel.etcd.Bytes;
+import dev.pinwheel.etcd.WatchPosition;
+import dev.pinwheel.etcd.internal.engine.ApiCall;
+import dev.pinwheel.etcd.internal.v3.kv.KvOperations;
+import dev.pinwheel.etcd.v3.kv.Get;
+import dev.pinwheel.etcd.v3.kv.KeyRange;
+import dev.pinwheel.etcd.v3.kv.KeyValue;
+import dev.pinwheel.etcd.v3.kv.Put;
+import dev.pinwheel.etcd.v3.kv.Txn;
+import java.util.Optional;
+
+/** Sends the requests for the key of a registration. Each is a value. */
+record KeyWrites(KvOperations operations, Bytes key) {
+
+    /**
+     * What a response says about the key.
+     *
+     * @param isWritten whether this attempt has written it
+     * @param entry the key, unless this attempt has written it
+     * @param isRepeated whether an earlier attempt may have written it
+     */
+    record Answer(boolean isWritten, Optional<KeyValue> entry, WatchPosition position, boolean isRepeated) {}
+
+    ApiCall<Answer> read() {
+        return operations
+                .get(Get.range(KeyRange.key(key)))
+                .map(found -> new Answer(false, found.first(), found.position(), false));
+    }
+
+    /** Commits {@link KeyState#write}. */
+    ApiCall<Answer> commit(Txn write) {
+        ApiCall<Txn.Result> commit = operations.commitRepeatably(write);
+        return new ApiCall<>(commit.request(), (request, response) -> {
+            Txn.Result result = commit.reader().read(request, response);
+            Optional<KeyValue> entry =
+                    result.succeeded() ? Optional.empty() : result.get(0).first();
+            return new Answer(result.succeeded(), entry, result.position(), response.isRepeated());
+        });
+    }
+
+    /** Writes without a condition, which would need the right to read. */
+    ApiCall<Answer> put(Put put) {
+        return operations.put(put).map(result -> new Answer(true, Optional.empty(), result.position(), false));
+    }
+}

@@ -1,0 +1,37 @@
+package dev.pinwheel.etcd.internal.v3.lease;
+
+import dev.pinwheel.etcd.CallCancelledException;
+import dev.pinwheel.etcd.EtcdException;
+import dev.pinwheel.etcd.Outcome;
+import dev.pinwheel.etcd.internal.v3.kv.Restatements;
+
+/** Makes the exceptions of work that takes several requests. Their outcome speaks of the whole work. */
+public final class Outcomes {
+    private Outcomes() {}
+
+    /** Whether a write with this failure may have been applied. Wrong use is refused before anything is sent. */
+    public static boolean mayBeApplied(Throwable failure) {
+        return failure instanceof EtcdException known
+                ? known.outcome() == Outcome.UNKNOWN
+                : !(failure instanceof IllegalStateException || failure instanceof IllegalArgumentException);
+    }
+
+    /** Returns a failure like the given one, for work that may have changed something before it failed. */
+    public static EtcdException unknown(Throwable failure) {
+        String earlier = "; but the outcome of the whole call is UNKNOWN: a part of it may have been applied";
+        if (failure instanceof EtcdException known) {
+            return known.outcome() == Outcome.UNKNOWN
+                    ? known
+                    : Restatements.of(known, Restatements.headline(known) + earlier, Outcome.UNKNOWN);
+        }
+        return failure instanceof IllegalStateException closed
+                ? new CallCancelledException(closed.getMessage() + earlier, Outcome.UNKNOWN)
+                : broken("the call", failure, Outcome.UNKNOWN);
+    }
+
+    /** Returns the exception for work of which a step has thrown. */
+    public static EtcdException broken(String work, Throwable cause, Outcome outcome) {
+        return new CallCancelledException(
+                work + " was cancelled, because the client has failed: " + cause, outcome, cause);
+    }
+}

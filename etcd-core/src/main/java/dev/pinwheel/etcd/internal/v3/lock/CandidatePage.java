@@ -1,0 +1,91 @@
+package dev.pinwheel.etcd.internal.v3.lock;
+
+import dev.pinwheel.etcd.Bytes;
+import dev.pinwheel.etcd.ClusterException;
+import dev.pinwheel.etcd.EndpointFailure;
+import dev.pinwheel.etcd.EtcdException;
+import dev.pinwheel.etcd.spi.TransportException;
+import dev.pinwheel.etcd.v3.kv.Get;
+import dev.pinwheel.etcd.v3.kv.KeyRange;
+import dev.pinwheel.etcd.v3.kv.KeyValue;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * A page of the search for the candidates of an election, among any amount of data. Immutable, without I/O.
+ *
+ * <p>The search reads in key order, because etcd loads all keys of a range to sort or filter them. It reads values,
+ * too, because etcd 3.7 leaves out the leases otherwise. It skips what cannot be a lease's id in hexadecimal.
+ *
+ * @param nameLength how many bytes of each key come before that id
+ * @param rest the keys that are still to be searched
+ * @param size how many entries to read
+ */
+record CandidatePage(int nameLength, KeyRange rest, long size) {
+    private static final int FIRST_SIZE = 32; // Values of the largest size then fit into the default body limit.
+    private static final int LARGEST_SIZE = 10_000;
+    private static final int GROWTH = 8;
+    private static final int USUAL_BYTES = 1024 * 1024;
+    private static final int LONGEST_ID = 16;
+
+    static CandidatePage first(LockQueue queue) {
+        KeyRange keys = queue.contenders();
+        return new CandidatePage(keys.start().length() - 1, keys, FIRST_SIZE);
+    }
+
+    Get read() {
+        return Get.range(rest).limit(size);
+    }
+
+    /** Returns the same page with fewer entries, if the failure can come from the size of the response. */
+    Optional<CandidatePage> smallerAfter(EtcdException failure) {
+        boolean isCutOff = failure instanceof ClusterException cluster
+                && cluster.failures().stream()
+                        .anyMatch(one -> one instanceof EndpointFailure.Interrupted interrupted
+                                && interrupted.error().kind() == TransportException.Kind.CANCELLED);
+        return isCutOff && size > 1
+                ? Optional.of(new CandidatePage(nameLength, rest, Math.max(1, size / GROWTH)))
+                : Optional.empty();
+    }
+
+    /** Returns the page after this response; empty if no candidate can follow. */
+    Optional<CandidatePage> next(Get.Result found) {
+        List<KeyValue> entries = found.entries();
+        if (!found.hasMore() || entries.isEmpty()) {
+            return Optional.empty();
+        }
+        Bytes start = nextPossible(entries.get(entries.size() - 1).keyBytes().toByteArray());
+        if (start.compareTo(rest.start()) <= 0) {
+            throw new IllegalStateException("the response to a read of " + rest + " has a key outside of that range");
+        }
+        long bytes = entries.stream()
+                .mapToLong(
+                        entry -> entry.keyBytes().length() + entry.valueBytes().length())
+                .sum();
+        long fitting = Math.max(1, Math.min(LARGEST_SIZE, USUAL_BYTES * (long) entries.size() / bytes));
+        return rest.contains(start)
+                ? Optional.of(new CandidatePage(
+                        nameLength, new KeyRange(start, rest.end()), Math.min(fitting, size * GROWTH)))
+                : Optional.empty();
+    }
+
+    /** Returns a key after the given one. No candidate's key is between them. */
+    private Bytes nextPossible(byte[] key) {
+        int end = Math.min(nameLength, key.length);
+        while (end < key.length && end < nameLength + LONGEST_ID && isDigit(key[end])) {
+            end++;
+        }
+        int other = end < key.length ? Byte.toUnsignedInt(key[end]) : 0;
+        if (end == nameLength + LONGEST_ID || other > 'f') {
+            return KeyRange.prefix(Bytes.of(key, 0, end)).end();
+        }
+        byte[] next = Arrays.copyOf(key, end + 1);
+        next[end] = (byte) (other < '0' ? '0' : 'a');
+        return Bytes.of(next);
+    }
+
+    private static boolean isDigit(byte next) {
+        return (next >= '0' && next <= '9') || (next >= 'a' && next <= 'f');
+    }
+}

@@ -1,0 +1,32 @@
+package dev.pinwheel.etcd.internal.v3.lock;
+
+import dev.pinwheel.etcd.internal.engine.Calls;
+import dev.pinwheel.etcd.internal.engine.Deadline;
+import java.time.Duration;
+import java.util.Optional;
+
+/**
+ * The times of {@code tryAcquire}. Its limit ends the wait for holders. A request has some time of its own, so that a
+ * limit of zero still gets a free lock.
+ */
+record WaitLimit(Deadline deadline) {
+    /** Enough to leave a member that has stopped. */
+    private static final Duration FOR_A_REQUEST = Duration.ofSeconds(2);
+
+    /** Returns how long a request that begins now may take; empty if only the deadline for calls limits it. */
+    Optional<Duration> forRequest(Calls calls) {
+        if (!calls.hasDefaultDeadline() || !calls.hasResponse()) {
+            return Optional.empty(); // The user has chosen a time, or the client may still be loading classes.
+        }
+        Duration left = deadline.left();
+        return Optional.of(left.compareTo(FOR_A_REQUEST) > 0 ? left : FOR_A_REQUEST);
+    }
+
+    /** Returns the calls that leave the queue while the caller waits. */
+    Calls forLeaving(Calls calls) {
+        boolean isShorter = calls.newDeadline()
+                .filter(usual -> usual.allowed().compareTo(FOR_A_REQUEST) < 0)
+                .isPresent();
+        return calls.hasDefaultDeadline() && !isShorter ? calls.within(FOR_A_REQUEST) : calls;
+    }
+}

@@ -1,0 +1,103 @@
+package dev.pinwheel.etcd.tests.v3;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import dev.pinwheel.etcd.DeadlineExceededException;
+import dev.pinwheel.etcd.embedded.EmbeddedEtcd;
+import dev.pinwheel.etcd.embedded.fault.Fault;
+import dev.pinwheel.etcd.embedded.request.Requests;
+import dev.pinwheel.etcd.v3.EtcdClient;
+import dev.pinwheel.etcd.v3.kv.Get;
+import dev.pinwheel.etcd.v3.lock.Lock;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The wait for a lock ends in time, and leaves nothing behind (L5). */
+@SuppressWarnings("try") // The lock is only held.
+class ContenderEndsTest {
+    private static final Requests REVOKE = Requests.path("/etcdserverpb.Lease/LeaseRevoke");
+
+    private final EmbeddedEtcd etcd = EmbeddedEtcd.start(1);
+    private final EtcdClient other = builder().build();
+    private final EtcdClient client = builder()
+            .deadline(Duration.ofSeconds(40))
+            .responseTimeout(Duration.ofSeconds(30))
+            .build();
+
+    @AfterEach
+    void close() {
+        etcd.faults().clear();
+        client.close();
+        other.close();
+        etcd.close();
+    }
+
+    @Test
+    void close_rightAfterACancellation_removesTheKeys() {
+        try (Lock lock = other.locks().acquire("a")) {
+            // More than the client revokes at a time.
+            List<CompletableFuture<Lock>> waiting = Stream.generate(
+                            () -> client.async().locks().acquire("a"))
+                    .limit(20)
+                    .toList();
+            await().until(() -> keys() == 21);
+            etcd.faults().next(16).matching(REVOKE).inject(Fault.stallBeforeHead());
+            waiting.subList(0, 16).forEach(contender -> contender.cancel(true));
+            await().until(() -> etcd.journal().entries(REVOKE).size() == 16);
+            waiting.forEach(contender -> contender.cancel(true));
+            client.close();
+            assertThat(keys()).isEqualTo(1);
+            assertThat(other.leases().list()).hasSize(1);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, KV/Range", "100, Lease/LeaseGrant", "100, KV/Txn"})
+    void tryAcquire_withASilentMember_failsInTime(long millis, String request) {
+        client.kv().put("warm", "1");
+        etcd.faults()
+                .next(1)
+                .matching(Requests.path("/etcdserverpb." + request))
+                .inject(Fault.stallAfterApplying());
+        long begin = System.nanoTime();
+        assertThatThrownBy(() -> client.locks().tryAcquire("a", Duration.ofMillis(millis)))
+                .isInstanceOf(DeadlineExceededException.class);
+        assertThat(Duration.ofNanos(System.nanoTime() - begin)).isLessThan(Duration.ofSeconds(10));
+        await().until(() -> keys() == 0);
+    }
+
+    @Test
+    void tryAcquire_whoseKeyCannotBeRemoved_returnsInTime() {
+        try (Lock lock = other.locks().acquire("a")) {
+            etcd.faults().next(1).matching(REVOKE).inject(Fault.stallBeforeHead());
+            long begin = System.nanoTime();
+            assertThat(client.locks().tryAcquire("a", Duration.ofMillis(100))).isEmpty();
+            assertThat(Duration.ofNanos(System.nanoTime() - begin)).isLessThan(Duration.ofSeconds(10));
+            await().until(() -> keys() == 1);
+        }
+    }
+
+    @Test
+    void tryAcquire_ofANewClient_waitsForTheFirstResponse() {
+        etcd.faults().next(1).inject(Fault.delay(Duration.ofMillis(2_300)));
+        try (Lock lock = client.locks().tryAcquire("a", Duration.ZERO).orElseThrow()) {
+            assertThat(lock.isHeld()).isTrue();
+        }
+    }
+
+    private EtcdClient.Builder builder() {
+        return V3Clients.builder().endpoints(etcd.endpoints());
+    }
+
+    private long keys() {
+        return other.kv().get(Get.prefix("a/").countOnly()).count();
+    }
+}

@@ -1,0 +1,263 @@
+package dev.pinwheel.etcd.tests.v3;
+
+import static dev.pinwheel.etcd.Outcome.NOT_APPLIED;
+import static dev.pinwheel.etcd.Outcome.UNKNOWN;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
+import static org.awaitility.Awaitility.await;
+
+import dev.pinwheel.etcd.EtcdException;
+import dev.pinwheel.etcd.Outcome;
+import dev.pinwheel.etcd.embedded.EmbeddedEtcd;
+import dev.pinwheel.etcd.embedded.fault.Fault;
+import dev.pinwheel.etcd.embedded.request.Requests;
+import dev.pinwheel.etcd.v3.EtcdClient;
+import dev.pinwheel.etcd.v3.kv.Delete;
+import dev.pinwheel.etcd.v3.kv.Put;
+import dev.pinwheel.etcd.v3.lease.Leases.Registration;
+import dev.pinwheel.etcd.v3.lock.Elections.Leadership;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** The outcome of a method of leases, locks and elections speaks of all its requests. */
+@SuppressWarnings("try") // Some resources are only held.
+class LeaseOutcomesTest {
+    private static final Duration TTL = Duration.ofSeconds(60);
+    private static final String GRANT = "Lease/LeaseGrant";
+    private static final String REVOKE = "Lease/LeaseRevoke";
+    private static final String TXN = "KV/Txn";
+    private static final Fault REFUSAL = Fault.status(7, "etcdserver: permission denied");
+
+    private final EmbeddedEtcd etcd = EmbeddedEtcd.start(1);
+    private final EtcdClient client =
+            V3Clients.builder().endpoints(etcd.endpoints()).build();
+    private final EtcdClient hurried = client.withDeadline(Duration.ofSeconds(1));
+
+    @BeforeEach
+    void connect() {
+        client.kv().put("me", "old");
+    }
+
+    @AfterEach
+    void close() {
+        etcd.faults().clear();
+        client.close();
+        etcd.close();
+    }
+
+    static Stream<Arguments> requests() {
+        return Stream.of(
+                row("grant", GRANT, etcd -> () -> etcd.leases().grant(TTL).close()),
+                row(
+                        "grantOnce",
+                        GRANT,
+                        etcd -> () -> etcd.leases().revoke(etcd.leases().grantOnce(TTL))),
+                row("register", GRANT, etcd -> () -> register(etcd).close()),
+                row("register", "KV/(Txn|Put)", etcd -> () -> register(etcd).close()),
+                row("acquire", GRANT, etcd -> () -> etcd.locks().acquire("a").close()),
+                row("acquire", TXN, etcd -> () -> etcd.locks().acquire("a").close()),
+                row(
+                        "campaign",
+                        TXN,
+                        etcd -> () -> etcd.elections().campaign("a", "me").close()),
+                row("whileHeld", TXN, etcd -> () -> etcd.locks().whileHeld("a", lock -> true)),
+                row("lead", TXN, etcd -> () -> etcd.elections().lead("a", "me", leadership -> {})),
+                row("revoke", REVOKE, etcd -> {
+                    long id = etcd.leases().grantOnce(TTL);
+                    return () -> etcd.leases().revoke(id);
+                }),
+                row("update", "KV/(Txn|Put)", etcd -> {
+                    Registration me = register(etcd);
+                    return () -> me.update("2");
+                }),
+                row("proclaim", TXN, etcd -> {
+                    Leadership leader = etcd.elections().campaign("a", "me");
+                    return () -> leader.proclaim("2");
+                }));
+    }
+
+    private static Arguments row(String method, String request, Function<EtcdClient, ThrowingCallable> prepare) {
+        return Arguments.of(method, request, prepare);
+    }
+
+    @ParameterizedTest(name = "{0} at {1}")
+    @MethodSource("requests")
+    void refusal_isNotApplied(String method, String request, Function<EtcdClient, ThrowingCallable> prepare) {
+        ThrowingCallable call = prepare.apply(client);
+        always(request, REFUSAL);
+        assertOutcome(NOT_APPLIED, call);
+    }
+
+    @ParameterizedTest(name = "{0} at {1}")
+    @MethodSource("requests")
+    void refusal_afterALostResponse_isUnknown(
+            String method, String request, Function<EtcdClient, ThrowingCallable> prepare) {
+        try (EtcdClient repeating = withTwoEndpoints()) {
+            ThrowingCallable call = prepare.apply(repeating);
+            once(request, Fault.resetAfterApplying());
+            always(request, REFUSAL);
+            assertOutcome(UNKNOWN, call);
+        }
+    }
+
+    @Test
+    void grant_thatCannotReadItsEarlierAttempt_isUnknownAndRevoked() {
+        once(GRANT, Fault.resetAfterApplying());
+        always("Lease/LeaseTimeToLive", REFUSAL);
+        try (EtcdClient repeating = withTwoEndpoints()) {
+            assertOutcome(UNKNOWN, () -> repeating.leases().grant(TTL).close());
+            await().until(() -> client.leases().list(), List::isEmpty);
+        }
+    }
+
+    @Test
+    void renew_withoutAResponse_isUnknown() {
+        long id = client.leases().grantOnce(TTL);
+        always("Lease/LeaseKeepAlive", Fault.stallAfterApplying());
+        assertOutcome(UNKNOWN, () -> hurried.leases().renew(id));
+    }
+
+    @Test
+    void register_withoutAResponse_deletesNoKey() {
+        // The first request finds the old value, and the second replaces it.
+        once(TXN, Fault.delay(Duration.ofMillis(1)));
+        always("KV/(Txn|Put)", Fault.stallAfterApplying());
+        assertOutcome(UNKNOWN, () -> register(hurried).close());
+        await().during(Duration.ofMillis(300)).until(() -> client.kv().get("me").isPresent());
+    }
+
+    @Test
+    void register_interruptedAfterItsWrite_isUnknown() {
+        always("KV/(Txn|Put)", Fault.stallAfterApplying());
+        Thread caller = Thread.currentThread();
+        CompletableFuture<Void> interrupt = whenWritten("new", caller::interrupt);
+        Throwable thrown = catchThrowable(
+                () -> client.leases().register(Put.of("new", "1"), TTL).close());
+        assertThat(Thread.interrupted()).isTrue();
+        interrupt.join();
+        assertThat(((EtcdException) thrown).outcome()).isEqualTo(UNKNOWN);
+        await().until(() -> client.leases().list(), List::isEmpty);
+    }
+
+    @Test
+    void update_closedWithoutAResponse_isUnknown() {
+        Registration me = register(client);
+        always("KV/(Txn|Put)", Fault.stallAfterApplying());
+        CompletableFuture<Void> update = CompletableFuture.runAsync(() -> me.update("2"));
+        await().until(() -> client.kv().get("me").orElseThrow().value().equals("2"));
+        me.close();
+        assertThat(catchThrowable(update::join).getCause())
+                .isInstanceOfSatisfying(
+                        EtcdException.class,
+                        closed -> assertThat(closed.outcome()).isEqualTo(UNKNOWN));
+    }
+
+    @Test
+    void proclaim_appliedBeforeTheLoss_isUnknown() {
+        LossyTransport lossy = new LossyTransport("jdk");
+        try (EtcdClient repeating =
+                EtcdClient.builder().transport(lossy).endpoints(twoEndpoints()).build()) {
+            Leadership leader = repeating.elections().campaign("a", "me");
+            lossy.loseResponse(() -> client.kv().delete(Delete.prefix("a/")));
+            assertOutcome(UNKNOWN, () -> leader.proclaim("2"));
+        }
+    }
+
+    @Test
+    void acquire_thatCannotRemoveItsKey_isUnknown() {
+        client.kv().put("a/data", "1");
+        assertOutcome(NOT_APPLIED, () -> client.locks().acquire("a").close());
+        always(REVOKE, REFUSAL);
+        assertOutcome(UNKNOWN, () -> client.locks().acquire("a").close());
+    }
+
+    @Test
+    void whileHeld_lostDuringTheJob_isUnknown() {
+        assertOutcome(
+                UNKNOWN,
+                () -> client.locks().whileHeld("a", lock -> {
+                    client.kv().delete(Delete.prefix("a/"));
+                    return new CountDownLatch(1).await(1, TimeUnit.MINUTES);
+                }));
+    }
+
+    @Test
+    void whileHeld_lossFoundByTheRelease_isUnknown() {
+        always("Watch/Watch", Fault.stallBeforeHead());
+        assertOutcome(
+                UNKNOWN, () -> client.locks().whileHeld("a", lock -> client.kv().delete(Delete.prefix("a/"))));
+    }
+
+    @Test
+    void lead_refusedAfterAJobHasRun_isUnknown() {
+        assertOutcome(
+                UNKNOWN,
+                () -> client.elections().lead("a", "me", leadership -> {
+                    always(GRANT, REFUSAL);
+                    client.kv().delete(Delete.prefix("a/"));
+                    new CountDownLatch(1).await();
+                }));
+    }
+
+    @Test
+    void lead_interruptedDuringTheJob_isUnknown() {
+        assertOutcome(
+                UNKNOWN,
+                () -> client.elections().lead("a", "me", leadership -> {
+                    throw new InterruptedException();
+                }));
+    }
+
+    private static Registration register(EtcdClient client) {
+        return client.leases().register(Put.of("me", "1"), TTL);
+    }
+
+    private CompletableFuture<Void> whenWritten(String key, Runnable action) {
+        return CompletableFuture.runAsync(() -> {
+            await().until(() -> client.kv().get(key).isPresent());
+            action.run();
+        });
+    }
+
+    private EtcdClient withTwoEndpoints() {
+        return V3Clients.builder().endpoints(twoEndpoints()).build();
+    }
+
+    /** With a second endpoint, a call repeats a request by itself. */
+    private String[] twoEndpoints() {
+        String endpoint = etcd.endpoints().get(0).toString();
+        return new String[] {endpoint, endpoint.replace("127.0.0.1", "localhost")};
+    }
+
+    private void always(String request, Fault fault) {
+        etcd.faults().always().matching(named(request)).inject(fault);
+    }
+
+    private void once(String request, Fault fault) {
+        etcd.faults().next(1).matching(named(request)).inject(fault);
+    }
+
+    private static Requests named(String pattern) {
+        return Requests.any().with(request -> request.path().matches("/etcdserverpb." + pattern));
+    }
+
+    private static void assertOutcome(Outcome expected, ThrowingCallable call) {
+        assertThatThrownBy(call)
+                .isInstanceOfSatisfying(
+                        EtcdException.class,
+                        failure -> assertThat(failure.outcome()).isEqualTo(expected));
+    }
+}
