@@ -1,12 +1,9 @@
 package dev.pinwheel.etcd.internal.v3.lease;
 
-import static java.util.Objects.requireNonNull;
-
 import dev.pinwheel.etcd.Bytes;
 import dev.pinwheel.etcd.Outcome;
 import dev.pinwheel.etcd.RefusedException.Reason;
 import dev.pinwheel.etcd.WatchPosition;
-import dev.pinwheel.etcd.WatchPosition.ApiVersion;
 import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.engine.Futures;
 import dev.pinwheel.etcd.internal.engine.Timer;
@@ -14,6 +11,7 @@ import dev.pinwheel.etcd.internal.stream.SerialExecutor;
 import dev.pinwheel.etcd.internal.v3.Refusals;
 import dev.pinwheel.etcd.internal.v3.kv.KvOperations;
 import dev.pinwheel.etcd.internal.v3.lease.KeyWrites.Answer;
+import dev.pinwheel.etcd.internal.v3.watch.WatchedRange;
 import dev.pinwheel.etcd.v3.kv.KeyRange;
 import dev.pinwheel.etcd.v3.kv.Put;
 import java.time.Duration;
@@ -31,48 +29,44 @@ final class KeptKey {
     private final KeptLeases leases;
     private final RandomGenerator random;
     private final Calls calls;
-    private final KeyWrites writes;
+    private final Put first;
     private final Duration ttl;
     private final SerialExecutor steps = new SerialExecutor(Runnable::run, this::broke);
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
-    private volatile @Nullable WatchPosition position;
 
     // Only the steps use the fields below.
     private final Queue<KeyChange> changes = new ArrayDeque<>();
     private final Retries retries;
-    private final KeyWatch watch;
+    private final FollowedKey key;
     private final KeyReports reports;
-    private KeyState state;
     private @Nullable KeptLease lease;
     private @Nullable CompletableFuture<?> request;
     private Timer.Task next = Timer.Task.NEVER;
-    private boolean mayRead = true;
     private boolean isClosed;
 
     /** Writes nothing yet. */
     KeptKey(LeaseServices services, Calls calls, String namespace, Put put, Duration ttl) {
-        Bytes key = put.keyBytes();
         this.leases = services.leases();
         this.random = services.random();
         this.calls = calls;
-        this.writes = new KeyWrites(KvOperations.of(namespace), key);
+        this.first = put;
         this.ttl = ttl;
-        this.state = KeyState.of(key, put.valueBytes());
-        this.retries = new Retries("writing the registration of " + key + " again", random);
-        this.watch =
-                new KeyWatch(services, writes.operations().watched(KeyRange.key(key), calls), steps, this::advance);
-        this.reports = new KeyReports(calls.engine().events(), key);
+        this.retries = new Retries("writing the " + this + " again", random);
+        this.reports = new KeyReports(calls.engine().events(), put.keyBytes());
+        KeyWrites writes = new KeyWrites(KvOperations.of(namespace), put.keyBytes());
+        WatchedRange range = writes.operations().watched(KeyRange.key(put.keyBytes()), calls);
+        this.key = new FollowedKey(writes, put.valueBytes(), new KeyWatch(services, range, steps, this::advance), reports);
     }
 
     /** Writes the key for the first time. If that fails or is cancelled, the registration ends. */
     CompletableFuture<Void> start() {
-        CompletableFuture<Void> first = update(state.value(), calls);
-        Futures.whenDone(first, (done, failure) -> {
-            if (first.isCancelled()) {
+        CompletableFuture<Void> written = update(first.valueBytes(), calls);
+        Futures.whenDone(written, (done, failure) -> {
+            if (written.isCancelled()) {
                 discard();
             }
         });
-        return first;
+        return written;
     }
 
     /** Writes a value, whoever has written the key last. In an outage, tries again until the deadline for calls. */
@@ -95,7 +89,7 @@ final class KeptKey {
 
     /** Returns the position of the last write. */
     WatchPosition position() {
-        return requireNonNull(position, "set by the first write");
+        return key.position();
     }
 
     private void advance() {
@@ -111,12 +105,14 @@ final class KeptKey {
         }
         Calls within = change == null ? calls : change.retries().calls();
         if (lease == null) {
-            grant(within, change);
-        } else if (change != null || state.needsWrite()) {
+            send(leases.grant(within, ttl), this::granted, failure -> fail(failure, change));
+        } else if (change != null || key.state().needsWrite()) {
             write(lease, within, change);
-        } else if (watch.isReadDue()) {
-            watch.reading();
-            send(calls.startInBackground(writes.read()), this::read, this::readFailed);
+        } else {
+            key.dueRead().ifPresent(read -> send(calls.startInBackground(read), key::read, failure -> {
+                key.readFailed(failure);
+                advance();
+            }));
         }
     }
 
@@ -137,13 +133,9 @@ final class KeptKey {
                 }));
     }
 
-    private void grant(Calls within, @Nullable KeyChange change) {
-        send(leases.grant(within, ttl), this::granted, failure -> fail(failure, change));
-    }
-
     private void granted(KeptLease granted) {
         lease = granted;
-        state = state.granted(granted.id());
+        key.granted(granted.id());
         Futures.onSuccess(granted.loss(), reason -> steps.execute(() -> lost(granted, reason)));
     }
 
@@ -151,93 +143,42 @@ final class KeptKey {
     private void lost(KeptLease which, String reason) {
         if (lease == which) {
             lease = null;
-            state = state.leaseLost();
-            reports.leaseLost(reason);
+            key.leaseLost(reason);
         }
         advance();
     }
 
     private void write(KeptLease with, Calls within, @Nullable KeyChange change) {
-        Put put = Put.of(state.key(), change == null ? state.value() : change.value())
-                .withLease(with.id());
+        Put put = Put.of(first.keyBytes(), change == null ? key.state().value() : change.value()).withLease(with.id());
         if (change != null) {
             change.sending();
         }
         send(
-                within.startInBackground(mayRead ? writes.commit(state.write(put)) : writes.put(put)),
+                within.startInBackground(key.write(put)),
                 answer -> answered(put, answer, change),
                 failure -> writeFailed(put, with, failure, change));
     }
 
     private void answered(Put put, Answer answer, @Nullable KeyChange change) {
-        if (!answer.isWritten() && answer.entry().equals(state.seen())) {
-            throw new IllegalStateException("the server denies that the key is unchanged, but shows the same key");
-        }
         retries.succeeded();
-        sent(put, answer.isRepeated(), change);
-        see(
-                answer.isWritten() ? state.written(put, answer.position().revision()) : state.found(answer.entry()),
-                answer);
-        if (change != null && (answer.isWritten() || state.has(change.value()))) {
+        if (key.answered(put, answer) && change != null) {
             reports.registered();
             change.done().complete(null);
+        } else if (change != null) {
+            change.sent(answer.isRepeated());
         }
-    }
-
-    private void sent(Put put, boolean mayBeApplied, @Nullable KeyChange change) {
-        if (mayBeApplied) {
-            state = state.perhapsWritten(put.valueBytes());
-        }
-        if (change != null) {
-            change.sent(mayBeApplied);
-        }
-    }
-
-    private void read(Answer answer) {
-        mayRead = true;
-        see(state.found(answer.entry()), answer);
-    }
-
-    private void see(KeyState now, Answer answer) {
-        if (answer.isWritten() || now.writtenAt() != state.writtenAt()) {
-            position = new WatchPosition(ApiVersion.V3, answer.position().clusterId(), now.writtenAt());
-        }
-        state = now;
-        reports.found(now.finding());
-        if (mayRead) {
-            watch.seenAt(answer.position());
-        } else {
-            cannotRead();
-        }
-    }
-
-    private void cannotRead() {
-        mayRead = false;
-        reports.cannotRead();
-        watch.refused();
-    }
-
-    private void readFailed(Throwable failure) {
-        if (Refusals.is(failure, Reason.PERMISSION_DENIED)) {
-            cannotRead();
-        } else if (failure instanceof IllegalStateException) {
-            fail(failure, null);
-        } else {
-            watch.failed();
-        }
-        advance();
     }
 
     private void writeFailed(Put put, KeptLease with, Throwable failure, @Nullable KeyChange change) {
-        sent(put, Outcomes.mayBeApplied(failure), change);
-        if (Refusals.is(failure, Reason.LEASE_NOT_FOUND)) {
+        if (change != null) {
+            change.sent(Outcomes.mayBeApplied(failure));
+        }
+        if (key.writeFailed(put, failure)) {
+            advance();
+        } else if (Refusals.is(failure, Reason.LEASE_NOT_FOUND)) {
             with.endedByEtcd();
             lost(with, "etcd has ended its lease");
-        } else if (Refusals.is(failure, Reason.PERMISSION_DENIED) && mayRead) {
-            mayRead = false; // A plain put shows which right is missing.
-            advance();
         } else {
-            mayRead |= Refusals.is(failure, Reason.PERMISSION_DENIED);
             fail(failure, change);
         }
     }
@@ -265,11 +206,11 @@ final class KeptKey {
     }
 
     /** If the write may have replaced a value, a revocation would leave neither the old nor the new one. */
-    private void failToStart(KeyChange first, Throwable failure) {
-        if (lease != null && first.outcome() == Outcome.UNKNOWN && (state.seen().isPresent() || !mayRead)) {
+    private void failToStart(KeyChange change, Throwable failure) {
+        if (lease != null && change.outcome() == Outcome.UNKNOWN && key.mayHaveReplaced()) {
             leases.letExpire(lease);
         }
-        end(change -> failure);
+        end(waiting -> failure);
     }
 
     private void broke(Throwable thrown) {
@@ -302,7 +243,7 @@ final class KeptKey {
         lease = null;
         try {
             next.cancel();
-            watch.stop();
+            key.close();
             if (request != null) {
                 request.cancel(false);
             }
@@ -324,6 +265,6 @@ final class KeptKey {
     /** Returns how messages call the registration. */
     @Override
     public String toString() {
-        return "registration of " + writes.key();
+        return "registration of " + first.keyBytes();
     }
 }

@@ -111,7 +111,13 @@ public final class KeptLease {
 
     private void followLater() {
         next.cancel();
-        next = timer.after(Duration.ofNanos(Math.max(0, timing.wakesAt() - System.nanoTime())), this::follow);
+        Duration pause = Duration.ofNanos(Math.max(0, timing.wakesAt() - System.nanoTime()));
+        next = timer.after(pause, () -> Futures.guard(this::follow, this::broke));
+    }
+
+    private void broke(Throwable thrown) {
+        lose("the client has failed: " + thrown);
+        Futures.log(thrown);
     }
 
     /** Chooses the endpoint for the next renewal: the best one that has not been tried since the last answer. */

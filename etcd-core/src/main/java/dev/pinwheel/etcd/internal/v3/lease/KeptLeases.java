@@ -125,6 +125,11 @@ public final class KeptLeases implements KeyLeases {
         old.forEach(lease -> lease.lose(reason));
     }
 
+    /** Lets {@link #loseAll} cancel a request that names a lease or a revision of the present cluster. */
+    public <T> CompletableFuture<T> inThisCluster(CompletableFuture<T> request) {
+        return revocations.untilForgotten(request);
+    }
+
     /** Returns how many leases the client keeps alive. */
     public int count() {
         return kept.size();

@@ -40,14 +40,12 @@ final class KeyWatch {
         this.whenDue = whenDue;
     }
 
-    boolean isReadDue() {
-        return isDue || changed > known;
-    }
-
-    /** A read begins. It sees all changes that were reported until now. */
-    void reading() {
+    /** Returns whether a read is due. It has to begin now, and so sees all changes that were reported until now. */
+    boolean beginRead() {
+        boolean wasDue = isDue || changed > known;
         isDue = false;
         changed = 0;
+        return wasDue;
     }
 
     /** A response has shown the key at this position. */
@@ -67,7 +65,8 @@ final class KeyWatch {
     /** The user may not read the key. That can change. */
     void refused() {
         stop();
-        reading();
+        isDue = false;
+        changed = 0;
         readAfter(LONGEST_WAIT);
     }
 

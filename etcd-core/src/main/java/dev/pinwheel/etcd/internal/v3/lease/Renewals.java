@@ -64,7 +64,12 @@ final class Renewals {
     void add(KeptLease lease, long sentAt) {
         waiting.add(new Due(lease, sentAt));
         if (isCollecting.compareAndSet(false, true)) {
-            timer.after(COLLECTED_FOR, this::send);
+            try {
+                timer.after(COLLECTED_FOR, this::send);
+            } catch (Throwable thrown) {
+                isCollecting.set(false); // Otherwise no lease would ever be renewed again.
+                throw thrown;
+            }
         }
     }
 

@@ -157,11 +157,15 @@ final class Revocations {
         Futures.log(thrown);
     }
 
-    @SuppressWarnings("CollectionUndefinedEquality") // A future equals only itself.
     private CompletableFuture<Boolean> start(long id, Calls within) {
-        CompletableFuture<Boolean> request = within.startInBackground(LeaseOperations.revoke(id));
+        return untilForgotten(within.startInBackground(LeaseOperations.revoke(id)));
+    }
+
+    /** Lets {@link #forgetAll} cancel a request. */
+    @SuppressWarnings("CollectionUndefinedEquality") // A future equals only itself.
+    <T> CompletableFuture<T> untilForgotten(CompletableFuture<T> request) {
         requests.add(request);
-        Futures.whenDone(request, (existed, failure) -> requests.remove(request));
+        Futures.whenDone(request, (answer, failure) -> requests.remove(request));
         return request;
     }
 

@@ -4,7 +4,6 @@ import dev.pinwheel.etcd.Bytes;
 import dev.pinwheel.etcd.internal.engine.ApiCall;
 import dev.pinwheel.etcd.internal.engine.BackgroundWork;
 import dev.pinwheel.etcd.internal.engine.Calls;
-import dev.pinwheel.etcd.internal.engine.Futures;
 import dev.pinwheel.etcd.internal.engine.Steps;
 import dev.pinwheel.etcd.internal.v3.kv.KvOperations;
 import dev.pinwheel.etcd.internal.v3.lease.Handover;
@@ -102,10 +101,8 @@ record Queues(LockServices services, Calls calls, String namespace, KvOperations
         ApiCall<Boolean> left = new ApiCall<>(
                 leave.request(),
                 (request, response) -> leave.reader().read(request, response).succeeded() || response.isRepeated());
-        CompletableFuture<Boolean> leaving = together.startInBackground(left);
-        // After a loss, the token may be a revision of another cluster.
-        Futures.onSuccess(holding.lease().loss(), reason -> leaving.cancel(false));
-        return leaving.exceptionally(unanswered -> true)
+        return leases().inThisCluster(together.startInBackground(left))
+                .exceptionally(unanswered -> true)
                 .thenCompose(held -> leases().end(holding.lease(), together).thenApply(isGone -> held));
     }
 
