@@ -14,9 +14,11 @@ import dev.pinwheel.etcd.embedded.fault.Fault;
 import dev.pinwheel.etcd.embedded.request.Requests;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import dev.pinwheel.etcd.v3.kv.Delete;
+import dev.pinwheel.etcd.v3.kv.Get;
 import dev.pinwheel.etcd.v3.kv.Put;
 import dev.pinwheel.etcd.v3.lease.Leases.Registration;
 import dev.pinwheel.etcd.v3.lock.Elections.Leadership;
+import dev.pinwheel.etcd.v3.lock.Lock;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -73,6 +75,11 @@ class LeaseOutcomesTest {
                         "campaign",
                         TXN,
                         etcd -> () -> etcd.elections().campaign("a", "me").close()),
+                row(
+                        "tryAcquire",
+                        TXN,
+                        etcd -> () ->
+                                etcd.locks().tryAcquire("a", TTL).orElseThrow().close()),
                 row("whileHeld", TXN, etcd -> () -> etcd.locks().whileHeld("a", lock -> true)),
                 row("lead", TXN, etcd -> () -> etcd.elections().lead("a", "me", leadership -> {})),
                 row("revoke", REVOKE, etcd -> {
@@ -128,6 +135,7 @@ class LeaseOutcomesTest {
         long id = client.leases().grantOnce(TTL);
         always("Lease/LeaseKeepAlive", Fault.stallAfterApplying());
         assertOutcome(UNKNOWN, () -> hurried.leases().renew(id));
+        assertOutcome(UNKNOWN, () -> hurried.leases().keepAlive(id).close());
     }
 
     @Test
@@ -143,7 +151,7 @@ class LeaseOutcomesTest {
     void register_interruptedAfterItsWrite_isUnknown() {
         always("KV/(Txn|Put)", Fault.stallAfterApplying());
         Thread caller = Thread.currentThread();
-        CompletableFuture<Void> interrupt = whenWritten("new", caller::interrupt);
+        CompletableFuture<Void> interrupt = whenWritten("new", 1, caller::interrupt);
         Throwable thrown = catchThrowable(
                 () -> client.leases().register(Put.of("new", "1"), TTL).close());
         assertThat(Thread.interrupted()).isTrue();
@@ -182,6 +190,18 @@ class LeaseOutcomesTest {
         assertOutcome(NOT_APPLIED, () -> client.locks().acquire("a").close());
         always(REVOKE, REFUSAL);
         assertOutcome(UNKNOWN, () -> client.locks().acquire("a").close());
+    }
+
+    @Test
+    void acquire_interruptedInTheQueue_isNotApplied() {
+        try (Lock lock = client.locks().acquire("a")) {
+            Thread caller = Thread.currentThread();
+            CompletableFuture<Void> interrupt = whenWritten("a/", 2, caller::interrupt);
+            assertOutcome(NOT_APPLIED, () -> client.locks().acquire("a").close());
+            assertThat(Thread.interrupted()).isTrue();
+            interrupt.join();
+            await().until(() -> client.leases().list().size() == 1);
+        }
     }
 
     @Test
@@ -225,9 +245,9 @@ class LeaseOutcomesTest {
         return client.leases().register(Put.of("me", "1"), TTL);
     }
 
-    private CompletableFuture<Void> whenWritten(String key, Runnable action) {
+    private CompletableFuture<Void> whenWritten(String prefix, int keys, Runnable action) {
         return CompletableFuture.runAsync(() -> {
-            await().until(() -> client.kv().get(key).isPresent());
+            await().until(() -> client.kv().get(Get.prefix(prefix)).count() == keys);
             action.run();
         });
     }

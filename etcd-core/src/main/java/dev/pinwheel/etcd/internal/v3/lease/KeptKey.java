@@ -55,7 +55,8 @@ final class KeptKey {
         this.reports = new KeyReports(calls.engine().events(), put.keyBytes());
         KeyWrites writes = new KeyWrites(KvOperations.of(namespace), put.keyBytes());
         WatchedRange range = writes.operations().watched(KeyRange.key(put.keyBytes()), calls);
-        this.key = new FollowedKey(writes, put.valueBytes(), new KeyWatch(services, range, steps, this::advance), reports);
+        this.key =
+                new FollowedKey(writes, put.valueBytes(), new KeyWatch(services, range, steps, this::advance), reports);
     }
 
     /** Writes the key for the first time. If that fails or is cancelled, the registration ends. */
@@ -109,10 +110,11 @@ final class KeptKey {
         } else if (change != null || key.state().needsWrite()) {
             write(lease, within, change);
         } else {
-            key.dueRead().ifPresent(read -> send(calls.startInBackground(read), key::read, failure -> {
-                key.readFailed(failure);
-                advance();
-            }));
+            key.dueRead()
+                    .ifPresent(read -> send(calls.startInBackground(read), key::read, failure -> {
+                        key.readFailed(failure);
+                        advance();
+                    }));
         }
     }
 
@@ -149,7 +151,8 @@ final class KeptKey {
     }
 
     private void write(KeptLease with, Calls within, @Nullable KeyChange change) {
-        Put put = Put.of(first.keyBytes(), change == null ? key.state().value() : change.value()).withLease(with.id());
+        Put put = Put.of(first.keyBytes(), change == null ? key.state().value() : change.value())
+                .withLease(with.id());
         if (change != null) {
             change.sending();
         }

@@ -1,0 +1,58 @@
+package dev.pinwheel.etcd.tests.v3;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.pinwheel.etcd.ClientListener;
+import dev.pinwheel.etcd.embedded.EmbeddedEtcd;
+import dev.pinwheel.etcd.embedded.fault.Fault;
+import dev.pinwheel.etcd.embedded.request.Requests;
+import dev.pinwheel.etcd.v3.EtcdClient;
+import dev.pinwheel.etcd.v3.kv.Put;
+import dev.pinwheel.etcd.v3.lease.Leases.Registration;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** Leases, locks and registrations when the cluster is no longer as the client left it. */
+class RestoredLeasesTest {
+    private static final Duration TTL = Duration.ofMinutes(10);
+
+    private final EmbeddedEtcd etcd = EmbeddedEtcd.start(1);
+    private final List<String> events = new CopyOnWriteArrayList<>();
+    private final EtcdClient client = V3Clients.builder()
+            .endpoints(etcd.endpoints())
+            .listener(new ClientListener() {
+                @Override
+                public void registrationLost(String key, String reason) {
+                    events.add(reason);
+                }
+            })
+            .build();
+
+    @AfterEach
+    void close() {
+        client.close();
+        etcd.close();
+    }
+
+    @Test
+    void olderValueOnTheOwnLease_isReportedAndReplaced() {
+        etcd.faults()
+                .always()
+                .matching(Requests.path("/etcdserverpb.Watch/Watch"))
+                .inject(Fault.status(14, "unavailable"));
+        try (Registration me = client.leases().register(Put.of("me", "old"), TTL)) {
+            long lease = client.kv().get("me").orElseThrow().leaseId();
+            me.update("new");
+            client.kv().delete("me");
+            client.kv().put(Put.of("me", "old").withLease(lease));
+            etcd.faults().clear();
+            await().until(() -> client.kv().get("me").orElseThrow().value(), "new"::equals);
+            await().untilAsserted(
+                            () -> assertThat(events).singleElement().asString().contains("an older value"));
+        }
+    }
+}
