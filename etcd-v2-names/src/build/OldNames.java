@@ -76,12 +76,29 @@ public final class OldNames extends Remapper {
                     if (name.equals(ROOT + "v2/EtcdV2Client$Builder.class")) {
                         byte[] options = Files.readAllBytes(source.resolve(ROOT + "ClientBuilder.class"));
                         new ClassReader(options).accept(new OldOptions(writer), 0);
+                        addOldTls(writer);
                     }
                     Files.createDirectories(copy.getParent());
                     Files.write(copy, writer.toByteArray());
                 }
             }
         }
+    }
+
+    /** Adds {@code tls(TlsConfig)} to the old builder. */
+    private static void addOldTls(ClassWriter builder) {
+        String owner = ROOT + "EtcdClient$Builder";
+        String takesConfig = "(L" + ROOT + "spi/TlsConfig;)";
+        String tls = "L" + ROOT + "Tls;";
+        MethodVisitor old = builder.visitMethod(Opcodes.ACC_PUBLIC, "tls", takesConfig + "L" + owner + ";", null, null);
+        old.visitCode();
+        old.visitVarInsn(Opcodes.ALOAD, 0);
+        old.visitVarInsn(Opcodes.ALOAD, 1);
+        old.visitMethodInsn(Opcodes.INVOKESTATIC, ROOT + "internal/old/OldTls", "of", takesConfig + tls, false);
+        old.visitMethodInsn(Opcodes.INVOKEINTERFACE, owner, "tls", "(" + tls + ")L" + owner + ";", true);
+        old.visitInsn(Opcodes.ARETURN);
+        old.visitMaxs(2, 2);
+        old.visitEnd();
     }
 
     @Override

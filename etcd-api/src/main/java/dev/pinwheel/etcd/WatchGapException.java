@@ -34,6 +34,17 @@ public final class WatchGapException extends EtcdException {
         return from;
     }
 
+    /**
+     * Returns the last index (v2) or revision (v3) at which a change may be missing.
+     *
+     * @deprecated Use {@link #position()}.
+     */
+    @Deprecated
+    @SuppressWarnings("InlineMeSuggester") // The annotation would be another dependency.
+    public long to() {
+        return position().revision();
+    }
+
     /** Returns why the watch cannot know whether it has missed changes. */
     public GapReason reason() {
         return reason;

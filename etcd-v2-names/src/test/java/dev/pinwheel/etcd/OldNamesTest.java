@@ -47,6 +47,21 @@ class OldNamesTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"target/test-classes", "src/test/resources/first-programs.jar"})
+    void replacedNames_stillWork(String programs) throws IOException, InterruptedException {
+        assertThat(run(programs, "FirstNames"))
+                .contains(
+                        "permissions: true false",
+                        "code: 100",
+                        "bytes: 3",
+                        "https has written /a",
+                        "valid later: true",
+                        "puts: 1",
+                        "trusted again: true",
+                        "caught: DeadlineExceededException");
+    }
+
     private String run(String programs, String name, String... arguments) throws IOException, InterruptedException {
         Path output = dir.resolve("output");
         List<String> java = List.of(
@@ -64,6 +79,7 @@ class OldNamesTest {
     }
 
     @Test
+    @SuppressWarnings("deprecation")
     void exceptions_haveOldTypesAndMethods() {
         try (EmbeddedEtcd cluster = EmbeddedEtcd.start(1);
                 EtcdClient etcd = EtcdClient.builder()
@@ -82,7 +98,7 @@ class OldNamesTest {
                         .isInstanceOf(EtcdException.class)
                         .isInstanceOfSatisfying(WatchGapException.class, gap -> {
                             assertThat(gap.reason()).isEqualTo(GapReason.OTHER_CLUSTER);
-                            assertThat(gap.position().index()).isNotNegative();
+                            assertThat(gap.position().index()).isNotNegative().isEqualTo(gap.to());
                         });
             }
         }

@@ -7,5 +7,15 @@ public enum PermissionType {
     /** Writing and deleting. */
     WRITE,
     /** Both. */
-    READ_WRITE
+    READ_WRITE;
+
+    /** Returns whether this allows reading. */
+    public boolean includesRead() {
+        return this != WRITE;
+    }
+
+    /** Returns whether this allows writing. */
+    public boolean includesWrite() {
+        return this != READ;
+    }
 }

@@ -109,7 +109,17 @@ public final class RawRequest {
      * @throws IllegalArgumentException if the content type is blank or has a control character
      */
     public RawRequest withBody(String contentType, String text) {
-        return new RawRequest(method, target, Optional.of(new Body(contentType, text.getBytes(UTF_8))));
+        return withBody(contentType, text.getBytes(UTF_8));
+    }
+
+    /**
+     * Returns a copy with this body. By default, a request has no body.
+     *
+     * @param bytes not copied: do not change them during the call
+     * @throws IllegalArgumentException if the content type is blank or has a control character
+     */
+    public RawRequest withBody(String contentType, byte[] bytes) {
+        return new RawRequest(method, target, Optional.of(new Body(contentType, bytes)));
     }
 
     /** Returns the HTTP method. */

@@ -81,7 +81,7 @@ public enum ErrorCode {
     }
 
     /** Returns the code with this number in etcd's JSON, or {@link #UNKNOWN}. */
-    static ErrorCode ofNumber(int number) {
+    public static ErrorCode ofNumber(int number) {
         for (ErrorCode code : values()) {
             if (code.number == number) {
                 return code;
