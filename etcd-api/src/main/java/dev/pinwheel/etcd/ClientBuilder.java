@@ -51,7 +51,10 @@ public interface ClientBuilder<B extends ClientBuilder<B, C>, C extends ClusterC
         throw new UnsupportedOperationException("this builder does not read environment variables");
     }
 
-    /** Reads the endpoints from DNS when the client is built. By default, the client reads no SRV records. */
+    /**
+     * Reads the endpoints from DNS when the client is built, and again when all of them fail. By default, the client
+     * reads no SRV records.
+     */
     B discover(SrvDiscovery discovery);
 
     /** Sets which endpoint calls prefer after a sync. The default is {@link EndpointSelection#RANDOM}. */
@@ -120,6 +123,9 @@ public interface ClientBuilder<B extends ClientBuilder<B, C>, C extends ClusterC
      * Sets how long one endpoint may take until its response starts: connecting, redirects and waiting together. The
      * body may pause for the same time. The default is 2 s.
      *
+     * <p>Unless you set this, a write of the v3 API waits until its deadline while its member responds, has a leader
+     * and stays in the same raft term, so that a slow disk does not fail it.
+     *
      * <p>Until the client has received its first response the limit is at least 20 s, because loading classes and the
      * first TLS handshake take seconds in a small container.
      *
@@ -133,8 +139,10 @@ public interface ClientBuilder<B extends ClientBuilder<B, C>, C extends ClusterC
      *
      * <p>An endpoint that fails two probes in a row while another one responds becomes suspect. New calls try it last,
      * and reads that wait for it move to the next endpoint. Writes keep waiting, because the server may have received
-     * them. An endpoint with open watches is probed every second. A client with one endpoint sends no such probes, and
-     * neither does one that does nothing.
+     * them. An endpoint with open watches is probed every second. A client that does nothing sends no probes.
+     *
+     * <p>Probes also find a connection that has fallen silent, which the client then replaces, and let writes wait for
+     * a slow disk. Zero switches that off, too.
      *
      * @param wait zero for no such probes
      * @throws IllegalArgumentException if the time is negative
@@ -175,7 +183,8 @@ public interface ClientBuilder<B extends ClientBuilder<B, C>, C extends ClusterC
      * Rejects responses that are older than what this client has already read: the client then asks the next endpoint.
      * Off by default.
      *
-     * <p>This does not show what other clients have written since. For that, read with a quorum.
+     * <p>This does not show what other clients have written since. For that, read with a quorum. After a restore from a
+     * backup, the client accepts the older state as soon as a member that has confirmed a quorum shows it.
      */
     B monotonicReads();
 
@@ -195,7 +204,9 @@ public interface ClientBuilder<B extends ClientBuilder<B, C>, C extends ClusterC
      * own for them, so a callback may block. They have the context class loader of the thread that builds the client.
      *
      * <p>The client never shuts your executor down. Its number of threads limits how many callbacks can block before
-     * the others have to wait.
+     * the others have to wait. Futures end in any case: a spare thread of the client completes a future, and runs its
+     * stages, if a blocked callback has started it or waits for it, or if its result has waited for a second. Spare
+     * threads also run what the executor refuses. Its {@code execute} must not block.
      *
      * <p>With {@code Runnable::run} they run on the threads of the HTTP stack. That is fast, but then they must never
      * block.

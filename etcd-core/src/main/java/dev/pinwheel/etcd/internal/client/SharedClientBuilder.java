@@ -15,6 +15,7 @@ import dev.pinwheel.etcd.internal.callback.Callbacks;
 import dev.pinwheel.etcd.internal.cluster.ClusterSettings;
 import dev.pinwheel.etcd.internal.cluster.SrvLookup;
 import dev.pinwheel.etcd.internal.engine.FirstResponse;
+import dev.pinwheel.etcd.internal.engine.NameService;
 import dev.pinwheel.etcd.internal.engine.Settings;
 import dev.pinwheel.etcd.internal.failover.EndpointRing;
 import dev.pinwheel.etcd.internal.failover.Endpoints;
@@ -24,6 +25,7 @@ import dev.pinwheel.etcd.spi.Capability;
 import dev.pinwheel.etcd.spi.TlsConfig;
 import dev.pinwheel.etcd.spi.TransportConfig;
 import dev.pinwheel.etcd.spi.TransportFactory;
+import java.net.InetAddress;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -50,10 +52,12 @@ abstract class SharedClientBuilder<B extends ClientBuilder<B, C>, C extends Clus
     private static final int DEFAULT_BODY_LIMIT = 64 * 1024 * 1024;
     private static final int DEFAULT_CALLS = 256;
 
-    private Supplier<EndpointRing> endpoints = SharedClientBuilder::noEndpoints;
+    private Supplier<FirstEndpoints> endpoints = SharedClientBuilder::noEndpoints;
     private Supplier<TransportFactory> transport = () -> TransportFactories.only(TransportFactories.onPath());
     private Optional<Duration> deadline = Optional.empty();
     private Duration responseTimeout = Duration.ofSeconds(2);
+    private boolean isResponseTimeoutGiven;
+    private NameService.Resolver resolver = InetAddress::getAllByName;
     private ProbeSettings probes = ProbeSettings.usual();
     private int bodyLimit = DEFAULT_BODY_LIMIT;
     private int maxConcurrentCalls = DEFAULT_CALLS;
@@ -70,6 +74,9 @@ abstract class SharedClientBuilder<B extends ClientBuilder<B, C>, C extends Clus
     private Consumer<TransportConfig.Builder> transportOptions = options -> {};
     private RandomGenerator random = () -> ThreadLocalRandom.current().nextLong(); // Safe for many threads.
 
+    /** The endpoints of a new client, and what finds them again. */
+    private record FirstEndpoints(EndpointRing ring, Optional<Supplier<List<URI>>> discovery) {}
+
     @Override
     public B endpoints(String... texts) {
         return endpoints(Endpoints.parse(Arrays.asList(texts), false), Endpoints.parse(Arrays.asList(texts), true));
@@ -81,7 +88,8 @@ abstract class SharedClientBuilder<B extends ClientBuilder<B, C>, C extends Clus
     }
 
     private B endpoints(List<URI> http, List<URI> https) {
-        endpoints = () -> EndpointRing.shuffled(tls == null ? http : https, random);
+        endpoints =
+                () -> new FirstEndpoints(EndpointRing.shuffled(tls == null ? http : https, random), Optional.empty());
         return self();
     }
 
@@ -91,7 +99,7 @@ abstract class SharedClientBuilder<B extends ClientBuilder<B, C>, C extends Clus
         return self();
     }
 
-    private static EndpointRing noEndpoints() {
+    private static FirstEndpoints noEndpoints() {
         throw new IllegalStateException("no endpoints given; call endpoints(\"http://host:2379\", …) before build(),"
                 + " or set ETCDCTL_ENDPOINTS and call fromEnvironment()");
     }
@@ -99,9 +107,17 @@ abstract class SharedClientBuilder<B extends ClientBuilder<B, C>, C extends Clus
     @Override
     public B discover(SrvDiscovery discovery) {
         requireNonNull(discovery, "discovery");
-        // Keeps the order of the SRV records, because their weights already spread the clients.
-        endpoints = () ->
-                new EndpointRing(SrvLookup.endpoints(discovery, tls != null && !isHttpAllowed, random), 0, Set.of());
+        endpoints = () -> {
+            boolean requiresHttps = tls != null && !isHttpAllowed;
+            RandomGenerator order = random;
+            List<URI> found = SrvLookup.endpoints(discovery, requiresHttps, order);
+            boolean staysHttps =
+                    requiresHttps || (!isHttpAllowed && found.get(0).getScheme().equals("https")); // C9
+            // Keeps the order of the SRV records, because their weights already spread the clients.
+            return new FirstEndpoints(
+                    new EndpointRing(found, 0, Set.of()),
+                    Optional.of(() -> SrvLookup.endpoints(discovery, staysHttps, order)));
+        };
         return self();
     }
 
@@ -177,6 +193,7 @@ abstract class SharedClientBuilder<B extends ClientBuilder<B, C>, C extends Clus
                     "responseTimeout is " + timeout + "; give a positive time, or zero to wait without limit");
         }
         responseTimeout = timeout;
+        isResponseTimeoutGiven = true;
         return self();
     }
 
@@ -251,12 +268,19 @@ abstract class SharedClientBuilder<B extends ClientBuilder<B, C>, C extends Clus
         return self();
     }
 
+    /** Replaces the platform's name service, for tests. */
+    B resolver(NameService.Resolver other) {
+        resolver = other;
+        return self();
+    }
+
     /** Returns this builder, for its next method. */
     abstract B self();
 
     /** Returns the checked options, and the transport that they choose. */
     ClientConfig config(UnaryOperator<TransportConfig.Builder> apiOptions) {
-        EndpointRing ring = endpoints.get();
+        FirstEndpoints first = endpoints.get();
+        EndpointRing ring = first.ring();
         TransportFactory factory = transport.get();
 
         TransportConfig.Builder options = TransportConfig.builder()
@@ -270,12 +294,16 @@ abstract class SharedClientBuilder<B extends ClientBuilder<B, C>, C extends Clus
         TransportConfig ofTransport = apiOptions.apply(options).build();
         Settings settings = new Settings(
                 responseTimeout,
+                !isResponseTimeoutGiven && !probes.livenessAfter().isZero(),
                 bodyLimit,
                 maxConcurrentCalls,
                 Optional.ofNullable(credentials),
                 isMonotonic,
                 ofTransport.tls().map(TlsConfig::context),
+                ofTransport.serverName(),
                 factory.capabilities().contains(Capability.CALLER_RUNS),
+                factory.capabilities().contains(Capability.ROUTES),
+                new NameService(resolver, ClientConfig.daemons("etcd-lookup")),
                 probes,
                 random,
                 new Callbacks(callbackExecutor, ClientConfig.daemons("etcd-callback")),
@@ -286,7 +314,14 @@ abstract class SharedClientBuilder<B extends ClientBuilder<B, C>, C extends Clus
                 factory,
                 ofTransport,
                 settings,
-                new ClusterSettings(selection, memberEndpoints, ring.endpoints(), tls != null, isHttpAllowed, random),
+                new ClusterSettings(
+                        selection,
+                        memberEndpoints,
+                        ring.endpoints(),
+                        first.discovery(),
+                        tls != null,
+                        isHttpAllowed,
+                        random),
                 ClientConfig.daemons("etcd-timer"));
     }
 }

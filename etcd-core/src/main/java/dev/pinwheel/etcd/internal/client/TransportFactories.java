@@ -4,9 +4,12 @@ import dev.pinwheel.etcd.spi.Capability;
 import dev.pinwheel.etcd.spi.TransportFactory;
 import java.security.CodeSource;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
+import java.util.ServiceConfigurationError;
 import java.util.ServiceLoader;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** Finds the transports on the class path or module path, and chooses one. */
 final class TransportFactories {
@@ -20,16 +23,45 @@ final class TransportFactories {
 
     /**
      * Returns the transports that the thread's class loader finds, or else those that the class loader of this class
-     * finds.
+     * finds. The former does not count if it has another copy of Pinwheel, as the host of a plug-in may have.
      */
     static List<TransportFactory> onPath() {
         List<TransportFactory> found = new ArrayList<>();
-        ServiceLoader.load(TransportFactory.class).forEach(found::add);
+        ClassLoader ofThread = Thread.currentThread().getContextClassLoader();
+        if (hasThisCopy(ofThread)) {
+            ServiceLoader.load(TransportFactory.class, ofThread).forEach(found::add);
+        }
         if (found.isEmpty()) {
-            ServiceLoader.load(TransportFactory.class, TransportFactories.class.getClassLoader())
-                    .forEach(found::add);
+            addOwn(found);
         }
         return List.copyOf(found);
+    }
+
+    private static boolean hasThisCopy(@Nullable ClassLoader loader) {
+        try {
+            return Class.forName(TransportFactory.class.getName(), false, loader) == TransportFactory.class;
+        } catch (ClassNotFoundException none) {
+            return false;
+        }
+    }
+
+    /** A plug-in's class loader also lists the transports of its host, which are made for the host's copy. */
+    private static void addOwn(List<TransportFactory> found) {
+        ClassLoader loader = TransportFactories.class.getClassLoader();
+        Iterator<TransportFactory> all =
+                ServiceLoader.load(TransportFactory.class, loader).iterator();
+        while (true) {
+            try {
+                if (!all.hasNext()) {
+                    return;
+                }
+                found.add(all.next());
+            } catch (ServiceConfigurationError unusable) {
+                if (!String.valueOf(unusable.getMessage()).endsWith("not a subtype")) {
+                    throw unusable;
+                }
+            }
+        }
     }
 
     /**

@@ -38,18 +38,24 @@ public final class AutoSyncLoop implements AutoSync {
     }
 
     private void round() {
-        Futures.whenDone(sync.run(), (endpoints, failure) -> {
-            if (closed) {
-                return;
-            }
-            if (failure != null) {
-                engine.events().syncFailed(Futures.unchecked(failure));
-            }
-            next = engine.timer().after(jittered(), this::roundUnlessClosed);
-            if (closed) {
-                next.cancel();
-            }
-        });
+        Futures.whenDone(
+                sync.run(),
+                (endpoints, failure) -> {
+                    if (closed) {
+                        return;
+                    }
+                    if (failure != null) {
+                        engine.events().syncFailed(Futures.unchecked(failure));
+                    }
+                    next = engine.timer().after(jittered(), this::roundUnlessClosed);
+                    if (closed) {
+                        next.cancel();
+                    }
+                },
+                thrown -> {
+                    engine.events().syncFailed(Futures.unchecked(thrown));
+                    next = engine.timer().after(interval, this::roundUnlessClosed);
+                });
     }
 
     private void roundUnlessClosed() {

@@ -2,6 +2,7 @@ package dev.pinwheel.etcd.internal.cluster;
 
 import dev.pinwheel.etcd.AutoSync;
 import dev.pinwheel.etcd.ClusterHealth;
+import dev.pinwheel.etcd.DiscoveryException;
 import dev.pinwheel.etcd.EndpointHealth;
 import dev.pinwheel.etcd.MemberAddress;
 import dev.pinwheel.etcd.Outcome;
@@ -11,9 +12,13 @@ import dev.pinwheel.etcd.internal.engine.Engine;
 import dev.pinwheel.etcd.internal.engine.Steps;
 import dev.pinwheel.etcd.internal.failover.EndpointRing;
 import dev.pinwheel.etcd.internal.failover.Endpoints;
+import dev.pinwheel.etcd.internal.failover.Targets;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
 
 /** The endpoints of a client, their syncs with the cluster, and their health. Thread-safe. */
 public final class Cluster {
@@ -21,6 +26,7 @@ public final class Cluster {
     private final ClusterSync sync;
     private final HealthCheck health;
     private final ClusterSettings settings;
+    private volatile boolean hasGivenEndpoints;
 
     /** Uses the same engine as the calls of the client. */
     public Cluster(Engine engine, ClusterSettings settings) {
@@ -29,18 +35,39 @@ public final class Cluster {
         this.sync = new ClusterSync(calls, settings);
         this.health = new HealthCheck(calls, engine.protocol(), engine.probes());
         this.settings = settings;
+        engine.discoverWith(settings.discovery().map(search -> () -> rediscover(search)));
     }
 
     /** The endpoints in the order in which calls try them. */
     public List<URI> endpoints() {
-        return engine.rings().current().fromPin();
+        return Targets.endpointsOf(engine.rings().current().fromPin());
     }
 
     /** Replaces the endpoints; see {@code EtcdV2Client}. */
     public void setEndpoints(List<String> endpoints) {
         engine.requireOpen();
         EndpointRing next = EndpointRing.shuffled(Endpoints.parse(endpoints, settings.usesTls()), settings.random());
-        if (engine.rings().replace(next)) {
+        hasGivenEndpoints = true;
+        engine.discoverWith(Optional.empty());
+        boolean isNew = engine.rings().replace(next);
+        engine.forgetCluster();
+        if (isNew) {
+            engine.events().endpointsChanged(endpoints());
+        }
+    }
+
+    /** Takes the endpoints that the discovery finds now, if they are not those that it found last (C7). */
+    private void rediscover(Supplier<List<URI>> search) {
+        List<URI> found;
+        try {
+            found = search.get();
+        } catch (DiscoveryException failed) {
+            engine.events().syncFailed(failed);
+            return;
+        }
+        if (!hasGivenEndpoints
+                && sync.useBootstrap(found)
+                && engine.rings().replace(new EndpointRing(found, 0, Set.of()))) {
             engine.events().endpointsChanged(endpoints());
         }
     }

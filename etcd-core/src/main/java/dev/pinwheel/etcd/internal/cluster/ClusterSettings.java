@@ -4,6 +4,8 @@ import dev.pinwheel.etcd.EndpointSelection;
 import dev.pinwheel.etcd.MemberEndpoints;
 import java.net.URI;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /**
@@ -12,6 +14,7 @@ import java.util.random.RandomGenerator;
  * @param selection which endpoint is preferred after a sync (C2)
  * @param mapping returns the endpoints of a member (C5)
  * @param bootstrap the endpoints that the client was built with (C3)
+ * @param discovery finds these endpoints again, if they came from DNS (C7)
  * @param usesTls whether an endpoint without a scheme is an https endpoint (F1)
  * @param isHttpAllowed whether a client with https endpoints may take http ones from the cluster (C9)
  * @param random shuffles endpoints, and draws the jitter
@@ -20,6 +23,7 @@ public record ClusterSettings(
         EndpointSelection selection,
         MemberEndpoints mapping,
         List<URI> bootstrap,
+        Optional<Supplier<List<URI>>> discovery,
         boolean usesTls,
         boolean isHttpAllowed,
         RandomGenerator random) {

@@ -15,6 +15,7 @@ import dev.pinwheel.etcd.internal.engine.Steps;
 import dev.pinwheel.etcd.internal.failover.EndpointRing;
 import dev.pinwheel.etcd.internal.failover.Probe;
 import dev.pinwheel.etcd.internal.failover.Rings;
+import dev.pinwheel.etcd.internal.failover.Targets;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -36,6 +37,7 @@ public final class ClusterSync {
     private final ClusterSettings settings;
     private final ClientEvents events;
     private final AtomicReference<@Nullable CompletableFuture<List<URI>>> running = new AtomicReference<>();
+    private volatile List<URI> bootstrap;
 
     ClusterSync(Calls calls, ClusterSettings settings) {
         this.calls = calls;
@@ -44,6 +46,18 @@ public final class ClusterSync {
         this.rings = calls.engine().rings();
         this.settings = settings;
         this.events = calls.engine().events();
+        this.bootstrap = settings.bootstrap();
+    }
+
+    /** Replaces the last resort (C3). Returns whether it has changed. */
+    boolean useBootstrap(List<URI> endpoints) {
+        boolean isNew = !Set.copyOf(endpoints).equals(Set.copyOf(bootstrap));
+        bootstrap = endpoints;
+        return isNew;
+    }
+
+    private List<URI> endpoints() {
+        return Targets.endpointsOf(rings.current().fromPin());
     }
 
     /**
@@ -78,7 +92,7 @@ public final class ClusterSync {
     private List<URI> pin(Optional<URI> leader) {
         String call = protocol.leaderId().request().toString();
         leader.flatMap(rings::pin).ifPresent(change -> change.recovered().forEach(one -> events.recovered(one, call)));
-        return rings.current().fromPin();
+        return endpoints();
     }
 
     /** Probes new endpoints before the client uses them. Those that do not respond become suspect (C5). */
@@ -95,15 +109,18 @@ public final class ClusterSync {
                 silent.removeAll(reached);
                 EndpointRing found = EndpointRing.shuffled(plan.endpoints(), settings.random())
                         .suspecting(silent)
-                        .fallingBackTo(settings.bootstrap());
+                        .fallingBackTo(bootstrap);
                 boolean isNew = rings.replace(leader.map(found::pinnedTo).orElse(found));
                 if (isNew) {
-                    events.endpointsChanged(rings.current().fromPin());
+                    events.endpointsChanged(endpoints());
                     Duration waited = Duration.ofNanos(System.nanoTime() - askedAt);
                     String call = protocol.probe(Probe.LIVENESS).toString();
-                    silent.forEach(endpoint -> events.suspected(endpoint, call, waited, "did not answer " + call));
+                    silent.stream()
+                            .flatMap(endpoint -> rings.current().targetsOf(endpoint).stream())
+                            .forEach(target -> events.suspected(target, call, waited, "did not answer " + call));
+                    calls.engine().lookUpAddresses();
                 }
-                return rings.current().fromPin();
+                return endpoints();
             });
         });
     }
@@ -132,8 +149,8 @@ public final class ClusterSync {
 
     /** Returns which endpoints a sync with these members would lead to. */
     SyncPlan plan(List<MemberAddress> members) {
-        List<URI> known = new ArrayList<>(settings.bootstrap());
-        known.addAll(rings.current().all());
+        List<URI> known = new ArrayList<>(bootstrap);
+        known.addAll(Targets.endpointsOf(rings.current().all()));
         return SyncPlan.of(members, settings.mapping(), new HttpPermission(settings.isHttpAllowed(), known));
     }
 
@@ -152,7 +169,7 @@ public final class ClusterSync {
     }
 
     private InvalidResponseException useless(String what) {
-        URI asked = rings.current().first();
+        URI asked = endpoints().get(0);
         return new InvalidResponseException(
                 asked + " answered " + protocol.members().request() + " with " + what,
                 asked,

@@ -5,9 +5,13 @@ import dev.pinwheel.etcd.EndpointHealth.Status;
 import dev.pinwheel.etcd.internal.engine.ApiCall;
 import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.engine.Deadline;
+import dev.pinwheel.etcd.internal.engine.Futures;
 import dev.pinwheel.etcd.internal.engine.Probes;
 import dev.pinwheel.etcd.internal.engine.Protocol;
+import dev.pinwheel.etcd.internal.engine.Timer;
+import dev.pinwheel.etcd.spi.ServerText;
 import java.net.URI;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -22,33 +26,74 @@ record HealthCheck(Calls calls, Protocol protocol, Probes probes) {
 
     /** Checks endpoints at the same time. */
     CompletableFuture<List<EndpointHealth>> check(List<URI> endpoints, Optional<Deadline> deadline) {
-        List<CompletableFuture<EndpointHealth>> asked =
-                endpoints.stream().map(endpoint -> check(endpoint, deadline)).toList();
-        return CompletableFuture.allOf(asked.toArray(CompletableFuture<?>[]::new))
-                .thenApply(all -> asked.stream().map(CompletableFuture::join).toList());
+        Optional<Deadline> until = deadline.map(Deadline::withReserve);
+        return prepared(until).thenCompose(ready -> {
+            List<CompletableFuture<EndpointHealth>> asked =
+                    endpoints.stream().map(endpoint -> check(endpoint, until)).toList();
+            return allOf(asked)
+                    .thenApply(
+                            all -> asked.stream().map(CompletableFuture::join).toList());
+        });
     }
 
-    /** Checks an endpoint. If it does not respond, that is the result, shortly before the deadline passes. */
-    private CompletableFuture<EndpointHealth> check(URI endpoint, Optional<Deadline> deadline) {
-        Optional<Deadline> until = deadline.map(Deadline::withReserve);
-        return probes.health(endpoint, until)
+    /** Waits for the addresses and the identity of the cluster, but leaves most of the time to the checks. */
+    private CompletableFuture<?> prepared(Optional<Deadline> until) {
+        CompletableFuture<?> ready = calls.engine().prepare();
+        if (!ready.isDone() && until.isPresent()) {
+            Timer.Task limit =
+                    calls.engine().timer().after(until.get().left().dividedBy(4), () -> ready.complete(null));
+            Futures.whenDone(ready, (value, failure) -> limit.cancel());
+        }
+        return ready;
+    }
+
+    /** Checks an endpoint, which is healthy as soon as one of its addresses is. Otherwise one that responds counts. */
+    private CompletableFuture<EndpointHealth> check(URI endpoint, Optional<Deadline> until) {
+        List<CompletableFuture<EndpointHealth>> asked = calls.engine().rings().current().targetsOf(endpoint).stream()
+                .map(target -> checkTarget(target, until))
+                .toList();
+        CompletableFuture<EndpointHealth> best = new CompletableFuture<>();
+        asked.forEach(one -> Futures.onSuccess(one, health -> {
+            if (health.isHealthy()) {
+                best.complete(health);
+            }
+        }));
+        Futures.forward(
+                allOf(asked)
+                        .thenApply(all -> asked.stream()
+                                .map(CompletableFuture::join)
+                                .min(Comparator.comparing(EndpointHealth::status))
+                                .orElseThrow()),
+                best);
+        return best;
+    }
+
+    private static CompletableFuture<Void> allOf(List<CompletableFuture<EndpointHealth>> checks) {
+        return CompletableFuture.allOf(checks.toArray(CompletableFuture<?>[]::new));
+    }
+
+    /** Checks a target. If it does not respond, that is the result, shortly before the deadline passes. */
+    private CompletableFuture<EndpointHealth> checkTarget(URI target, Optional<Deadline> until) {
+        return probes.health(target, until)
                 .thenCompose(health -> health.isHealthy()
                         ? protocol.alarms()
-                                .map(alarms -> withAlarms(health, alarms, until))
+                                .map(alarms -> withAlarms(target, health, alarms, until))
                                 .orElseGet(() -> CompletableFuture.completedFuture(health))
                         : CompletableFuture.completedFuture(health));
     }
 
     /** An endpoint that does not tell its alarms, perhaps because it wants to know the user, still reaches a quorum. */
     private CompletableFuture<EndpointHealth> withAlarms(
-            EndpointHealth health, ApiCall<List<String>> alarms, Optional<Deadline> until) {
-        URI endpoint = health.endpoint();
-        Calls there = calls.trusts(endpoint) ? calls.atMembers(List.of(endpoint)) : calls.at(endpoint);
+            URI target, EndpointHealth health, ApiCall<List<String>> alarms, Optional<Deadline> until) {
+        Calls there = calls.trusts(target) ? calls.atMembers(List.of(target)) : calls.at(target);
         return until.map(time -> there.within(time.left()))
                 .orElse(there)
                 .start(alarms)
                 .handle((found, failure) -> found == null || found.isEmpty()
                         ? health
-                        : new EndpointHealth(endpoint, Status.UNHEALTHY, "has an alarm: " + String.join(", ", found)));
+                        : new EndpointHealth(
+                                health.endpoint(),
+                                Status.UNHEALTHY,
+                                "has an alarm: " + ServerText.printable(String.join(", ", found))));
     }
 }

@@ -3,19 +3,24 @@ package dev.pinwheel.etcd.internal.engine;
 import static java.util.Objects.requireNonNull;
 
 import dev.pinwheel.etcd.EndpointFailure;
+import dev.pinwheel.etcd.Outcome;
 import dev.pinwheel.etcd.internal.explain.ConnectionFailures;
+import dev.pinwheel.etcd.internal.failover.Targets;
 import dev.pinwheel.etcd.spi.Exchange;
 import dev.pinwheel.etcd.spi.Headers;
 import dev.pinwheel.etcd.spi.HttpRequest;
 import dev.pinwheel.etcd.spi.ResponseHead;
 import dev.pinwheel.etcd.spi.ResponseListener;
+import dev.pinwheel.etcd.spi.Route;
 import dev.pinwheel.etcd.spi.TransportException;
 import dev.pinwheel.etcd.spi.TransportException.Kind;
 import java.net.URI;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,12 +41,17 @@ abstract class Attempt implements ResponseListener {
         BODY_TOO_LONG,
         /** The endpoint has become suspect, and another one can be asked. */
         SUSPECT,
+        /** The connection is silent, and a new one works (F19). */
+        DEAD_CONNECTION,
+        /** The cluster has elected a leader that has not applied the write (F20). */
+        NEW_TERM,
         /** The caller, its deadline, or the closing of the client. */
         CALL_ENDED
     }
 
     private final Engine engine;
     private final CallOptions options;
+    private final Connection connection;
     private final URI endpoint;
     private final Request request;
     private final boolean leavesSuspect;
@@ -65,15 +75,16 @@ abstract class Attempt implements ResponseListener {
      * @param alternatives how many other endpoints may get the request. If there are any, the attempt leaves them their
      *     part of the deadline (F15), and ends when its endpoint becomes suspect
      */
-    Attempt(CallOptions options, URI endpoint, Request request, int alternatives) {
+    Attempt(CallOptions options, URI target, Request request, int alternatives) {
         this.engine = options.engine();
         this.options = options;
-        this.endpoint = endpoint;
+        this.connection = engine.connections().to(target);
+        this.endpoint = connection.endpoint();
         this.request = request;
         this.leavesSuspect = alternatives > 0;
         this.token = options.authorization().value();
-        this.timeout = new AttemptTimeout(options, endpoint, alternatives, this::abort);
-        this.sent = engine.protocol().httpRequest(endpoint, request, token, options.deadline());
+        this.timeout = new AttemptTimeout(options, connection, request, alternatives, this::abort);
+        this.sent = connection.carry(request, token, options.deadline());
         this.body = new BodyBuffer(engine.settings().bodyLimit());
     }
 
@@ -82,7 +93,7 @@ abstract class Attempt implements ResponseListener {
 
     void start() {
         timeout.start();
-        engine.execute(sent, this, options.caller());
+        engine.execute(sent, this, options.caller(), this::broken);
         timeout.handedOver();
     }
 
@@ -97,7 +108,7 @@ abstract class Attempt implements ResponseListener {
 
     /** Fetches the whole body. The body limit bounds the memory. */
     void fetchFirst() {
-        exchange().request(Long.MAX_VALUE);
+        requireNonNull(exchange, "set by onStart").request(Long.MAX_VALUE);
     }
 
     @Override
@@ -120,7 +131,8 @@ abstract class Attempt implements ResponseListener {
     void progressed() {
         timeout.progressed();
         if (!isFollowUp()) {
-            options.monitor().ifPresent(monitor -> monitor.responded(endpoint));
+            connection.silence().arrived();
+            options.monitor().ifPresent(monitor -> monitor.responded(connection.target()));
         }
     }
 
@@ -131,6 +143,14 @@ abstract class Attempt implements ResponseListener {
 
     @Override
     public void onComplete() {
+        try {
+            judge();
+        } catch (Throwable thrown) { // After the last signal, a transport has no way to report it.
+            broken(thrown);
+        }
+    }
+
+    private void judge() {
         ResponseHead arrived = head;
         if (arrived == null) {
             onFailure(new TransportException(
@@ -141,25 +161,86 @@ abstract class Attempt implements ResponseListener {
                 endpoint, arrived.status(), arrived.headers(), body.toArray(), trailers, false, timeout.startedAt());
         Verdict verdict = engine.protocol().judge(sent, followUps, response);
         if (verdict instanceof Response) {
+            Optional<FailedAttempt> foreign = checkCluster(engine.protocol().origin(response));
+            if (foreign.isPresent()) {
+                end(foreign.get());
+                return;
+            }
+            if (!request.kind().isLocal()) {
+                connection.served();
+            }
             engine.shared().first().answeredByEtcd();
-            options.monitor().ifPresent(monitor -> monitor.answered(endpoint, request.kind()));
+            options.monitor().ifPresent(monitor -> monitor.answered(connection.target(), request.kind()));
+        } else if (verdict instanceof FailedAttempt failed
+                && failed.failure() instanceof EndpointFailure.NotProcessed) {
+            connection.refused();
         }
         if (verdict instanceof AttemptResult result) {
             end(result);
         } else if (verdict instanceof Verdict.FollowUp next) {
             followUps++;
-            sent = next.request();
+            sent = next.request().toBuilder().route(Route.DEFAULT).build(); // It may be for another server.
             head = null;
             body = new BodyBuffer(engine.settings().bodyLimit());
-            engine.execute(sent, this, options.caller());
+            engine.execute(sent, this, options.caller(), this::broken);
+        }
+    }
+
+    /**
+     * Returns the failure if a response comes from another cluster than the client's (C10). A write stays in doubt: it
+     * was applied there, and the client may come to use that cluster.
+     */
+    Optional<FailedAttempt> checkCluster(Origin origin) {
+        if (options.purpose() == CallOptions.Purpose.LOGIN || options.needsOwnCluster()) {
+            Optional<String> objection = engine.foreign().check(connection.target(), origin);
+            if (objection.isPresent() && options.needsOwnCluster()) {
+                return Optional.of(new FailedAttempt(
+                        request.kind().isWrite()
+                                ? new EndpointFailure.Invalid(endpoint, at(objection.get()))
+                                : new EndpointFailure.NotProcessed(endpoint, at(objection.get())),
+                        false));
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** Ends the attempt, because code of the client has thrown. */
+    void broken(Throwable thrown) {
+        body = new BodyBuffer(0); // The heap may be full.
+        if (hasEnded()) {
+            Futures.log(thrown);
+        } else {
+            end(new BrokenStep(thrown, Outcome.UNKNOWN));
+            withExchange(Exchange::cancel);
+        }
+    }
+
+    /** Ends the attempt with a result that is clear before its exchange has ended. */
+    void endWith(FailedAttempt failed) {
+        end(failed);
+        withExchange(Exchange::cancel);
+    }
+
+    /** Does nothing if the transport has not started the exchange. */
+    void withExchange(Consumer<Exchange> action) {
+        Exchange started = exchange;
+        if (started != null) {
+            action.accept(started);
         }
     }
 
     @Override
     public void onFailure(TransportException failure) {
         Abort why = aborted.get();
+        Throwable cause = failure.getCause();
         if (why != null) {
-            end(failed(describe(why, failure.requestNotSent()), failure, why));
+            if (head == null) {
+                connection.silence().checkOnce(); // Calls with short deadlines never wait long enough to begin that.
+            }
+            String description = describe(why, isUnsent(failure));
+            end(failed(description, failure, why));
+        } else if (cause != null && (failure.kind() == Kind.LISTENER || cause instanceof VirtualMachineError)) {
+            broken(cause);
         } else if (failure.kind() == Kind.PROTOCOL && !isUnsent(failure)) {
             end(InvalidResponse.notHttp(endpoint, failure));
         } else {
@@ -172,9 +253,7 @@ abstract class Attempt implements ResponseListener {
         if ((why == Abort.SUSPECT && !leavesSuspect) || hasEnded() || !aborted.compareAndSet(null, why)) {
             return;
         }
-        if (exchange != null) {
-            exchange().cancel();
-        }
+        withExchange(Exchange::cancel);
         grace = engine.timer()
                 .after(
                         ABORT_GRACE,
@@ -194,25 +273,36 @@ abstract class Attempt implements ResponseListener {
 
     private FailedAttempt failed(String description, TransportException error, @Nullable Abort why) {
         EndpointFailure failure = isUnsent(error)
-                ? new EndpointFailure.NotSent(endpoint, description, error)
-                : new EndpointFailure.Interrupted(endpoint, description, error);
+                ? new EndpointFailure.NotSent(endpoint, at(description), error)
+                : new EndpointFailure.Interrupted(endpoint, at(description), error);
         return new FailedAttempt(failure, why == Abort.RESPONSE_TIMEOUT || why == Abort.SUSPECT);
     }
 
+    private String at(String description) {
+        return Targets.addressOf(connection.target())
+                .map(address -> "at " + address + ": " + description)
+                .orElse(description);
+    }
+
+    /** A proxy can refuse a stream after it has forwarded the request, so a write needs a proof (T5.2). */
     private boolean isUnsent(TransportException error) {
-        return error.requestNotSent() && !isFollowUp();
+        return (request.kind().isWrite() ? error.provesUnprocessed() : error.requestNotSent()) && !isFollowUp();
     }
 
     private String explain(TransportException failure) {
         boolean hasResponded = engine.shared().first().isReceived();
         boolean isSecure = sent.uri().getScheme().equalsIgnoreCase("https");
         return ConnectionFailures.explain(
-                        sent.uri(), failure, hasResponded, engine.settings().tls())
+                        sent.uri(),
+                        failure,
+                        hasResponded,
+                        engine.settings().tls(),
+                        engine.settings().serverName())
                 + (hasResponded || isSecure ? "" : engine.protocol().suggestionAfter(failure));
     }
 
     private String describe(Abort why, boolean notSent) {
-        String allowed = DurationText.of(timeout.allowed());
+        String allowed = DurationText.of(timeout.waited());
         return switch (why) {
             case RESPONSE_TIMEOUT ->
                 notSent
@@ -222,6 +312,9 @@ abstract class Attempt implements ResponseListener {
                 head == null
                         ? "no response head yet, and no answer to probes either; the request may have been received"
                         : "the endpoint has become suspect";
+            case DEAD_CONNECTION -> "the connection fell silent, and a new one works";
+            case NEW_TERM ->
+                "no response, and the cluster has had an election since; the request may have been received";
             case BODY_STALLED -> "the body of the response paused for " + DurationText.of(options.responseTimeout());
             case BODY_TOO_LONG ->
                 "the response is longer than the body limit of "
@@ -244,7 +337,7 @@ abstract class Attempt implements ResponseListener {
 
     /** Tells the log and the listener why the attempt has failed (F17). */
     void report(String reason) {
-        options.reportFailure(request, endpoint, timeout.elapsed(), reason);
+        options.reportFailure(request, connection.target(), timeout.elapsed(), reason);
     }
 
     /** Returns the value of the Authorization header that this attempt has sent. */
@@ -252,8 +345,8 @@ abstract class Attempt implements ResponseListener {
         return token;
     }
 
-    Exchange exchange() {
-        return requireNonNull(exchange, "set by onStart");
+    Connection connection() {
+        return connection;
     }
 
     AttemptTimeout timeout() {

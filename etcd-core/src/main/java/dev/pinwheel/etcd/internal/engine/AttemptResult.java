@@ -1,4 +1,5 @@
 package dev.pinwheel.etcd.internal.engine;
 
 /** How an attempt at one endpoint ended (F4). */
-public sealed interface AttemptResult extends Verdict permits Response, InvalidResponse, FailedAttempt, RefusedToken {}
+public sealed interface AttemptResult extends Verdict
+        permits Response, InvalidResponse, FailedAttempt, RefusedToken, BrokenStep {}

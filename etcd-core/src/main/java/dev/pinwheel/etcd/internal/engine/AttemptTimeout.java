@@ -1,22 +1,29 @@
 package dev.pinwheel.etcd.internal.engine;
 
 import dev.pinwheel.etcd.internal.engine.Attempt.Abort;
-import java.net.URI;
+import dev.pinwheel.etcd.internal.engine.SilenceCheck.Waiting;
+import dev.pinwheel.etcd.internal.engine.SlowWrite.Prospect;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Ends an attempt that waits too long for its response, and tells the endpoint monitor about the wait. Thread-safe.
+ * Ends an attempt that waits too long for its response, and lets its endpoint and its connection be checked meanwhile.
+ * Thread-safe.
  *
  * <p>One limit covers all exchanges of the attempt.
  */
 final class AttemptTimeout {
     private static final Duration LONGEST_HAND_OVER = Duration.ofSeconds(10);
+    private static final int LARGE_REQUEST = 16 * 1024;
 
     private final CallOptions options;
     private final FirstResponse first;
-    private final URI endpoint;
+    private final Connection connection;
+    private final Request request;
+    private final int alternatives;
+    private final long termBefore;
     private final Duration usual;
     private final Duration share;
     private final Consumer<Abort> abort;
@@ -29,13 +36,22 @@ final class AttemptTimeout {
     private volatile boolean isStopped;
     private volatile Timer.Task check = Timer.Task.NEVER;
     private volatile EndpointMonitor.Use waiting = EndpointMonitor.Use.ENDED;
+    private volatile Duration waitedLonger = Duration.ZERO;
+
+    // Only the timer's thread uses the fields below.
+    private boolean isWaitReported;
+    private Optional<SlowWrite> write = Optional.empty();
 
     /** A timeout that begins now. It leaves their part of the deadline to the alternatives, the other endpoints. */
-    AttemptTimeout(CallOptions options, URI endpoint, int alternatives, Consumer<Abort> abort) {
+    AttemptTimeout(
+            CallOptions options, Connection connection, Request request, int alternatives, Consumer<Abort> abort) {
         Optional<Deadline> deadline = options.deadline();
         this.options = options;
         this.first = options.engine().shared().first();
-        this.endpoint = endpoint;
+        this.connection = connection;
+        this.request = request;
+        this.alternatives = alternatives;
+        this.termBefore = options.engine().shared().identity().term();
         this.usual = options.responseTimeout();
         this.share = alternatives > 0 && deadline.isPresent() ? deadline.get().share(alternatives + 1) : Duration.ZERO;
         this.abort = abort;
@@ -44,8 +60,7 @@ final class AttemptTimeout {
     /** Begins to wait for the head of a response. */
     void start() {
 
-        Duration probeAfter =
-                options.monitor().map(EndpointMonitor::livenessProbeAfter).orElse(Duration.ZERO);
+        Duration probeAfter = options.engine().settings().probes().livenessAfter();
         if (isLimited()) {
             Duration next = untilNextCheck(left());
             boolean isProbedFirst = !probeAfter.isZero() && probeAfter.compareTo(next) < 0;
@@ -95,8 +110,13 @@ final class AttemptTimeout {
     }
 
     /** Returns how long the attempt may wait for the head of its response, once the transport has the request. */
-    Duration allowed() {
+    private Duration allowed() {
         return first.allowed(usual, share, startedAt);
+    }
+
+    /** Returns for how long the attempt was allowed to wait when its time ran out. */
+    Duration waited() {
+        return waitedLonger.isZero() ? allowed() : waitedLonger;
     }
 
     private Duration left() {
@@ -132,18 +152,39 @@ final class AttemptTimeout {
 
     private void checkHead() {
         Duration left = isLimited() ? left() : Duration.ZERO;
-        if (isLimited() && (left.isZero() || left.isNegative())) {
-            abort.accept(Abort.RESPONSE_TIMEOUT);
-            return;
+        boolean isOver = isLimited() && (left.isZero() || left.isNegative());
+        if (!isOver && !isWaitReported) {
+            reportWait();
         }
-        waiting.end();
-        options.monitor()
-                .ifPresent(monitor -> waiting = monitor.callWaits(endpoint, () -> abort.accept(Abort.SUSPECT)));
+        Prospect prospect = write.map(SlowWrite::look).orElse(Prospect.UNKNOWN);
+        if (prospect == Prospect.NEW_TERM) {
+            abort.accept(Abort.NEW_TERM);
+        } else if (isOver && prospect == Prospect.GOOD) {
+            waitedLonger = elapsed().plus(TermCheck.INTERVAL).truncatedTo(ChronoUnit.MILLIS);
+            checkAfter(TermCheck.INTERVAL);
+        } else if (isOver) {
+            abort.accept(Abort.RESPONSE_TIMEOUT);
+        } else if (isLimited()) {
+            Duration next = untilNextCheck(left);
+            checkAfter(write.isPresent() && next.compareTo(TermCheck.INTERVAL) > 0 ? TermCheck.INTERVAL : next);
+        }
+    }
+
+    private void reportWait() {
+        isWaitReported = true;
+        write = SlowWrite.of(options, connection, request.kind(), startedAt, termBefore, alternatives);
+        EndpointMonitor.Use ofEndpoint = options.monitor()
+                .map(monitor -> monitor.callWaits(connection.target(), () -> abort.accept(Abort.SUSPECT)))
+                .orElse(EndpointMonitor.Use.ENDED);
+        RequestBody body = request.body();
+        Waiting what = body != null && body.bytes().length > LARGE_REQUEST ? Waiting.LARGE_CALL : Waiting.CALL;
+        waiting = ofEndpoint.and(connection.silence().waits(what, () -> {
+            if (request.kind().isRepeatable()) { // Any other gains nothing by giving up.
+                abort.accept(Abort.DEAD_CONNECTION);
+            }
+        }));
         if (hasHead || isStopped) {
             waiting.end();
-        }
-        if (isLimited()) {
-            checkAfter(untilNextCheck(left));
         }
     }
 

@@ -1,12 +1,14 @@
 package dev.pinwheel.etcd.internal.engine;
 
 import dev.pinwheel.etcd.EtcdException;
+import dev.pinwheel.etcd.Outcome;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -59,16 +61,25 @@ final class Authorization {
         if (first != null) {
             return first;
         }
-        ApiCall<String> operation = login.orElseThrow();
-        CallOptions forAll = options.to(CallOptions.Purpose.LOGIN, options.rings())
-                .until(Optional.of(Deadline.in(LOGIN_TIMEOUT)))
-                .on(Runnable::run, Optional.empty()); // Other callers wait for it, too.
-        new Call(forAll, operation.request()).start(result -> {
-            Optional<CallResult> failure = loggedIn(operation, result);
-            running.set(null);
+        Consumer<Optional<CallResult>> end = failure -> {
+            running.compareAndSet(mine, null);
             mine.complete(failure);
-        });
+        };
+        Consumer<Throwable> broken = thrown -> end.accept(Optional.of(new BrokenStep(thrown, Outcome.NOT_APPLIED)));
+        Futures.guard(() -> logIn(options, end, broken), broken);
         return mine;
+    }
+
+    /** Asks the client's endpoints, also for a call to one member: a learner has the tokens, but makes none. */
+    private void logIn(CallOptions options, Consumer<Optional<CallResult>> end, Consumer<Throwable> broken) {
+        ApiCall<String> operation = login.orElseThrow();
+        CallOptions forAll = options.to(
+                        CallOptions.Purpose.LOGIN, options.engine().rings())
+                .until(Optional.of(Deadline.in(LOGIN_TIMEOUT)))
+                .withUsualResponseTimeout()
+                .on(Runnable::run, Optional.empty()); // Other callers wait for it, too.
+        new Call(forAll, operation.request())
+                .start(result -> Futures.guard(() -> end.accept(loggedIn(operation, result)), broken));
     }
 
     private Optional<CallResult> loggedIn(ApiCall<String> operation, CallResult result) {

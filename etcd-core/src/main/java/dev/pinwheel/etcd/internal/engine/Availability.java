@@ -1,6 +1,7 @@
 package dev.pinwheel.etcd.internal.engine;
 
 import dev.pinwheel.etcd.internal.failover.Probe;
+import dev.pinwheel.etcd.internal.failover.Targets;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
@@ -68,6 +69,11 @@ final class Availability {
             reasons.put(endpoint, reason);
             lastFailure = length();
             isAnsweredSince = false;
+            if (reasons.keySet().containsAll(engine.rings().current().all())) {
+                engine.shared().lookups().allFailed();
+            } else {
+                engine.shared().lookups().oneFailed();
+            }
         }
 
         void answered(Request request) {
@@ -96,6 +102,9 @@ final class Availability {
                 end();
                 return;
             }
+            if (!isUnknown) {
+                engine.shared().lookups().allFailed();
+            }
             boolean keepsFailing = lastFailure.compareTo(SHORTEST_OUTAGE) >= 0
                     && reasons.keySet().containsAll(endpoints);
             if (!isReported && current.get() == this && (!isUnknown || keepsFailing)) {
@@ -108,7 +117,8 @@ final class Availability {
         private String describe(List<URI> endpoints) {
             return endpoints.stream()
                     .sorted()
-                    .map(endpoint -> endpoint + ": " + reasons.getOrDefault(endpoint, "failed a probe"))
+                    .map(endpoint ->
+                            Targets.describe(endpoint) + ": " + reasons.getOrDefault(endpoint, "failed a probe"))
                     .collect(Collectors.joining("; "));
         }
 

@@ -7,7 +7,9 @@ import dev.pinwheel.etcd.internal.failover.EndpointRing;
 import dev.pinwheel.etcd.internal.failover.FailoverCall;
 import dev.pinwheel.etcd.internal.failover.FailoverCall.Reason;
 import dev.pinwheel.etcd.internal.failover.RingChange;
+import dev.pinwheel.etcd.internal.failover.Targets;
 import dev.pinwheel.etcd.spi.TransportException.Kind;
+import java.net.URI;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
@@ -16,8 +18,8 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One request on its way from the permit to the result, in the order of the methods below: it waits for a permit, makes
- * an {@link Attempt}, does what {@link Recovery} decides if that fails, and finishes.
+ * One request on its way from the permit to the result, in the order of the methods below: it waits at the gates and
+ * for a permit, makes an {@link Attempt}, does what {@link Recovery} decides if that fails, and finishes.
  *
  * <p>The thread that reports the end of an attempt starts the next one. Any thread may end the call at any time.
  */
@@ -26,9 +28,13 @@ public final class Call {
     /**
      * Why a call has to end early (F12).
      *
-     * @param wasWaiting whether it was waiting for its permit
+     * @param waitedFor what kept it from beginning; empty if it had begun
      */
-    private record EarlyEnd(Reason reason, String description, boolean wasWaiting) {}
+    private record EarlyEnd(Reason reason, String description, String waitedFor) {
+        boolean wasWaiting() {
+            return !waitedFor.isEmpty();
+        }
+    }
 
     private final Engine engine;
     private final CallOptions options;
@@ -36,6 +42,7 @@ public final class Call {
     private final CallLimit.Permit permit;
     private final AtomicReference<@Nullable EarlyEnd> earlyEnd = new AtomicReference<>();
     private final AtomicReference<Next.@Nullable Pause> pause = new AtomicReference<>();
+    private final AtomicReference<@Nullable Gate> closedGate = new AtomicReference<>();
     private volatile @Nullable Attempt running;
     private volatile Timer.Task deadlineTask = Timer.Task.NEVER;
 
@@ -44,16 +51,17 @@ public final class Call {
     private EndpointRing startedFrom;
     private long startedAt;
     private @Nullable Recovery recovery;
+    private boolean mayBeApplied;
+    private boolean hasEnded;
 
     /** A call that has not started. */
     public Call(CallOptions options, Request request) {
         this.engine = options.engine();
         this.options = options;
         this.request = request;
-        CallLimit.Permit own = options.isInternal()
+        this.permit = options.isInternal()
                 ? CallLimit.Permit.UNLIMITED
                 : engine.shared().limit().permit();
-        this.permit = request.kind().isWrite() ? engine.writes().before(own) : own;
         this.startedFrom = options.rings().current();
     }
 
@@ -61,42 +69,94 @@ public final class Call {
     public void start(Consumer<CallResult> consumer) {
         whenEnded = consumer;
         options.deadline().ifPresent(until -> deadlineTask = engine.timer().after(until.left(), () -> expire(until)));
-        permit.acquire(this::begin, this::beginAfterWait);
-        if (earlyEnd.get() != null) {
-            stopWaitingForPermit(); // The deadline may have passed before the call joined the queue.
+        Gate prepared =
+                options.monitor().isPresent() ? engine.shared().preparation().begin() : null;
+        Gate reads = request.kind().isWrite() ? engine.writes().current() : null;
+        if ((prepared == null || prepared.isOpen()) && (reads == null || reads.isOpen())) {
+            acquire(this::begin);
+        } else {
+            pass(prepared, () -> pass(reads, () -> acquire(this::beginAfterWait)));
         }
     }
 
-    /** Runs on the thread that has released the permit. */
+    private void pass(@Nullable Gate gate, Runnable next) {
+        if (gate == null || gate.isOpen()) {
+            next.run();
+            return;
+        }
+        closedGate.set(gate);
+        gate.pass(() -> {
+            if (closedGate.compareAndSet(gate, null)) {
+                next.run();
+            }
+        });
+        if (earlyEnd.get() != null) {
+            stopWaiting();
+        }
+    }
+
+    private void acquire(Runnable atOnce) {
+        permit.acquire(atOnce, this::beginAfterWait);
+        if (earlyEnd.get() != null) {
+            stopWaiting(); // The deadline may have passed before the call joined the queue.
+        }
+    }
+
+    /** Runs on the thread that has opened a gate or released the permit. */
     private void beginAfterWait() {
         options.caller().ifPresentOrElse(caller -> caller.execute(this::begin), this::begin);
     }
 
     private void begin() {
-        startedFrom = options.rings().current(); // The ring may have changed while the call waited.
-        startedAt = System.nanoTime();
-        attempt(FailoverCall.on(startedFrom, request.kind()));
+        try {
+            startedFrom = options.rings().current(); // The ring may have changed while the call waited.
+            startedAt = System.nanoTime();
+            attempt(FailoverCall.on(startedFrom, request.kind()));
+        } catch (Throwable thrown) {
+            broken(thrown);
+        }
     }
 
     private void attempt(FailoverCall failover) {
+        URI target = failover.endpoint();
+        Optional<String> objection =
+                options.needsOwnCluster() ? engine.foreign().objection(target) : Optional.empty();
+        if (objection.isPresent()) {
+            skip(failover, objection.get());
+            return;
+        }
         int alternatives = request.kind().isRepeatable() ? failover.untried() - 1 : 0;
-        Attempt next = new Attempt(options, failover.endpoint(), request, alternatives) {
+        Attempt next = new Attempt(options, target, request, alternatives) {
             @Override
             void ended(AttemptResult result) {
-                attemptEnded(failover, this, checkRevision(result));
+                try {
+                    attemptEnded(failover, this, checkRevision(connection(), result));
+                } catch (Throwable thrown) {
+                    Call.this.broken(thrown);
+                }
             }
         };
         running = next;
         if (earlyEnd.get() != null) {
             next.abort(Attempt.Abort.CALL_ENDED); // Its exchange is cancelled before it is sent.
         }
+        mayBeApplied = true;
         next.start();
     }
 
-    private AttemptResult checkRevision(AttemptResult result) {
+    /** Sends nothing to a member of another cluster (C10). */
+    private void skip(FailoverCall failover, String why) {
+        FailoverCall failed =
+                failover.failed(new EndpointFailure.NotProcessed(Targets.endpointOf(failover.endpoint()), why), false);
+        options.reportFailure(request, failover.endpoint(), Duration.ZERO, why);
+        options.observeFailure(failed.lastFailure());
+        goOn(recovery().afterFailure(failed, false));
+    }
+
+    private AttemptResult checkRevision(Connection connection, AttemptResult result) {
         boolean isChecked = engine.settings().isMonotonic() && !options.isInternal();
         return isChecked && result instanceof Response response
-                ? engine.shared().highest().check(request, response)
+                ? engine.shared().highest().check(request, connection, response)
                 : result;
     }
 
@@ -106,12 +166,14 @@ public final class Call {
         } else if (result instanceof FailedAttempt failed) {
             attemptFailed(failover.failed(failed.failure(), failed.isSilent()), attempt, failed);
         } else if (result instanceof InvalidResponse invalid) {
-            report(attempt, new EndpointFailure.Invalid(failover.endpoint(), "answered with " + invalid.fault()));
+            report(attempt, new EndpointFailure.Invalid(invalid.endpoint(), "answered with " + invalid.fault()));
             goOn(recovery().afterInvalidResponse(failover, invalid));
         } else if (result instanceof RefusedToken refused) {
             recovery()
                     .afterRefusedToken(failover, refused, attempt.token())
                     .ifPresentOrElse(this::goOn, () -> responded(failover, refused.response()));
+        } else if (result instanceof BrokenStep step) {
+            broken(step.cause());
         }
     }
 
@@ -132,7 +194,7 @@ public final class Call {
             report(attempt, how.failure());
         }
         if (why == null) {
-            goOn(recovery().afterFailure(failed));
+            goOn(recovery().afterFailure(failed, attempt.connection().silence().isGivenUp()));
         } else {
             finishEarly(failed, why);
         }
@@ -149,11 +211,18 @@ public final class Call {
         } else if (next instanceof Next.Pause begun) {
             pause.set(begun);
             endPause(); // The call may have ended since its last attempt.
-            Futures.onSuccess(begun.then(), then -> {
-                if (pause.getAndSet(null) != null) {
-                    goOn(then.get());
-                }
-            });
+            Futures.whenDone(
+                    begun.then(),
+                    (then, failure) -> {
+                        if (pause.compareAndSet(begun, null)) {
+                            if (failure == null) {
+                                goOn(then.get());
+                            } else {
+                                broken(failure);
+                            }
+                        }
+                    },
+                    this::broken);
         } else if (next instanceof Next.End end) {
             finish(end.result(), end.failed(), end.change());
         }
@@ -163,11 +232,26 @@ public final class Call {
     private void finish(CallResult result, FailoverCall failover, UnaryOperator<EndpointRing> change) {
         Optional<RingChange> made = options.rings().report(startedFrom, change);
         if (result instanceof Response && !failover.failures().isEmpty()) {
-            engine.events().failedOver(request, failover.endpoint(), sinceStart(), failover.failures());
+            engine.events()
+                    .failedOver(request, Targets.endpointOf(failover.endpoint()), sinceStart(), failover.failures());
         }
         if (made.isPresent()) {
             engine.events().ringChanged(made.get(), request, sinceStart(), failover.failures());
         }
+        end(result);
+    }
+
+    /** Ends the call, because code of the client has thrown. */
+    private void broken(Throwable thrown) {
+        if (hasEnded) {
+            Futures.log(thrown);
+        } else {
+            end(new BrokenStep(thrown, mayBeApplied ? Outcome.UNKNOWN : Outcome.NOT_APPLIED));
+        }
+    }
+
+    private void end(CallResult result) {
+        hasEnded = true;
         deadlineTask.cancel();
         permit.release();
         whenEnded.accept(result);
@@ -184,21 +268,23 @@ public final class Call {
 
     /** Ends whatever the call waits for. Only the first reason counts, and a complete response still wins. */
     private void endEarly(Reason reason, String description) {
-        if (earlyEnd.compareAndSet(null, new EarlyEnd(reason, description, false))) {
+        if (earlyEnd.compareAndSet(null, new EarlyEnd(reason, description, ""))) {
             Attempt current = running;
             if (current == null) {
-                stopWaitingForPermit();
+                stopWaiting();
             } else {
                 current.abort(Attempt.Abort.CALL_ENDED);
-                endPause();
             }
+            endPause();
         }
     }
 
     /** The call then begins without a permit, and ends before it sends anything. */
-    private void stopWaitingForPermit() {
-        if (permit.stopWaiting()) {
-            earlyEnd.updateAndGet(why -> why == null ? null : new EarlyEnd(why.reason(), why.description(), true));
+    private void stopWaiting() {
+        Gate gate = closedGate.getAndSet(null);
+        if (gate != null || permit.stopWaiting()) {
+            String what = gate != null ? gate.reason() : "behind other calls of this client (see maxConcurrentCalls)";
+            earlyEnd.updateAndGet(why -> why == null ? null : new EarlyEnd(why.reason(), why.description(), what));
             beginAfterWait();
         }
     }
@@ -212,7 +298,7 @@ public final class Call {
     }
 
     private void finishEarly(FailoverCall failed, EarlyEnd why) {
-        CallFailure failure = new CallFailure(failed, why.reason(), why.description(), why.wasWaiting());
+        CallFailure failure = new CallFailure(failed, why.reason(), why.description(), why.waitedFor());
         finish(failure, failed, why.wasWaiting() ? UnaryOperator.identity() : failed.changeAfter(why.reason()));
     }
 

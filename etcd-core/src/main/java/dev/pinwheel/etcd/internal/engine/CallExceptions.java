@@ -8,8 +8,10 @@ import dev.pinwheel.etcd.EtcdException;
 import dev.pinwheel.etcd.InvalidResponseException;
 import dev.pinwheel.etcd.Outcome;
 import dev.pinwheel.etcd.internal.failover.FailoverCall;
+import dev.pinwheel.etcd.spi.ServerText;
 import dev.pinwheel.etcd.spi.TransportException.Kind;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** Makes the exceptions for calls without a valid response (E1 to E3, E5). */
 public final class CallExceptions {
@@ -18,6 +20,14 @@ public final class CallExceptions {
     static EtcdException of(Request request, CallResult result) {
         if (result instanceof RefusedLogin refused) {
             return refusal(refused);
+        }
+        if (result instanceof BrokenStep step) {
+            Outcome outcome = request.kind().isWrite() ? step.outcome() : Outcome.NOT_APPLIED;
+            return new CallCancelledException(
+                    request + " failed in this client" + describe(request, outcome) + ". It threw "
+                            + ServerText.printable(step.cause().toString()),
+                    outcome,
+                    step.cause());
         }
         return result instanceof InvalidResponse invalid
                 ? invalid(request, invalid)
@@ -71,9 +81,12 @@ public final class CallExceptions {
     }
 
     private static EtcdException unanswered(Request request, CallFailure failure) {
-        List<EndpointFailure> failures = failure.call().failures();
+        List<EndpointFailure> failures = Stream.concat(
+                        failure.call().doubt().stream(), failure.call().failures().stream())
+                .toList();
         Outcome outcome = failure.call().outcome();
-        String tried = " (" + failures.size() + " of " + failure.call().ring().endpointCount() + " tried"
+        String tried = " (" + failure.call().failures().size() + " of "
+                + failure.call().ring().endpointCount() + " tried"
                 + describe(request, outcome) + ")"
                 + (isCutOff(failures) ? request.advice() : "");
         return switch (failure.reason()) {
@@ -114,8 +127,8 @@ public final class CallExceptions {
 
     private static String endedEarly(Request request, CallFailure failure) {
         String ended = request + " " + failure.ending();
-        if (failure.wasWaiting()) {
-            return ended + ", waiting behind other calls of this client (see maxConcurrentCalls) and not sent";
+        if (!failure.waitedFor().isEmpty()) {
+            return ended + ", waiting " + failure.waitedFor() + " and not sent";
         }
         FailoverCall call = failure.call();
         return ended + ", waiting for " + call.lastFailure().endpoint() + " (number "

@@ -9,14 +9,14 @@ import dev.pinwheel.etcd.internal.failover.FailoverCall.Reason;
  * @param call the failures of its attempts
  * @param reason why there were no more attempts
  * @param ending what ended the call early, for messages; empty if nothing did
- * @param wasWaiting whether it ended while it waited for its permit (see {@link CallLimit})
+ * @param waitedFor what kept it from beginning, to follow "waiting"; empty if it had begun
  */
-public record CallFailure(FailoverCall call, Reason reason, String ending, boolean wasWaiting) implements CallResult {
+public record CallFailure(FailoverCall call, Reason reason, String ending, String waitedFor) implements CallResult {
 
     /** Returns this failure for a thread that was interrupted. The interrupt becomes its only reason (F12). */
     CallFailure interrupted() {
         return reason == Reason.CANCELLED
                 ? this
-                : new CallFailure(call, Reason.CANCELLED, "was cancelled, because " + Caller.INTERRUPTED, wasWaiting);
+                : new CallFailure(call, Reason.CANCELLED, "was cancelled, because " + Caller.INTERRUPTED, waitedFor);
     }
 }

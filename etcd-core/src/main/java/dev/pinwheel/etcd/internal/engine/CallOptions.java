@@ -3,6 +3,7 @@ package dev.pinwheel.etcd.internal.engine;
 import dev.pinwheel.etcd.EndpointFailure;
 import dev.pinwheel.etcd.internal.failover.EndpointRing;
 import dev.pinwheel.etcd.internal.failover.Rings;
+import dev.pinwheel.etcd.internal.failover.Targets;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
@@ -40,7 +41,9 @@ public record CallOptions(
         /** Without a permit, because the calls that wait for the login may hold all of them. */
         LOGIN,
         /** Without a permit, and without reports of its failures. */
-        PROBE
+        PROBE,
+        /** A probe with credentials, which also a member of another cluster gets (C10). */
+        IDENTITY
     }
 
     /** Returns the options of the application's calls, without a deadline. */
@@ -74,6 +77,11 @@ public record CallOptions(
         return new CallOptions(engine, purpose, rings, Duration.ZERO, deadline, callbacks, caller, observed);
     }
 
+    CallOptions withUsualResponseTimeout() {
+        Duration usual = engine.settings().responseTimeout();
+        return new CallOptions(engine, purpose, rings, usual, deadline, callbacks, caller, observed);
+    }
+
     /** Returns a copy with other threads for the futures and the exchanges. */
     public CallOptions on(Executor forFutures, Optional<Caller> forExchanges) {
         return new CallOptions(engine, purpose, rings, responseTimeout, deadline, forFutures, forExchanges, observed);
@@ -104,7 +112,7 @@ public record CallOptions(
     }
 
     Authorization authorization() {
-        boolean isTrusted = purpose == Purpose.CLUSTER || purpose == Purpose.MEMBERS;
+        boolean isTrusted = purpose == Purpose.CLUSTER || purpose == Purpose.MEMBERS || purpose == Purpose.IDENTITY;
         return isTrusted ? engine.shared().authorization() : Authorization.NONE;
     }
 
@@ -114,16 +122,25 @@ public record CallOptions(
 
     /** Whether the engine makes the call for itself. */
     boolean isInternal() {
-        return purpose == Purpose.LOGIN || purpose == Purpose.PROBE;
+        return purpose == Purpose.LOGIN || isProbe();
+    }
+
+    private boolean isProbe() {
+        return purpose == Purpose.PROBE || purpose == Purpose.IDENTITY;
+    }
+
+    /** Whether only a member of the client's cluster may answer (C10). */
+    boolean needsOwnCluster() {
+        return purpose == Purpose.CLUSTER || purpose == Purpose.PROBE;
     }
 
     /** Tells the log, the listeners and the {@link Availability} why an attempt has failed (F17). */
-    void reportFailure(Request request, URI endpoint, Duration took, String reason) {
-        if (purpose != Purpose.PROBE) {
-            engine.events().attemptFailed(request, endpoint, took, reason);
+    void reportFailure(Request request, URI target, Duration took, String reason) {
+        if (!isProbe()) {
+            engine.events().attemptFailed(request, Targets.endpointOf(target), took, reason);
         }
         if (purpose == Purpose.CLUSTER || purpose == Purpose.LOGIN) {
-            engine.shared().availability().failed(engine, endpoint, reason);
+            engine.shared().availability().failed(engine, target, reason);
         }
     }
 
@@ -136,9 +153,9 @@ public record CallOptions(
     }
 
     /** Tells the observers that an endpoint has answered. */
-    public void observeResponse(URI endpoint) {
+    public void observeResponse(URI target) {
         if (!observed.isEmpty()) {
-            observed.forEach(call -> call.answered(endpoint));
+            observed.forEach(call -> call.answered(Targets.endpointOf(target)));
         }
     }
 

@@ -6,7 +6,9 @@ import dev.pinwheel.etcd.EndpointEvent;
 import dev.pinwheel.etcd.EndpointFailure;
 import dev.pinwheel.etcd.GapReason;
 import dev.pinwheel.etcd.MemberAddress;
+import dev.pinwheel.etcd.internal.engine.Suspicions.Suspicion;
 import dev.pinwheel.etcd.internal.failover.RingChange;
+import dev.pinwheel.etcd.internal.failover.Targets;
 import dev.pinwheel.etcd.spi.ServerText;
 import dev.pinwheel.etcd.spi.TransportException;
 import java.lang.System.Logger.Level;
@@ -14,11 +16,11 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /** Reports the events of a client to the log and to the user's listeners. Thread-safe. */
@@ -30,7 +32,7 @@ public final class ClientEvents {
     private static final int MOST_EVENTS = 100_000;
 
     private final List<ListenerCalls> listeners;
-    private final Map<URI, Suspicion> suspects = new ConcurrentHashMap<>();
+    private final Suspicions suspicions;
     private final Set<URI> unreachable = ConcurrentHashMap.newKeySet();
     private final Set<URI> suspectedInOutage = ConcurrentHashMap.newKeySet();
     private volatile boolean isOutage;
@@ -38,6 +40,12 @@ public final class ClientEvents {
 
     /** Calls the listeners on the executor. */
     public ClientEvents(List<ClientListener> listeners, Executor executor) {
+        this(listeners, executor, List::of);
+    }
+
+    /** Calls the listeners on the executor, and tells them only of endpoints, not of single ones of their targets. */
+    ClientEvents(List<ClientListener> listeners, Executor executor, Supplier<List<URI>> targets) {
+        this.suspicions = new Suspicions(targets);
         this.listeners = listeners.stream()
                 .map(listener -> new ListenerCalls(listener, executor))
                 .toList();
@@ -138,12 +146,12 @@ public final class ClientEvents {
         if (change.movesStart() && !failures.isEmpty()) {
             LOG.log(
                     Level.DEBUG,
-                    () -> "calls start at " + change.after().first() + " now, because " + request + " failed at "
-                            + describe(failures));
+                    () -> "calls start at " + Targets.describe(change.after().first()) + " now, because " + request
+                            + " failed at " + describe(failures));
         }
         for (URI endpoint : change.suspected()) {
             String reason = failures.stream()
-                    .filter(failure -> failure.endpoint().equals(endpoint))
+                    .filter(failure -> failure.endpoint().equals(Targets.endpointOf(endpoint)))
                     .map(EndpointFailure::description)
                     .collect(Collectors.joining("; "));
             suspected(endpoint, request.toString(), took, reason);
@@ -151,31 +159,60 @@ public final class ClientEvents {
         change.recovered().forEach(endpoint -> recovered(endpoint, request.toString()));
     }
 
-    /** Reports that an endpoint is suspect, unless that is known. */
-    public void suspected(URI endpoint, String call, Duration waited, String reason) {
+    /** Reports that a target is suspect, unless that is known. */
+    public void suspected(URI target, String call, Duration waited, String reason) {
         // Without a quorum, a member can answer reads and ignore writes, and so become suspect again and again.
-        Level level = isOutage && !suspectedInOutage.add(endpoint) ? Level.DEBUG : Level.INFO;
-        if (suspects.putIfAbsent(endpoint, new Suspicion(System.nanoTime(), level)) == null) {
-            LOG.log(level, () -> endpoint + " is suspect and is tried last from now on: " + reason);
+        Level level = isOutage && !suspectedInOutage.add(target) ? Level.DEBUG : Level.INFO;
+        Suspicion suspicion = new Suspicion(System.nanoTime(), level);
+        URI endpoint = Targets.endpointOf(target);
+        if (suspicions.addTarget(target, suspicion)) {
+            LOG.log(level, () -> Targets.describe(target) + " is suspect and is tried last from now on: " + reason);
+        }
+        if (suspicions.addEndpoint(endpoint, suspicion)) {
             Event event = new Event(endpoint, call, waited, reason);
             tell(to -> to.endpointSuspected(event));
         }
     }
 
-    /** Reports that an endpoint is no longer suspect, unless that is known. */
-    public void recovered(URI endpoint, String call) {
-        Suspicion ended = suspects.remove(endpoint);
-        if (ended != null) {
-            Duration suspect = Duration.ofNanos(System.nanoTime() - ended.since());
-            LOG.log(ended.level(), () -> endpoint + " has recovered after " + inWords(suspect));
-            Event event = new Event(endpoint, call, suspect, "it answered " + call);
+    /** Reports that a target is no longer suspect, unless that is known. */
+    public void recovered(URI target, String call) {
+        suspicions
+                .removeTarget(target)
+                .ifPresent(ended -> LOG.log(
+                        ended.level(),
+                        () -> Targets.describe(target) + " has recovered after " + inWords(ended.length())));
+        endpointRecovered(Targets.endpointOf(target), call, "it answered " + call);
+    }
+
+    private void endpointRecovered(URI endpoint, String call, String reason) {
+        suspicions.removeEndpoint(endpoint).ifPresent(ended -> {
+            Event event = new Event(endpoint, call, ended.length(), reason);
             tell(to -> to.endpointRecovered(event));
-        }
+        });
+    }
+
+    void targetsChanged() {
+        suspicions.targetsChanged().forEach(one -> endpointRecovered(one, "a lookup", "it has a new address"));
+    }
+
+    /** Reports that a target belongs to another cluster. */
+    void foreignMember(URI target, String reason) {
+        warn(
+                Targets.describe(target) + " gets no calls, because it " + reason
+                        + ". If it has lost its data, add it to the cluster again as a new member",
+                to -> {});
+    }
+
+    /** Reports that the client uses another cluster. */
+    void clusterReplaced(long before, long now, String reason) {
+        warn(
+                "this client uses the cluster " + Long.toHexString(now) + " instead of " + Long.toHexString(before)
+                        + " from now on, because " + reason + ". Its leases and locks are lost",
+                to -> {});
     }
 
     /** Reports that the client has other endpoints. */
     public void endpointsChanged(List<URI> endpoints) {
-        suspects.keySet().retainAll(endpoints);
         unreachable.retainAll(endpoints);
         LOG.log(Level.INFO, () -> "the endpoints are " + endpoints + " now");
         tell(to -> to.endpointsChanged(endpoints));
@@ -233,8 +270,6 @@ public final class ClientEvents {
     private static String inWords(Duration time) {
         return time.toMillis() + " ms";
     }
-
-    private record Suspicion(long since, Level level) {}
 
     private record Event(URI endpoint, String call, Duration duration, String reason) implements EndpointEvent {}
 }

@@ -3,7 +3,6 @@ package dev.pinwheel.etcd.internal.engine;
 import dev.pinwheel.etcd.internal.failover.CallKind;
 import dev.pinwheel.etcd.internal.failover.EndpointRing;
 import java.net.URI;
-import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -11,7 +10,7 @@ import java.util.concurrent.ConcurrentHashMap;
  * Finds endpoints that have stopped or are cut off from the cluster, while calls wait for them, streams are open there,
  * or plain reads go there (F13). Thread-safe.
  *
- * <p>An idle client sends no probes, and neither does one with a single endpoint.
+ * <p>An idle client sends no such probes. Neither does one with a single target, which has only {@link SilenceCheck}.
  */
 final class EndpointMonitor {
     private final Engine engine;
@@ -25,16 +24,19 @@ final class EndpointMonitor {
 
         /** Ends the use. May be called more than once. */
         void end();
+
+        /** Returns a use that ends both. */
+        default Use and(Use other) {
+            return () -> {
+                end();
+                other.end();
+            };
+        }
     }
 
     /** Creates a monitor that has not sent any probe. */
     EndpointMonitor(Engine engine) {
         this.engine = engine;
-    }
-
-    /** Returns how long a call waits for a response before it calls {@link #callWaits}; zero for never. */
-    Duration livenessProbeAfter() {
-        return engine.settings().probes().livenessAfter();
     }
 
     /**
@@ -56,11 +58,16 @@ final class EndpointMonitor {
      * @param whenSuspect runs when the endpoint has become suspect and another is known to be healthy
      */
     Use streamOpened(URI endpoint, Runnable whenSuspect) {
-        if (isPointless()) {
+        if (engine.settings().probes().isOff()) {
             return Use.ENDED;
         }
         probeSuspects();
-        return monitored(endpoint).streamOpened(whenSuspect);
+        return monitored(endpoint).streamOpened(whenSuspect); // Also the only endpoint: a sync may add others.
+    }
+
+    /** The ring has other targets, so open streams may have somewhere to go now. */
+    void targetsChanged() {
+        monitored.values().forEach(MonitoredEndpoint::probeIfUsed);
     }
 
     /** A part of a response has arrived from the endpoint. */

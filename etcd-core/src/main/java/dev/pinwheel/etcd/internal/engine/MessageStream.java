@@ -3,6 +3,7 @@ package dev.pinwheel.etcd.internal.engine;
 import static java.util.Objects.requireNonNull;
 
 import dev.pinwheel.etcd.EndpointFailure;
+import dev.pinwheel.etcd.internal.engine.SilenceCheck.Waiting;
 import dev.pinwheel.etcd.internal.failover.EndpointRing;
 import dev.pinwheel.etcd.internal.failover.FailoverCall;
 import dev.pinwheel.etcd.internal.failover.RingChange;
@@ -48,7 +49,7 @@ public final class MessageStream {
     }
 
     private final CallOptions options;
-    private final URI endpoint;
+    private final URI target;
     private final Request request;
     private final Listener listener;
     private final Attempt attempt;
@@ -56,11 +57,11 @@ public final class MessageStream {
     private volatile boolean isClosed;
 
     /** A stream that is not open yet. If the request has no body, {@link #send} sends it part by part. */
-    public MessageStream(CallOptions options, URI endpoint, Request request, Listener listener) {
+    public MessageStream(CallOptions options, URI target, Request request, Listener listener) {
         options.engine().requireOpen();
-        options.engine().protocol().requireReadable(endpoint, request);
+        options.engine().protocol().requireReadable(target, request);
         this.options = options;
-        this.endpoint = endpoint;
+        this.target = target;
         this.request = request;
         this.listener = listener;
         this.attempt = new StreamAttempt();
@@ -68,12 +69,25 @@ public final class MessageStream {
 
     /** Sends the request. */
     public void open() {
+        options.engine().shared().preparation().begin(); // Without waiting: the stream moves if its target fails.
         attempt.start();
     }
 
     /** Returns the configured endpoint that was asked. */
     public URI endpoint() {
-        return endpoint;
+        return attempt.connection().endpoint();
+    }
+
+    /** Returns the target that was asked. */
+    public URI target() {
+        return target;
+    }
+
+    /** Ends the stream if one of its messages comes from another cluster (C10). Returns whether it may be used. */
+    public boolean accepts(Origin origin) {
+        Optional<FailedAttempt> foreign = attempt.checkCluster(origin);
+        foreign.ifPresentOrElse(attempt::endWith, attempt.connection()::served);
+        return foreign.isEmpty();
     }
 
     /** Returns the request that has opened the stream. */
@@ -94,18 +108,18 @@ public final class MessageStream {
 
     /** Sends a part of the request. Does nothing after the end. */
     public void send(byte[] part) {
-        attempt.exchange().send(part, false);
+        attempt.withExchange(exchange -> exchange.send(part, false));
     }
 
     /** Ends the request, because the listener has all that it needs. How the response ends does not matter then. */
     public void finish() {
         isClosed = true;
-        attempt.exchange().send(new byte[0], true);
+        attempt.withExchange(exchange -> exchange.send(new byte[0], true));
     }
 
     /** Fetches more parts of the response, of up to 64 KiB each. {@link Long#MAX_VALUE} means all. */
     public void fetch(long count) {
-        attempt.exchange().request(count);
+        attempt.withExchange(exchange -> exchange.request(count));
     }
 
     /** Returns whether {@link #renewToken} can get another token. */
@@ -128,9 +142,9 @@ public final class MessageStream {
     /** Returns the exception for a stream that has ended without a valid response. */
     public RuntimeException exception(AttemptResult end) {
         if (end instanceof FailedAttempt failed) {
-            FailoverCall only = FailoverCall.on(EndpointRing.of(endpoint), request.kind())
+            FailoverCall only = FailoverCall.on(EndpointRing.of(target), request.kind())
                     .failed(failed.failure(), failed.isSilent());
-            return CallExceptions.of(request, new CallFailure(only, FailoverCall.Reason.EXHAUSTED, "", false));
+            return CallExceptions.of(request, new CallFailure(only, FailoverCall.Reason.EXHAUSTED, "", ""));
         }
         return CallExceptions.of(request, (CallResult) end);
     }
@@ -146,7 +160,7 @@ public final class MessageStream {
         private boolean isAccepted;
 
         StreamAttempt() {
-            super(options, endpoint, request, 1);
+            super(options, target, request, 1);
         }
 
         @Override
@@ -163,14 +177,18 @@ public final class MessageStream {
                 return;
             }
             timeout().stop(); // The body may pause for hours.
-            options.reportResponse(request, endpoint);
-            monitored = options.engine().monitor().streamOpened(endpoint, () -> abort(Abort.SUSPECT));
+            options.reportResponse(request, target);
+            // Over HTTP/1.1 a probe takes another connection, and so says nothing about this one.
+            EndpointMonitor.Use ofConnection = head.protocol().startsWith("HTTP/2")
+                    ? connection().silence().waits(Waiting.OPEN_STREAM, () -> abort(Abort.DEAD_CONNECTION))
+                    : EndpointMonitor.Use.ENDED;
+            monitored = ofConnection.and(options.engine().monitor().streamOpened(target, () -> abort(Abort.SUSPECT)));
             if (hasEnded()) {
                 monitored.end();
             }
             EndpointRing ring = options.rings().current();
             if (ring.suspects().containsAll(ring.endpoints())) { // This one has just proved that it works.
-                options.rings().pin(endpoint).ifPresent(change -> reportChange(change, List.of()));
+                options.rings().pin(target).ifPresent(change -> reportChange(change, List.of()));
             }
             listener.opened(MessageStream.this, head, isFollowUp());
         }
@@ -204,7 +222,7 @@ public final class MessageStream {
                 report(failed.failure().description());
                 if (failed.isSilent()) {
                     options.rings()
-                            .suspect(endpoint)
+                            .suspect(target)
                             .ifPresent(change -> reportChange(change, List.of(failed.failure())));
                 }
             }

@@ -95,6 +95,10 @@ final class MonitoredEndpoint {
         step(now -> now.used(uses(Use.PLAIN_READ), System.nanoTime()));
     }
 
+    void probeIfUsed() {
+        step(now -> now.used(uses(), System.nanoTime()));
+    }
+
     /** Probes a suspect again, if that is due. */
     void probeAsSuspect() {
         step(now -> now.used(uses(Use.SUSPECT), System.nanoTime()));
@@ -132,7 +136,7 @@ final class MonitoredEndpoint {
 
     private Set<Use> uses(Use... passing) {
         Set<Use> uses = EnumSet.noneOf(Use.class);
-        if (engine.rings().current().endpointCount() == 1) {
+        if (engine.rings().current().all().equals(List.of(endpoint))) {
             return uses; // Without another endpoint, a probe is of no use.
         }
         uses.addAll(Set.of(passing));
@@ -203,14 +207,22 @@ final class MonitoredEndpoint {
     }
 
     private void leaveIfOthersRespond() {
-        Futures.onSuccess(responding, other -> {
-            if (other.isPresent() && !hasResponded) {
-                Comparator<URI> firstToRespond = Comparator.comparing(one -> !one.equals(other.get()));
-                leaveStopped(others().stream().sorted(firstToRespond).toList());
-            } else {
-                settle();
-            }
-        });
+        Futures.whenDone(
+                responding,
+                (other, never) -> {
+                    if (other.isPresent() && !hasResponded) {
+                        Comparator<URI> firstToRespond = Comparator.comparing(one -> !one.equals(other.get()));
+                        leaveStopped(others().stream().sorted(firstToRespond).toList());
+                    } else {
+                        settle();
+                    }
+                },
+                this::settleAfter);
+    }
+
+    private void settleAfter(Throwable thrown) {
+        Futures.log(thrown);
+        settle();
     }
 
     /** Returns the other endpoints, in the order in which calls try them. */

@@ -7,6 +7,7 @@ import dev.pinwheel.etcd.internal.failover.EndpointRing;
 import dev.pinwheel.etcd.internal.failover.FailoverCall.Reason;
 import dev.pinwheel.etcd.internal.failover.Probe;
 import dev.pinwheel.etcd.internal.failover.Rings;
+import dev.pinwheel.etcd.internal.failover.Targets;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
@@ -19,8 +20,8 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * Asks given endpoints whether they work, without credentials. What they answer never changes the ring, and the
- * endpoint monitor ignores these requests. Thread-safe.
+ * Asks given endpoints whether they work, without credentials unless a method says so. What they answer never changes
+ * the ring, and the endpoint monitor ignores these requests. Thread-safe.
  */
 public record Probes(Engine engine) {
     /** How long a sync waits for new endpoints to respond. */
@@ -55,7 +56,26 @@ public record Probes(Engine engine) {
                 .start(result -> then.accept(read(probe, result)));
     }
 
+    /** Asks a target where it belongs, with credentials. The result is empty if it has not answered. */
+    void askOrigin(URI target, Request probe, Duration timeout, Consumer<Optional<Origin>> then) {
+        CallOptions options = CallOptions.of(engine)
+                .to(CallOptions.Purpose.IDENTITY, new Rings(EndpointRing.of(target)))
+                .until(Optional.of(Deadline.in(timeout)))
+                .withoutResponseTimeout();
+        new Call(options, probe).start(result -> {
+            if (result instanceof Response response) {
+                then.accept(Optional.of(engine.protocol().origin(response)));
+            } else {
+                then.accept(result instanceof RefusedLogin ? Optional.of(Origin.UNKNOWN) : Optional.empty());
+            }
+        });
+    }
+
     private Probe.Result read(Probe probe, CallResult result) {
+        if (result instanceof BrokenStep broken) {
+            Futures.log(broken.cause());
+            return Probe.Result.INCONCLUSIVE;
+        }
         if (result instanceof CallFailure failure) {
             if (failure.reason() == Reason.CANCELLED) {
                 return Probe.Result.INCONCLUSIVE;
@@ -150,14 +170,39 @@ public record Probes(Engine engine) {
         return all;
     }
 
-    /** Asks an endpoint for its health, with the client's response timeout. */
-    public CompletableFuture<EndpointHealth> health(URI endpoint, Optional<Deadline> deadline) {
-        CompletableFuture<EndpointHealth> health = new CompletableFuture<>();
-        ask(endpoint, engine.protocol().healthCheck(), deadline, result -> health.complete(healthOf(endpoint, result)));
-        return health;
+    /** Asks a target for its health, with the client's response timeout. A member of another cluster is unhealthy. */
+    public CompletableFuture<EndpointHealth> health(URI target, Optional<Deadline> deadline) {
+        CompletableFuture<CallResult> ended = new CompletableFuture<>();
+        ask(target, engine.protocol().healthCheck(), deadline, ended::complete);
+        return ended.thenCompose(result -> {
+            EndpointHealth health = healthOf(Targets.endpointOf(target), result);
+            boolean isAnonymous = result instanceof Response response
+                    && engine.protocol().origin(response).cluster() == 0;
+            return isAnonymous ? unlessForeign(target, health, deadline) : CompletableFuture.completedFuture(health);
+        });
+    }
+
+    /** A member that wants a login has refused the health check without naming its cluster. */
+    private CompletableFuture<EndpointHealth> unlessForeign(
+            URI target, EndpointHealth health, Optional<Deadline> deadline) {
+        Optional<Request> probe = engine.identityProbe();
+        if (probe.isEmpty() || !engine.foreign().isChecked(target)) {
+            return CompletableFuture.completedFuture(health);
+        }
+        CompletableFuture<Optional<Origin>> asked = new CompletableFuture<>();
+        Duration timeout = deadline.map(Deadline::left)
+                .filter(left -> left.compareTo(timeout(Probe.QUORUM)) < 0)
+                .orElse(timeout(Probe.QUORUM));
+        askOrigin(target, probe.get(), timeout, asked::complete);
+        return asked.thenApply(origin -> origin.flatMap(one -> engine.foreign().check(target, one))
+                .map(why -> new EndpointHealth(health.endpoint(), Status.UNHEALTHY, why))
+                .orElse(health));
     }
 
     private EndpointHealth healthOf(URI endpoint, CallResult result) {
+        if (result instanceof BrokenStep) {
+            throw CallExceptions.of(engine.protocol().healthCheck(), result);
+        }
         if (result instanceof Response response) {
             return engine.protocol().health(response);
         }

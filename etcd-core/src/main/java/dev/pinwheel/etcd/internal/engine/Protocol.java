@@ -54,6 +54,26 @@ public interface Protocol {
     /** Returns the id of the cluster that responded, or an empty string if the response does not say. */
     String clusterId(Response response);
 
+    /** Returns the cluster and the term that a response names. Called for every response, so it must be cheap. */
+    default Origin origin(Response response) {
+        return Origin.UNKNOWN;
+    }
+
+    /** Returns a request that each running member answers at once, without a quorum or its disk. */
+    default Request localProbe() {
+        return probe(Probe.LIVENESS);
+    }
+
+    /** Returns a request like {@link #localProbe} whose response has an {@link #origin}; empty if there is none. */
+    default Optional<Request> identityProbe() {
+        return Optional.empty();
+    }
+
+    /** Returns a request like {@link #identityProbe} that a member refuses if it knows no leader. */
+    default Optional<Request> termProbe() {
+        return Optional.empty();
+    }
+
     /** Returns the request of a probe. */
     Request probe(Probe probe);
 

@@ -6,6 +6,7 @@ import dev.pinwheel.etcd.internal.failover.BackOff;
 import dev.pinwheel.etcd.internal.failover.EndpointRing;
 import dev.pinwheel.etcd.internal.failover.FailoverCall;
 import dev.pinwheel.etcd.internal.failover.FailoverCall.Reason;
+import dev.pinwheel.etcd.internal.failover.Targets;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -22,11 +23,12 @@ final class Recovery {
     /** How long to try again while every endpoint says that it has not processed the request (F3). */
     private static final Duration LONGEST_ELECTION = Duration.ofSeconds(2);
 
-    /** How long to try again while users or roles change, if the call has no deadline (K4). */
+    /** How long to try again while rights or connections change, if the call has no deadline (K4, F3). */
     private static final Duration LONGEST_CHANGES = Duration.ofSeconds(30);
 
     private static final Duration ELECTION_PAUSE = Duration.ofMillis(100);
     private static final int MOST_LOGINS = 2;
+    private static final int MOST_REPLACEMENTS = 3;
     private static final int LONGEST_PAUSE = 4; // As after so many failures: up to 0.2 s.
 
     /** What the call does next. */
@@ -46,7 +48,10 @@ final class Recovery {
     private final long startedAt;
     private int logins;
     private int changes; // Of users or roles, which have stopped an attempt.
-    private boolean hasBegunAgain;
+    private int goAways;
+    private int replacements; // Rounds that began because a dead connection was replaced.
+    private boolean isAnyReplaced; // In this round.
+    private boolean wasRefusedBefore;
 
     Recovery(CallOptions options, Request request, long startedAt) {
         this.options = options;
@@ -54,30 +59,44 @@ final class Recovery {
         this.startedAt = startedAt;
     }
 
-    Next afterFailure(FailoverCall failed) {
+    /**
+     * Tries the next endpoint, or begins another round if that can help (F3).
+     *
+     * @param hasNewConnection whether the attempt's connection was dead, and a new one to its endpoint works
+     */
+    Next afterFailure(FailoverCall failed, boolean hasNewConnection) {
+        isAnyReplaced |= hasNewConnection;
         Optional<Reason> reason = failed.giveUp();
         if (reason.isEmpty()) {
             return new Next.Retry(failed);
         }
-        boolean isExhausted = reason.get() == Reason.EXHAUSTED;
-        if (isExhausted && failed.isConnectionReplaced() && !hasBegunAgain) {
-            hasBegunAgain = true;
-            return beginAgain();
+        if (reason.get() != Reason.EXHAUSTED) {
+            return giveUp(failed, reason.get());
+        }
+        if (isAnyReplaced && ++replacements <= MOST_REPLACEMENTS) {
+            isAnyReplaced = false;
+            return beginAgain(failed);
+        }
+        if (failed.followsGoAway() && hasTime()) {
+            return pause(failed, backOff(++goAways), () -> beginAgain(failed));
+        }
+        if (failed.wasRefused() && !wasRefusedBefore) {
+            wasRefusedBefore = true;
+            return beginAgain(failed);
         }
         boolean isElection = options.monitor().isPresent() && isWithin(LONGEST_ELECTION) && failed.isUnprocessed();
-        return isExhausted && isElection
-                ? pause(failed, ELECTION_PAUSE, this::beginAgain)
-                : giveUp(failed, reason.get());
+        return isElection ? pause(failed, ELECTION_PAUSE, () -> beginAgain(failed)) : giveUp(failed, Reason.EXHAUSTED);
     }
 
     /** Reads try the next endpoint. Only if no endpoint responds as etcd, an invalid response is the result (F8). */
     Next afterInvalidResponse(FailoverCall failover, InvalidResponse invalid) {
-        EndpointFailure failure = new EndpointFailure.Invalid(failover.endpoint(), "answered with " + invalid.fault());
+        EndpointFailure failure = new EndpointFailure.Invalid(invalid.endpoint(), "answered with " + invalid.fault());
         FailoverCall failed = failover.failed(failure, false);
         if (request.kind().isRepeatable() && failed.untried() > 0) {
             return new Next.Retry(failed);
         }
-        return failed.failures().stream().allMatch(EndpointFailure.Invalid.class::isInstance)
+        return failed.doubt().isEmpty()
+                        && failed.failures().stream().allMatch(EndpointFailure.Invalid.class::isInstance)
                 ? new Next.End(invalid, failed, failover.changeAfterInvalidResponse())
                 : giveUp(failed, failed.giveUp().orElse(Reason.EXHAUSTED));
     }
@@ -85,10 +104,10 @@ final class Recovery {
     /** Logs in and tries the same endpoint again. Empty if the refusal is the result of the call. */
     Optional<Next> afterRefusedToken(FailoverCall failover, RefusedToken refused, String token) {
         boolean canLogIn = options.authorization().isRenewable(); // Not if the user has only a certificate.
-        if (refused.isOutdated() && (options.deadline().isPresent() || isWithin(LONGEST_CHANGES))) {
+        if (refused.isOutdated() && hasTime()) {
             return Optional.of(pause(
                     failedFor(failover, "users or roles were changing"),
-                    BackOff.before(Math.min(++changes, LONGEST_PAUSE), ThreadLocalRandom.current()),
+                    backOff(++changes),
                     () -> canLogIn ? logIn(failover, token) : new Next.Retry(failover)));
         }
         return canLogIn && ++logins <= MOST_LOGINS ? Optional.of(logIn(failover, token)) : Optional.empty();
@@ -111,8 +130,16 @@ final class Recovery {
         return giveUp(failedFor(failover, "the server wanted a login, which failed: " + why), Reason.EXHAUSTED);
     }
 
-    private Next beginAgain() {
-        return new Next.Retry(FailoverCall.on(options.rings().current(), request.kind()));
+    private Next beginAgain(FailoverCall failed) {
+        return new Next.Retry(failed.again(options.rings().current()));
+    }
+
+    private boolean hasTime() {
+        return options.deadline().isPresent() || isWithin(LONGEST_CHANGES);
+    }
+
+    private static Duration backOff(int failures) {
+        return BackOff.before(Math.min(failures, LONGEST_PAUSE), ThreadLocalRandom.current());
     }
 
     private Next pause(FailoverCall failed, Duration time, Supplier<Next> next) {
@@ -122,11 +149,12 @@ final class Recovery {
     }
 
     private static Next giveUp(FailoverCall failed, Reason reason) {
-        return new Next.End(new CallFailure(failed, reason, "", false), failed, failed.changeAfter(reason));
+        return new Next.End(new CallFailure(failed, reason, "", ""), failed, failed.changeAfter(reason));
     }
 
     private static FailoverCall failedFor(FailoverCall failover, String description) {
-        return failover.failed(new EndpointFailure.NotProcessed(failover.endpoint(), description), false);
+        return failover.failed(
+                new EndpointFailure.NotProcessed(Targets.endpointOf(failover.endpoint()), description), false);
     }
 
     private boolean isWithin(Duration limit) {

@@ -16,22 +16,29 @@ import javax.net.ssl.SSLContext;
  *
  * @param responseTimeout limits the wait for the head of a response, and each pause of its body; zero for no limit
  *     (F11)
+ * @param waitsForSlowWrites whether a write waits beyond that timeout while its member is healthy (F20)
  * @param bodyLimit the longest body in bytes (TC5)
  * @param mostCalls how many calls may be in flight; streams, logins and probes do not count
  * @param credentials the user and password, if any (F10)
  * @param isMonotonic whether a read must not return an older state than an earlier one (F16)
  * @param tls the context of https connections, unless it is that of the platform (E11)
+ * @param serverName the name that the servers' certificates must have, unless it is the host of the endpoint
  * @param callerRuns whether the transport can run an exchange on a thread that waits for it (T2.8)
+ * @param hasRoutes whether the transport can connect to a given address, and make a new connection (F18, F19)
  * @param callbacks completes the futures of the application, and calls its listeners (E13)
  */
 public record Settings(
         Duration responseTimeout,
+        boolean waitsForSlowWrites,
         int bodyLimit,
         int mostCalls,
         Optional<Credentials> credentials,
         boolean isMonotonic,
         Optional<SSLContext> tls,
+        Optional<String> serverName,
         boolean callerRuns,
+        boolean hasRoutes,
+        NameService names,
         ProbeSettings probes,
         RandomGenerator random,
         Executor callbacks,

@@ -1,8 +1,10 @@
 package dev.pinwheel.etcd.internal.engine;
 
 import dev.pinwheel.etcd.ClientStats;
-import dev.pinwheel.etcd.internal.failover.EndpointRing;
+import dev.pinwheel.etcd.internal.failover.Targets;
+import java.net.URI;
 import java.time.Duration;
+import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Optional;
 import java.util.stream.LongStream;
@@ -25,7 +27,7 @@ public record Stats(
     /** Adds the engine's numbers to those of an API. {@code lags} has the nanoseconds of each open watch. */
     public static Stats of(Engine engine, LongStream lags, int leases, int locksHeld, int locksWaiting) {
         Engine.Shared shared = engine.shared();
-        EndpointRing ring = engine.rings().current();
+        List<URI> endpoints = Targets.endpointsOf(engine.rings().current().endpoints());
         Optional<Duration> outage = shared.availability().outage();
         // A member without a quorum can keep a watch open, and knows nothing of newer changes.
         long atLeast = outage.orElse(Duration.ZERO).toNanos();
@@ -33,9 +35,9 @@ public record Stats(
         return new Stats(
                 shared.isClosed().get(),
                 outage.isEmpty(),
-                ring.endpoints().size(),
-                (int) ring.endpoints().stream()
-                        .filter(ring.suspects()::contains)
+                endpoints.size(),
+                (int) endpoints.stream()
+                        .filter(engine.rings()::isSuspectAnywhere)
                         .count(),
                 engine.settings().mostCalls() - shared.limit().free(),
                 shared.limit().waiting(),

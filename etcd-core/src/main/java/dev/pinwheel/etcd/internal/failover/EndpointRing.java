@@ -3,10 +3,14 @@ package dev.pinwheel.etcd.internal.failover;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The endpoints of a client in the order in which calls try them, the one from which calls start (the pin), and the
@@ -14,6 +18,8 @@ import java.util.random.RandomGenerator;
  *
  * <p>Immutable. {@link Rings} holds the current ring, and replaces it when a call has learned something about the
  * endpoints. What a call has learned about an older ring does not count (F7).
+ *
+ * <p>An endpoint whose name has several addresses stands in the ring once for each: see {@link Targets}.
  *
  * @param endpoints distinct, never empty
  * @param pin index of the endpoint that the next call tries first
@@ -38,14 +44,15 @@ public record EndpointRing(List<URI> endpoints, int pin, Set<URI> suspects, List
 
     /** The endpoints in random order (F2). */
     public static EndpointRing shuffled(Collection<URI> endpoints, RandomGenerator random) {
-        List<URI> order = new ArrayList<>(endpoints);
+        return new EndpointRing(inRandomOrder(endpoints, random), 0, Set.of());
+    }
+
+    static <T> List<T> inRandomOrder(Collection<T> items, RandomGenerator random) {
+        List<T> order = new ArrayList<>(items);
         for (int i = order.size() - 1; i > 0; i--) {
-            int j = random.nextInt(i + 1);
-            URI swapped = order.get(i);
-            order.set(i, order.get(j));
-            order.set(j, swapped);
+            Collections.swap(order, i, random.nextInt(i + 1));
         }
-        return new EndpointRing(order, 0, Set.of());
+        return order;
     }
 
     /** A ring with one endpoint. */
@@ -58,6 +65,39 @@ public record EndpointRing(List<URI> endpoints, int pin, Set<URI> suspects, List
         List<URI> outside =
                 others.stream().filter(other -> !endpoints.contains(other)).toList();
         return new EndpointRing(endpoints, pin, suspects, outside);
+    }
+
+    /**
+     * This ring with other targets for the same endpoints. Targets that stay keep the pin and the suspicion. The same
+     * object if nothing changes.
+     */
+    EndpointRing withTargets(Function<URI, List<URI>> targetsOf) {
+        List<URI> next = targets(endpoints, targetsOf);
+        List<URI> nextBootstrap = targets(bootstrap, targetsOf);
+        if (next.equals(endpoints) && nextBootstrap.equals(bootstrap)) {
+            return this;
+        }
+        URI pinned = next.contains(pinned())
+                ? pinned()
+                : targetsOf.apply(Targets.endpointOf(pinned())).get(0);
+        Set<URI> doubtful = next.stream()
+                .filter(one -> suspects.contains(one) || suspects.contains(Targets.endpointOf(one)))
+                .collect(Collectors.toSet());
+        return new EndpointRing(next, next.indexOf(pinned), doubtful, nextBootstrap);
+    }
+
+    private static List<URI> targets(List<URI> before, Function<URI, List<URI>> targetsOf) {
+        return Targets.endpointsOf(before).stream()
+                .flatMap(endpoint -> targetsOf.apply(endpoint).stream())
+                .toList();
+    }
+
+    /** The targets of an endpoint in the order in which calls try them; the endpoint itself if it has none here. */
+    public List<URI> targetsOf(URI endpoint) {
+        List<URI> found = Stream.concat(fromPin().stream(), bootstrap.stream())
+                .filter(target -> Targets.endpointOf(target).equals(endpoint))
+                .toList();
+        return found.isEmpty() ? List.of(endpoint) : found;
     }
 
     /** How many endpoints a call may try. */
@@ -161,9 +201,9 @@ public record EndpointRing(List<URI> endpoints, int pin, Set<URI> suspects, List
         return pin == earlier.pin && endpoints.equals(earlier.endpoints);
     }
 
-    /** Whether the other has the same endpoints, in whatever order. */
+    /** Whether the other has the same endpoints, in whatever order and with whatever addresses. */
     public boolean hasEndpointsOf(EndpointRing other) {
-        return endpoints.size() == other.endpoints.size() && endpoints.containsAll(other.endpoints);
+        return Set.copyOf(Targets.endpointsOf(endpoints)).equals(Set.copyOf(Targets.endpointsOf(other.endpoints)));
     }
 
     private Set<URI> suspectsWithout(URI trusted) {

@@ -2,6 +2,7 @@ package dev.pinwheel.etcd.internal.failover;
 
 import dev.pinwheel.etcd.EndpointFailure;
 import dev.pinwheel.etcd.Outcome;
+import dev.pinwheel.etcd.spi.TransportException;
 import dev.pinwheel.etcd.spi.TransportException.Kind;
 import java.net.URI;
 import java.util.ArrayList;
@@ -10,6 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /**
  * The failover of one call: decides which endpoint to try next, and when to give up.
@@ -20,8 +22,14 @@ import java.util.function.UnaryOperator;
  * @param kind whether the call may be repeated
  * @param failures of the endpoints tried so far, in order
  * @param silent which of them did not respond within the response timeout
+ * @param doubt a failure of an earlier round over the ring, after which the request may have been applied
  */
-public record FailoverCall(EndpointRing ring, CallKind kind, List<EndpointFailure> failures, Set<URI> silent) {
+public record FailoverCall(
+        EndpointRing ring,
+        CallKind kind,
+        List<EndpointFailure> failures,
+        Set<URI> silent,
+        Optional<EndpointFailure> doubt) {
 
     /** Why a call gives up. */
     public enum Reason {
@@ -42,7 +50,15 @@ public record FailoverCall(EndpointRing ring, CallKind kind, List<EndpointFailur
 
     /** A call that has tried nothing yet. */
     public static FailoverCall on(EndpointRing ring, CallKind kind) {
-        return new FailoverCall(ring, kind, List.of(), Set.of());
+        return new FailoverCall(ring, kind, List.of(), Set.of(), Optional.empty());
+    }
+
+    /** Returns this call at the start of another round. A write that may have been applied stays in doubt. */
+    public FailoverCall again(EndpointRing now) {
+        Optional<EndpointFailure> first = doubt.or(() -> failures.stream()
+                .filter(failure -> kind.isWrite() && failure.outcome() == Outcome.UNKNOWN)
+                .findFirst());
+        return new FailoverCall(now, kind, List.of(), Set.of(), first);
     }
 
     /** The endpoint to try now. */
@@ -65,9 +81,9 @@ public record FailoverCall(EndpointRing ring, CallKind kind, List<EndpointFailur
         more.add(failure);
         Set<URI> nowSilent = new HashSet<>(silent);
         if (isSilent) {
-            nowSilent.add(failure.endpoint());
+            nowSilent.add(endpoint());
         }
-        return new FailoverCall(ring, kind, more, nowSilent);
+        return new FailoverCall(ring, kind, more, nowSilent, doubt);
     }
 
     /** Why to give up after the last failure; empty if the call goes on at {@link #endpoint()}. */
@@ -85,7 +101,8 @@ public record FailoverCall(EndpointRing ring, CallKind kind, List<EndpointFailur
 
     /** Whether a write that has ended with these failures may have been applied. */
     public Outcome outcome() {
-        boolean isHarmless = failures.stream().allMatch(failure -> failure.outcome() == Outcome.NOT_APPLIED);
+        boolean isHarmless =
+                doubt.isEmpty() && failures.stream().allMatch(failure -> failure.outcome() == Outcome.NOT_APPLIED);
         return isHarmless || !kind.isWrite() ? Outcome.NOT_APPLIED : Outcome.UNKNOWN;
     }
 
@@ -94,15 +111,25 @@ public record FailoverCall(EndpointRing ring, CallKind kind, List<EndpointFailur
         return failures.stream().allMatch(EndpointFailure.NotProcessed.class::isInstance);
     }
 
-    /**
-     * Whether a server or a load balancer has ended its connection and said that it has not processed the request,
-     * which happens now and then, and no other endpoint has either. Another connection may serve the call.
-     */
-    public boolean isConnectionReplaced() {
-        return outcome() == Outcome.NOT_APPLIED
-                && failures.stream()
-                        .anyMatch(failure -> failure instanceof EndpointFailure.NotSent notSent
-                                && notSent.error().kind() == Kind.UNPROCESSED);
+    /** Whether a server or a load balancer has refused the request. Another stream or connection may serve it. */
+    public boolean wasRefused() {
+        return errors().anyMatch(error -> error.kind() == Kind.UNPROCESSED);
+    }
+
+    /** Whether a server has replaced its connection in good order, before it had processed the request. */
+    public boolean followsGoAway() {
+        return errors().anyMatch(TransportException::followsGoAway);
+    }
+
+    private Stream<TransportException> errors() {
+        return failures.stream().flatMap(failure -> {
+            if (failure instanceof EndpointFailure.NotSent notSent) {
+                return Stream.of(notSent.error());
+            }
+            return failure instanceof EndpointFailure.Interrupted interrupted
+                    ? Stream.of(interrupted.error())
+                    : Stream.empty();
+        });
     }
 
     /** How a response changes the ring: later calls start at the endpoint that sent it. */
@@ -126,7 +153,8 @@ public record FailoverCall(EndpointRing ring, CallKind kind, List<EndpointFailur
      */
     public UnaryOperator<EndpointRing> changeAfter(Reason reason) {
         boolean movesOn = reason == Reason.NOT_REPEATABLE || reason == Reason.DEADLINE;
-        return change(movesOn ? now -> now.movedOnFrom(lastFailure().endpoint()) : UnaryOperator.identity());
+        return change(
+                movesOn ? now -> now.movedOnFrom(ring.endpointAt(failures.size() - 1)) : UnaryOperator.identity());
     }
 
     /** Silent endpoints become suspect first, and then the pin moves. */

@@ -2,8 +2,11 @@ package dev.pinwheel.etcd.internal.failover;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.pinwheel.etcd.spi.support.HttpUris;
 import java.net.URI;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
@@ -15,6 +18,9 @@ import org.jspecify.annotations.Nullable;
 public final class Rings {
     private final AtomicReference<EndpointRing> current;
     private final AtomicReference<List<Rings>> followers = new AtomicReference<>(List.of());
+
+    private volatile Map<String, Addresses> addresses = Map.of();
+    private volatile Runnable whenChanged = () -> {};
 
     public Rings(EndpointRing first) {
         current = new AtomicReference<>(first);
@@ -36,20 +42,62 @@ public final class Rings {
         return follower;
     }
 
+    /** Sets what runs after the targets have changed. */
+    public void whenChanged(Runnable action) {
+        whenChanged = action;
+    }
+
     /**
      * Replaces the ring, unless the new one has the same endpoints. Then the order and the pin stay.
      *
      * @return whether there are other endpoints now
      */
     public boolean replace(EndpointRing next) {
-        EndpointRing before = requireNonNull(current.getAndUpdate(now -> now.hasEndpointsOf(next) ? now : next));
-        requireNonNull(followers.get()).forEach(follower -> follower.replace(next));
-        return !before.hasEndpointsOf(next);
+        return changeAll(same -> same, now -> now.hasEndpointsOf(next) ? now : next);
     }
 
-    /** Lets calls start at an endpoint, if it is in the ring. Returns the change, if there is one. */
+    /** Returns the addresses of a name, as {@link #useAddresses} has set them. */
+    public Addresses addressesOf(String name) {
+        return addresses.getOrDefault(name, Addresses.NONE);
+    }
+
+    /** Gives each address of these names a place of its own in the ring, and in later ones (F18). */
+    public void useAddresses(Map<String, Addresses> byName) {
+        changeAll(before -> Map.copyOf(byName), now -> now);
+    }
+
+    /** Changes this ring and those of the followers. Returns whether the targets have changed. */
+    private boolean changeAll(UnaryOperator<Map<String, Addresses>> ofAddresses, UnaryOperator<EndpointRing> ofRing) {
+        List<Rings> changed = new ArrayList<>();
+        synchronized (this) {
+            addresses = ofAddresses.apply(addresses);
+            withFollowers()
+                    .forEach(one -> one.change(null, now -> ofRing.apply(now).withTargets(this::targetsOf))
+                            .ifPresent(change -> changed.add(one)));
+        }
+        changed.forEach(one -> one.whenChanged.run());
+        return changed.contains(this);
+    }
+
+    private List<URI> targetsOf(URI endpoint) {
+        return addressesOf(HttpUris.host(endpoint)).targetsOf(endpoint);
+    }
+
+    /** Lets calls start at a target or an endpoint, if it is in the ring. Returns the change, if there is one. */
     public Optional<RingChange> pin(URI endpoint) {
-        return change(null, now -> now.pinnedTo(endpoint));
+        return change(null, now -> now.pinnedTo(now.targetsOf(endpoint).get(0)));
+    }
+
+    /** Whether each target of an endpoint is suspect, here or for a follower. */
+    public boolean isSuspectAnywhere(URI endpoint) {
+        List<EndpointRing> all = withFollowers().map(Rings::current).toList();
+        return current().targetsOf(endpoint).stream()
+                .allMatch(
+                        target -> all.stream().anyMatch(ring -> ring.suspects().contains(target)));
+    }
+
+    private Stream<Rings> withFollowers() {
+        return Stream.concat(Stream.of(this), requireNonNull(followers.get()).stream());
     }
 
     /** Tries an endpoint last from now on, if it is in the ring (F13, F14). Returns the change, if there is one. */
@@ -62,9 +110,10 @@ public final class Rings {
         return change(null, now -> now.trusting(endpoint));
     }
 
-    /** Lets calls start at the next endpoint, if they start at this one. Returns the change, if there is one. */
+    /** Lets calls start at the next target, if they start at this target or endpoint. Returns the change, if any. */
     public Optional<RingChange> moveOnFrom(URI endpoint) {
-        return change(null, now -> now.pinned().equals(endpoint) ? now.movedOnFrom(endpoint) : now);
+        return change(
+                null, now -> now.targetsOf(endpoint).contains(now.pinned()) ? now.movedOnFrom(now.pinned()) : now);
     }
 
     /**

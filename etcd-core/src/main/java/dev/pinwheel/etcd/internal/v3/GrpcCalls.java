@@ -14,7 +14,7 @@ import java.util.List;
 
 /** Makes the calls of the v3 API: one gRPC message is sent, and one comes back. */
 public final class GrpcCalls {
-    private static final int PREFIX_LENGTH = 5;
+    static final int PREFIX_LENGTH = 5;
     private static final String PACKAGE = "/etcdserverpb.";
 
     private GrpcCalls() {}

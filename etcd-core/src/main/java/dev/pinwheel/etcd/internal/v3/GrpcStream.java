@@ -1,15 +1,18 @@
 package dev.pinwheel.etcd.internal.v3;
 
 import dev.pinwheel.etcd.internal.engine.AttemptResult;
+import dev.pinwheel.etcd.internal.engine.BrokenStep;
 import dev.pinwheel.etcd.internal.engine.CallOptions;
 import dev.pinwheel.etcd.internal.engine.InvalidResponse;
 import dev.pinwheel.etcd.internal.engine.MessageStream;
+import dev.pinwheel.etcd.internal.engine.Origin;
 import dev.pinwheel.etcd.internal.engine.RefusedToken;
 import dev.pinwheel.etcd.internal.engine.Request;
 import dev.pinwheel.etcd.internal.engine.Response;
-import dev.pinwheel.etcd.internal.failover.Rings;
+import dev.pinwheel.etcd.internal.engine.StreamTargets;
 import dev.pinwheel.etcd.internal.v3.wire.GrpcMessageReader;
 import dev.pinwheel.etcd.internal.v3.wire.MalformedMessageException;
+import dev.pinwheel.etcd.internal.v3.wire.Origins;
 import java.net.URI;
 import java.nio.ByteBuffer;
 import java.util.function.Consumer;
@@ -52,12 +55,12 @@ public final class GrpcStream {
             LOST,
             /** The response is not one of etcd. Another endpoint may do better. */
             INVALID,
-            /** etcd refuses the request, as other members would. */
+            /** etcd refuses the request, as other members would. Or code of the client has thrown. */
             REFUSED
         }
     }
 
-    private final Rings rings;
+    private final StreamTargets targets;
     private final GrpcMessageReader reader;
     private final Listener listener;
     private final MessageStream stream;
@@ -66,16 +69,16 @@ public final class GrpcStream {
 
     /** Opens a stream. No message arrives before {@link #fetch}. */
     GrpcStream(CallOptions options, URI endpoint, Request request, GrpcMessageReader reader, Listener listener) {
-        this.rings = options.rings();
+        this.targets = options.engine().streamTargets();
         this.reader = reader;
         this.listener = listener;
         this.stream = new MessageStream(options, endpoint, request, new Parts());
         stream.open();
     }
 
-    /** Returns the endpoint that was asked. */
+    /** Returns the target that was asked: one of {@link GrpcStreams#endpoints()}. */
     public URI endpoint() {
-        return stream.endpoint();
+        return stream.target();
     }
 
     /** Sends a message, which begins with gRPC's prefix. Does not block. Does nothing after the end. */
@@ -119,9 +122,9 @@ public final class GrpcStream {
 
     /** Returns the end of a stream that has delivered something else than etcd's messages. */
     public End invalid(MalformedMessageException malformed) {
-        rings.moveOnFrom(endpoint()); // The next stream begins at another endpoint.
+        targets.failed(endpoint());
         InvalidResponse response = new InvalidResponse(
-                endpoint(), 0, "a message that is not etcd's: " + malformed.getMessage(), "", false, malformed);
+                stream.endpoint(), 0, "a message that is not etcd's: " + malformed.getMessage(), "", false, malformed);
         return new End(End.Kind.INVALID, () -> stream.exception(response));
     }
 
@@ -133,7 +136,7 @@ public final class GrpcStream {
     }
 
     private End refused(GrpcStatus status) {
-        return new End(End.Kind.REFUSED, () -> Refusals.of(stream.request(), endpoint(), status));
+        return new End(End.Kind.REFUSED, () -> Refusals.of(stream.request(), stream.endpoint(), status));
     }
 
     private void renewToken(GrpcStatus status, boolean isOutdated, Consumer<End> then) {
@@ -152,7 +155,11 @@ public final class GrpcStream {
         public boolean received(ByteBuffer part) {
             try {
                 for (byte[] message : reader.read(part)) {
+                    if (!stream.accepts(Origins.read(message, 0, Origin::new, Origin.UNKNOWN))) {
+                        return true;
+                    }
                     if (!isClosed) {
+                        targets.served(endpoint());
                         listener.received(message);
                     }
                 }
@@ -173,9 +180,11 @@ public final class GrpcStream {
             } else if (result instanceof Response response) {
                 GrpcStatus status = statusOf(response);
                 end(status.isSuccess() ? new End(End.Kind.COMPLETED, () -> completed(response)) : refused(status));
+            } else if (result instanceof BrokenStep) {
+                end(new End(End.Kind.REFUSED, () -> stream.exception(result)));
             } else {
                 if (!isFinished) {
-                    rings.moveOnFrom(endpoint()); // Where the next streams begin.
+                    targets.failed(endpoint());
                 }
                 End.Kind kind = result instanceof InvalidResponse ? End.Kind.INVALID : End.Kind.LOST;
                 end(new End(kind, () -> stream.exception(result)));

@@ -46,9 +46,12 @@ public record GrpcStreams(CallOptions options, int messageLimit) {
                 options, endpoints().get(0), request, GrpcMessageReader.ofWatches(messageLimit), listener);
     }
 
-    /** Returns the endpoints, the best one first. Those that do not respond are the last. */
+    /**
+     * Returns the targets, the best one first: the endpoints, and each address of one that has several. Users must see
+     * only {@link dev.pinwheel.etcd.internal.failover.Targets#endpointOf}.
+     */
     public List<URI> endpoints() {
-        return options.rings().current().fromPin();
+        return engine().streamTargets().inOrder();
     }
 
     /**

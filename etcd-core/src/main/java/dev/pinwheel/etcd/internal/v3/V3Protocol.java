@@ -10,6 +10,7 @@ import dev.pinwheel.etcd.internal.engine.AttemptResult;
 import dev.pinwheel.etcd.internal.engine.Deadline;
 import dev.pinwheel.etcd.internal.engine.FailedAttempt;
 import dev.pinwheel.etcd.internal.engine.InvalidResponse;
+import dev.pinwheel.etcd.internal.engine.Origin;
 import dev.pinwheel.etcd.internal.engine.Protocol;
 import dev.pinwheel.etcd.internal.engine.RefusedToken;
 import dev.pinwheel.etcd.internal.engine.Request;
@@ -27,6 +28,7 @@ import dev.pinwheel.etcd.internal.v3.wire.KvResponses;
 import dev.pinwheel.etcd.internal.v3.wire.MaintenanceMessages;
 import dev.pinwheel.etcd.internal.v3.wire.MalformedMessageException;
 import dev.pinwheel.etcd.internal.v3.wire.Namespace;
+import dev.pinwheel.etcd.internal.v3.wire.Origins;
 import dev.pinwheel.etcd.spi.Headers;
 import dev.pinwheel.etcd.spi.HttpRequest;
 import dev.pinwheel.etcd.spi.TransportException;
@@ -187,6 +189,33 @@ public final class V3Protocol implements Protocol {
         } catch (MalformedMessageException withoutHeader) {
             return Optional.empty();
         }
+    }
+
+    @Override
+    public Origin origin(Response response) {
+        return Origins.read(response.body(), GrpcCalls.PREFIX_LENGTH, Origin::new, Origin.UNKNOWN);
+    }
+
+    @Override
+    public Request localProbe() {
+        return memberList(CallKind.LOCAL_READ);
+    }
+
+    @Override
+    public Optional<Request> identityProbe() {
+        return Optional.of(localProbe());
+    }
+
+    @Override
+    public Optional<Request> termProbe() {
+        return Optional.of(memberList(CallKind.READ));
+    }
+
+    /** A member has the list in memory, and shows it to every user. */
+    private static Request memberList(CallKind kind) {
+        return GrpcCalls.of(
+                        "Cluster/MemberList", ClusterMessages.memberList(false), kind, "a probe", message -> message)
+                .request();
     }
 
     /**

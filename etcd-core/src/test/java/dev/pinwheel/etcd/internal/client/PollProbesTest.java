@@ -12,6 +12,7 @@ import dev.pinwheel.etcd.internal.engine.CallOptions;
 import dev.pinwheel.etcd.internal.engine.Engine;
 import dev.pinwheel.etcd.internal.engine.FailedAttempt;
 import dev.pinwheel.etcd.internal.engine.MessageStream;
+import dev.pinwheel.etcd.internal.engine.NameService;
 import dev.pinwheel.etcd.internal.engine.Protocol;
 import dev.pinwheel.etcd.internal.engine.Request;
 import dev.pinwheel.etcd.internal.engine.Settings;
@@ -24,6 +25,7 @@ import dev.pinwheel.etcd.internal.v2.V2Protocol;
 import dev.pinwheel.etcd.internal.v2.members.MembersOperations;
 import dev.pinwheel.etcd.spi.Headers;
 import dev.pinwheel.etcd.v2.RedirectPolicy;
+import java.net.InetAddress;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
@@ -185,12 +187,16 @@ class PollProbesTest {
     private Engine engine(Duration livenessAfter, Duration quorumInterval) {
         Settings settings = new Settings(
                 Duration.ofSeconds(30),
+                false,
                 1 << 20,
                 8,
                 Optional.empty(),
                 false,
                 Optional.empty(),
+                Optional.empty(),
                 false,
+                false,
+                new NameService(InetAddress::getAllByName, Thread::new),
                 new ProbeSettings(livenessAfter, quorumInterval),
                 new Random(),
                 Runnable::run,

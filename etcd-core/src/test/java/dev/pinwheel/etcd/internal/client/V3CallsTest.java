@@ -14,7 +14,6 @@ import dev.pinwheel.etcd.RefusedException.Reason;
 import dev.pinwheel.etcd.internal.client.ScriptedTransport.Reaction;
 import dev.pinwheel.etcd.spi.Headers;
 import dev.pinwheel.etcd.spi.HttpRequest;
-import dev.pinwheel.etcd.spi.TransportException.Kind;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import dev.pinwheel.etcd.v3.kv.KeyValue;
 import dev.pinwheel.etcd.v3.kv.Kv;
@@ -158,21 +157,6 @@ class V3CallsTest {
                             refused -> assertThat(refused.outcome()).isEqualTo(Outcome.NOT_APPLIED))
                     .hasMessageContainingAll("put \"a\" was not applied", "out of space");
         }
-    }
-
-    @Test // F3
-    void replacedConnection_isTriedAgainOnce() {
-        Reaction replaced = new Reaction.Fail(Kind.UNPROCESSED, true);
-        etcd.then(request -> replaced);
-        try (EtcdClient client = etcd.builder().endpoints("http://a:1").build()) {
-            client.kv().put("a", "1");
-            etcd.then(request -> replaced).then(request -> replaced);
-            assertThatThrownBy(() -> client.kv().put("a", "2"))
-                    .isInstanceOfSatisfying(
-                            ClusterException.class,
-                            failed -> assertThat(failed.outcome()).isEqualTo(Outcome.NOT_APPLIED));
-        }
-        assertThat(etcd.transport().hosts()).hasSize(4);
     }
 
     @Test

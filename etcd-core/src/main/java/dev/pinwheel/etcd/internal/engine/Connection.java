@@ -1,0 +1,103 @@
+package dev.pinwheel.etcd.internal.engine;
+
+import dev.pinwheel.etcd.internal.failover.ConnectionLimits;
+import dev.pinwheel.etcd.internal.failover.Targets;
+import dev.pinwheel.etcd.spi.HttpRequest;
+import dev.pinwheel.etcd.spi.Route;
+import java.net.InetAddress;
+import java.net.URI;
+import java.net.UnknownHostException;
+import java.time.Duration;
+import java.util.Optional;
+
+/**
+ * The requests that share a {@link Route} to one target, and so usually one connection. The transport has the socket,
+ * and opens another one by itself if that is closed. Thread-safe.
+ */
+final class Connection {
+    private final Engine engine;
+    private final URI target;
+    private final URI endpoint;
+    private final Route route;
+    private final boolean hasDefaultRoute;
+    private final ConnectionLimits limits;
+    private final long createdAt = System.nanoTime();
+    private final SilenceCheck silence;
+    private final TermCheck term;
+    private volatile boolean isRefusing;
+    private volatile long refusingSince;
+
+    Connection(Engine engine, URI target, long generation, ConnectionLimits limits) {
+        this.engine = engine;
+        this.target = target;
+        this.endpoint = Targets.endpointOf(target);
+        this.route = new Route(Targets.addressOf(target).flatMap(Connection::parse), generation);
+        this.hasDefaultRoute = route.equals(Route.DEFAULT);
+        this.limits = limits;
+        this.silence = new SilenceCheck(engine, this);
+        this.term = new TermCheck(engine, target);
+    }
+
+    /** Asks no name server, because the text is an IP address. */
+    @SuppressWarnings("AddressSelection") // It is only one.
+    private static Optional<InetAddress> parse(String address) {
+        try {
+            return Optional.of(InetAddress.getByName(address));
+        } catch (UnknownHostException scopeIsGone) {
+            return Optional.empty(); // The transport looks the name up.
+        }
+    }
+
+    /** Returns the connection that replaces this one. */
+    Connection next(long generation) {
+        return new Connection(engine, target, generation, limits.next(Duration.ofNanos(System.nanoTime() - createdAt)));
+    }
+
+    /** Returns the HTTP request that takes this connection. */
+    HttpRequest carry(Request request, String authorization, Optional<Deadline> deadline) {
+        HttpRequest http = engine.protocol().httpRequest(endpoint, request, authorization, deadline);
+        return hasDefaultRoute ? http : http.toBuilder().route(route).build();
+    }
+
+    /** The member has served a request that needs a leader. */
+    void served() {
+        if (isRefusing) {
+            isRefusing = false;
+        }
+    }
+
+    /**
+     * The member has not processed a request, for example because it is cut off or a learner. If that lasts and there
+     * is no other target, a new connection is the only way to another member behind a balancer.
+     */
+    void refused() {
+        long now = System.nanoTime();
+        if (!isRefusing) {
+            refusingSince = now;
+            isRefusing = true;
+        } else if (now - refusingSince >= limits.refusals().toNanos()
+                && engine.rings().current().endpointCount() == 1) {
+            engine.connections().replace(this);
+        }
+    }
+
+    URI target() {
+        return target;
+    }
+
+    URI endpoint() {
+        return endpoint;
+    }
+
+    ConnectionLimits limits() {
+        return limits;
+    }
+
+    SilenceCheck silence() {
+        return silence;
+    }
+
+    TermCheck term() {
+        return term;
+    }
+}

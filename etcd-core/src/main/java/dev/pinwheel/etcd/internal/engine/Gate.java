@@ -1,0 +1,45 @@
+package dev.pinwheel.etcd.internal.engine;
+
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+
+/** Holds calls back until a future has ended in any way, and then lets them go on in order. Thread-safe. */
+final class Gate {
+    private final CompletableFuture<?> end;
+    private final String reason;
+    private final Queue<Runnable> waiting = new ConcurrentLinkedQueue<>();
+
+    /** The reason says what the calls wait for, such as "for the addresses". */
+    Gate(CompletableFuture<?> end, String reason) {
+        this.end = end;
+        this.reason = reason;
+        Futures.whenDone(end, (value, failure) -> open());
+    }
+
+    boolean isOpen() {
+        return end.isDone();
+    }
+
+    /** Runs the next step of a call when the gate is open. */
+    void pass(Runnable next) {
+        waiting.add(next);
+        if (isOpen()) {
+            open();
+        }
+    }
+
+    private void open() {
+        for (Runnable next = waiting.poll(); next != null; next = waiting.poll()) {
+            Futures.guard(next, Futures::log);
+        }
+    }
+
+    CompletableFuture<?> end() {
+        return end;
+    }
+
+    String reason() {
+        return reason;
+    }
+}

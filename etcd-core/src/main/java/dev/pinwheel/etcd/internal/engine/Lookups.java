@@ -1,0 +1,156 @@
+package dev.pinwheel.etcd.internal.engine;
+
+import dev.pinwheel.etcd.internal.failover.Addresses;
+import dev.pinwheel.etcd.internal.failover.Rings;
+import dev.pinwheel.etcd.internal.failover.Targets;
+import dev.pinwheel.etcd.spi.support.HttpUris;
+import java.net.UnknownHostException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * Keeps the addresses of the endpoints' names current (F18), and repeats the discovery of endpoints when all of them
+ * fail (C7). One lookup runs at a time, on a thread that ends with it. Thread-safe.
+ */
+final class Lookups {
+    private static final Duration IN_USE = Duration.ofSeconds(30);
+    private static final Duration AFTER_FAILURE = Duration.ofSeconds(1);
+    private static final Duration BETWEEN_DISCOVERIES = Duration.ofSeconds(3);
+    private static final Pattern IP_ADDRESS = Pattern.compile("[0-9.]+|.*:.*");
+
+    private final Settings settings;
+    private final Rings rings;
+    private final Timer timer;
+    private final Queue<CompletableFuture<Boolean>> waiting = new ConcurrentLinkedQueue<>();
+    private final AtomicInteger wanted = new AtomicInteger();
+    private final AtomicBoolean isOld = new AtomicBoolean();
+    private final AtomicBoolean mayRepeat = new AtomicBoolean(true);
+    private final AtomicBoolean mayDiscover = new AtomicBoolean(true);
+    private final AtomicBoolean isDiscoveryDue = new AtomicBoolean();
+    private volatile Optional<Runnable> discovery = Optional.empty();
+    private volatile Timer.Task ageing = Timer.Task.NEVER;
+    private volatile Optional<Thread> running = Optional.empty();
+    private volatile boolean isClosed;
+
+    Lookups(Settings settings, Rings rings, Timer timer) {
+        this.settings = settings;
+        this.rings = rings;
+        this.timer = timer;
+    }
+
+    /** Sets what finds the endpoints again. It may block. */
+    void discoverWith(Optional<Runnable> search) {
+        discovery = search;
+    }
+
+    /** Looks all names up. The future ends when the ring has their addresses. */
+    CompletableFuture<Boolean> lookUp() {
+        if (isClosed || (names().isEmpty() && !isDiscoveryDue.get())) {
+            return CompletableFuture.completedFuture(true);
+        }
+        CompletableFuture<Boolean> done = new CompletableFuture<>();
+        waiting.add(done);
+        if (wanted.getAndIncrement() == 0) {
+            Futures.guard(this::startThread, thrown -> {
+                wanted.set(0);
+                Futures.log(thrown);
+                done.complete(true);
+            });
+        }
+        return done;
+    }
+
+    /** The client sends a request. An idle client looks nothing up. */
+    void used() {
+        if (isOld.get() && isOld.compareAndSet(true, false)) {
+            var unused = lookUp();
+        }
+    }
+
+    /** An attempt has failed, perhaps because an address is out of date. */
+    void oneFailed() {
+        if (take(mayRepeat, AFTER_FAILURE)) {
+            var unused = lookUp();
+        }
+    }
+
+    /** Each endpoint has failed. */
+    void allFailed() {
+        if (discovery.isPresent() && take(mayDiscover, BETWEEN_DISCOVERIES)) {
+            isDiscoveryDue.set(true);
+            var unused = lookUp();
+        } else {
+            oneFailed();
+        }
+    }
+
+    /** Takes a permission that returns after some time. */
+    private boolean take(AtomicBoolean permission, Duration time) {
+        boolean isTaken = permission.compareAndSet(true, false);
+        if (isTaken) {
+            timer.after(time, () -> permission.set(true));
+        }
+        return isTaken;
+    }
+
+    private List<String> names() {
+        return settings.hasRoutes()
+                ? Targets.endpointsOf(rings.current().all()).stream()
+                        .map(HttpUris::host)
+                        .filter(host -> !IP_ADDRESS.matcher(host).matches())
+                        .distinct()
+                        .toList()
+                : List.of();
+    }
+
+    private void startThread() {
+        Thread thread = settings.names().threads().newThread(this::runAll);
+        running = Optional.of(thread);
+        thread.start();
+    }
+
+    private void runAll() {
+        for (int served = wanted.get(); served > 0; served = wanted.addAndGet(-served)) {
+            List<CompletableFuture<Boolean>> these =
+                    Stream.generate(waiting::poll).takeWhile(Objects::nonNull).toList();
+            if (!isClosed && isDiscoveryDue.getAndSet(false)) {
+                discovery.ifPresent(search -> Futures.guard(search, Futures::log));
+            }
+            Futures.guard(this::resolve, Futures::log);
+            these.forEach(done -> done.complete(true));
+        }
+    }
+
+    private void resolve() {
+        Map<String, Addresses> found = new HashMap<>();
+        for (String name : isClosed ? List.<String>of() : names()) {
+            Addresses before = rings.addressesOf(name);
+            try {
+                found.put(
+                        name, before.update(List.of(settings.names().resolver().addressesOf(name)), settings.random()));
+            } catch (UnknownHostException unknown) {
+                found.put(name, before); // They may still work. If there are none, the transport reports the failure.
+            }
+        }
+        rings.useAddresses(found);
+        ageing.cancel();
+        ageing = timer.after(IN_USE, () -> isOld.set(true));
+    }
+
+    /** Ends the lookup as soon as the name service lets it. */
+    void close() {
+        isClosed = true;
+        running.ifPresent(Thread::interrupt);
+    }
+}

@@ -1,0 +1,62 @@
+package dev.pinwheel.etcd.internal.engine;
+
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a client does before its first call, and again when it gets other endpoints: it looks up their addresses (F18),
+ * and asks them for their cluster (C10). Both take a bounded time, and neither can fail. Thread-safe.
+ */
+final class Preparation {
+    private static final Duration LONGEST_LOOKUP = Duration.ofSeconds(1);
+
+    private final Engine engine;
+    private final AtomicReference<@Nullable Gate> gate = new AtomicReference<>();
+
+    /** Uses the engine of the calls. */
+    Preparation(Engine engine) {
+        this.engine = engine;
+    }
+
+    /** Begins, if that has not happened yet. The gate opens when calls may begin. */
+    Gate begin() {
+        Gate known = gate.get();
+        if (known != null) {
+            engine.shared().lookups().used();
+            return known;
+        }
+        CompletableFuture<Boolean> mine = new CompletableFuture<>();
+        Gate closed = new Gate(mine, "for the addresses of the endpoints and their first responses");
+        if (!gate.compareAndSet(null, closed)) {
+            return begin();
+        }
+        Futures.guard(() -> lookUp(mine), thrown -> skip(mine, thrown));
+        return closed;
+    }
+
+    /** Lets the next call begin again. */
+    void reset() {
+        gate.set(null);
+    }
+
+    private void lookUp(CompletableFuture<Boolean> mine) {
+        CompletableFuture<Boolean> found = engine.shared().lookups().lookUp();
+        Timer.Task limit = found.isDone()
+                ? Timer.Task.NEVER
+                : engine.shared().pauses().after(LONGEST_LOOKUP, () -> found.complete(true));
+        Futures.whenDone(
+                found,
+                (yes, never) -> {
+                    limit.cancel();
+                    Futures.forward(FirstProbes.send(engine), mine);
+                },
+                thrown -> skip(mine, thrown));
+    }
+
+    private static void skip(CompletableFuture<Boolean> mine, Throwable thrown) {
+        Futures.log(thrown);
+        mine.complete(true);
+    }
+}

@@ -1,0 +1,50 @@
+package dev.pinwheel.etcd.internal.engine;
+
+import dev.pinwheel.etcd.internal.failover.EndpointRing;
+import dev.pinwheel.etcd.internal.failover.Rings;
+import java.net.URI;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+
+/**
+ * Chooses where streams begin. A call goes through all targets by itself, but a stream has only one attempt, so the
+ * failures of earlier streams count. The endpoints given at build time are the last resort here, too (C3). Thread-safe.
+ */
+public final class StreamTargets {
+    private final Rings rings;
+    private final Set<URI> failed = ConcurrentHashMap.newKeySet();
+
+    StreamTargets(Rings rings) {
+        this.rings = rings;
+    }
+
+    /** Returns all targets, the best one first. */
+    public List<URI> inOrder() {
+        EndpointRing ring = rings.current();
+        Stream<URI> all = Stream.concat(ring.fromPin().stream(), ring.bootstrap().stream());
+        return failed.containsAll(ring.endpoints())
+                ? all.sorted(Comparator.comparing(failed::contains)).toList()
+                : all.toList();
+    }
+
+    /** A stream has ended without a valid response. The next ones begin elsewhere. */
+    public void failed(URI target) {
+        rings.moveOnFrom(target);
+        List<URI> all = rings.current().all();
+        failed.add(target);
+        failed.retainAll(all);
+        if (failed.containsAll(all)) {
+            failed.clear();
+        }
+    }
+
+    /** A stream has delivered a message. */
+    public void served(URI target) {
+        if (!failed.isEmpty()) {
+            failed.remove(target);
+        }
+    }
+}

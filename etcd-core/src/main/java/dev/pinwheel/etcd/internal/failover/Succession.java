@@ -1,0 +1,48 @@
+package dev.pinwheel.etcd.internal.failover;
+
+import java.time.Duration;
+import java.util.Set;
+
+/**
+ * Decides when another cluster has replaced the one that the client knows, as after a restore (C10). Immutable, without
+ * I/O or clock.
+ *
+ * @param candidate the only id that the last rounds of probes have shown; 0 for none
+ * @param rounds how many rounds in a row have shown only that id
+ * @param since when the first of these rounds ended, in nanoseconds
+ * @param isDecided whether the client has to follow the candidate
+ */
+public record Succession(long candidate, int rounds, long since, boolean isDecided) {
+
+    /** No other cluster is a candidate. */
+    public static final Succession NONE = new Succession(0, 0, 0, false);
+
+    /** A balancer with one foreign member among three chooses it this often in a row once in 6,561 times. */
+    private static final int ROUNDS = 8;
+
+    private static final Duration LONGEST_SILENCE = Duration.ofMinutes(1);
+    private static final Duration SHORT_PAUSE = Duration.ofMillis(100);
+    private static final Duration LONG_PAUSE = Duration.ofSeconds(2);
+
+    /**
+     * Returns the state after a round of probes of all targets.
+     *
+     * @param seen the ids of all responses since the last round
+     * @param hasSilent whether some target has shown no id
+     */
+    public Succession after(long known, Set<Long> seen, boolean hasSilent, long now) {
+        if (seen.size() != 1 || seen.contains(known)) {
+            return NONE;
+        }
+        long only = seen.iterator().next();
+        int count = only == candidate ? rounds + 1 : 1;
+        long first = only == candidate ? since : now;
+        boolean doAllAgree = !hasSilent || now - first >= LONGEST_SILENCE.toNanos();
+        return new Succession(only, count, first, count >= ROUNDS && doAllAgree);
+    }
+
+    /** Returns the time until the next round. It is short while calls wait for the decision. */
+    public Duration pause() {
+        return rounds > 0 && rounds < ROUNDS ? SHORT_PAUSE : LONG_PAUSE;
+    }
+}

@@ -1,0 +1,49 @@
+package dev.pinwheel.etcd.internal.failover;
+
+import java.net.URI;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Converts between endpoints and targets. A target is where an attempt goes: an endpoint, or one address of an endpoint
+ * whose name has several (F18). The address is the fragment of the URI, which no endpoint has.
+ *
+ * <p>Rings hold targets, so each address is tried, probed and suspected by itself. Users see only endpoints.
+ */
+public final class Targets {
+
+    private Targets() {}
+
+    /** Returns the target for one address of an endpoint. */
+    public static URI of(URI endpoint, String address) {
+        return URI.create(endpoint + "#" + URLEncoder.encode(address, StandardCharsets.UTF_8));
+    }
+
+    /** Returns the endpoint of a target. */
+    public static URI endpointOf(URI target) {
+        if (target.getRawFragment() == null) {
+            return target;
+        }
+        String text = target.toString();
+        return URI.create(text.substring(0, text.indexOf('#')));
+    }
+
+    /** Returns the endpoints of the targets, in the same order, each once. */
+    public static List<URI> endpointsOf(Collection<URI> targets) {
+        return targets.stream().map(Targets::endpointOf).distinct().toList();
+    }
+
+    /** Returns the IP address of a target; empty if the transport chooses one. */
+    public static Optional<String> addressOf(URI target) {
+        return Optional.ofNullable(target.getFragment());
+    }
+
+    /** Returns a target in words, such as "http://etcd:2379 at 10.0.0.1". */
+    public static String describe(URI target) {
+        return endpointOf(target)
+                + addressOf(target).map(address -> " at " + address).orElse("");
+    }
+}
