@@ -5,19 +5,18 @@ import static java.util.Objects.requireNonNull;
 import dev.pinwheel.etcd.spi.Route;
 import dev.pinwheel.etcd.spi.TransportConfig;
 import dev.pinwheel.etcd.spi.TransportException.Kind;
+import dev.pinwheel.etcd.spi.support.StreamEndedException;
 import dev.pinwheel.etcd.spi.support.Timeouts;
 import dev.pinwheel.etcd.transport.jdk.Output.End;
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
 import java.net.URI;
-import java.nio.ByteBuffer;
-import java.nio.channels.CancelledKeyException;
-import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
@@ -29,31 +28,29 @@ final class Connection {
     /** How long the own thread leaves a silent connection to the next caller before it reads again. */
     private static final long PAUSE_NANOS = 1_000_000;
 
-    private static final int INPUT = 64 * 1024;
-
     private final URI server;
     private final Route route;
     private final TransportConfig config;
     private final ConnectionPool pool;
     private final Map<Integer, Stream> streams = new ConcurrentHashMap<>();
     private final Output output;
+    private final SocketReader socket = new SocketReader();
+    private final SocketWriter writer;
     private final Responses responses;
     private final FrameReader frames;
     final ReadingTurn turn;
-    private volatile @Nullable Selector selector;
-    private volatile @Nullable Wire wire;
     private volatile @Nullable IOException goAway;
     private volatile boolean isLeaving;
-    private volatile boolean isEnded;
+    private final AtomicReference<@Nullable Failure> ended = new AtomicReference<>();
     private final AtomicInteger news = new AtomicInteger(); // How many batches of frames a listener has heard of.
-    private ByteBuffer input = ByteBuffer.allocate(0); // Only for the thread that reads.
 
     Connection(URI server, Route route, TransportConfig config, ConnectionPool pool) {
         this.server = server;
         this.route = route;
         this.config = config;
         this.pool = pool;
-        output = new Output(Connector.isTls(server), streams, this::awaitWritable);
+        output = new Output(Connector.isTls(server), config.bodyLimit(), streams);
+        writer = new SocketWriter(output, socket);
         responses = new Responses(streams, this, output);
         frames = new FrameReader(responses);
         turn = new ReadingTurn(streams);
@@ -76,16 +73,17 @@ final class Connection {
     }
 
     void flush() {
-        output.flush();
+        writer.flush();
     }
 
     void send(Stream stream, byte[] data, boolean isLast) {
         output.send(stream, data, isLast);
+        writer.flush();
     }
 
     void widen(Stream stream, int bytes) {
         output.widen(stream.body.stream, bytes);
-        output.flush();
+        writer.flush();
     }
 
     // How streams end.
@@ -99,9 +97,9 @@ final class Connection {
     void cancel(Stream stream) {
         if (remove(stream, End.CANCELLATION)) {
             if (output.isUnread()) {
-                fail(new IOException("the server does not read its requests"));
+                fail(new StreamEndedException("the server does not read its requests"));
             }
-            output.flush();
+            writer.flush();
             if (streams.isEmpty()) {
                 wakeUp(); // The own thread may wait for a response, without a timeout.
             }
@@ -138,34 +136,39 @@ final class Connection {
     // The own thread.
 
     private void run() {
-        try (Selector opened = Selector.open()) {
-            selector = opened;
+        try (Selector opened = socket.openSelector()) {
             connect(opened);
             pool.connected(this);
             serve();
         } catch (Throwable failure) { // Also errors, such as one of a trust manager: callers wait for an end.
             fail(failure);
         } finally {
-            closeSocket(); // The connection may have ended just before it was made.
+            socket.closeSocket(); // The connection may have ended just before it was made.
         }
     }
 
+    /**
+     * Connects, and waits until the server's settings allow a stream. Only they show that it speaks HTTP/2, and the
+     * pool would replace a connection without streams at once, again and again.
+     */
     private void connect(Selector opened) throws IOException {
         long started = System.nanoTime();
-        input = ByteBuffer.allocateDirect(INPUT);
-        Wire connected = new Connector(server, route.address(), config, opened, () -> isEnded).connect();
-        wire = connected;
-        connected.channel().register(opened, SelectionKey.OP_READ);
-        output.begin(connected);
+        Wire connected = new Connector(server, route.address(), config, opened, this::isEnded).connect();
+        socket.begin(connected);
+        writer.begin(connected);
         long timeout = Timeouts.millis(config.connectTimeout());
-        while (!responses.hasSettings() && !isEnded) { // Only they show that the server speaks HTTP/2.
+        while (!output.allowsStreams() && !isLeaving) {
             long left = timeout - (System.nanoTime() - started) / 1_000_000;
             if (timeout > 0 && left <= 0) {
-                throw new SocketTimeoutException("no HTTP/2 settings within " + timeout + " ms");
+                throw new SocketTimeoutException(
+                        responses.hasSettings()
+                                ? "the server allows no requests: its MAX_CONCURRENT_STREAMS is 0"
+                                : "no HTTP/2 settings within " + timeout + " ms");
             }
-            readFrames(timeout == 0 ? 0 : left);
+            writer.flushAsReader(false);
+            socket.read(timeout == 0 ? 0 : left, frames, writer);
         }
-        if (isLeaving && !isEnded) {
+        if (isLeaving) {
             throw new EOFException("the server takes no requests");
         }
     }
@@ -175,7 +178,7 @@ final class Connection {
         int seen = news.get();
         long usedAt = System.nanoTime();
         long idleTimeout = Timeouts.millis(config.connectionIdleTimeout());
-        while (!isEnded) {
+        while (!isEnded()) {
             Thread.interrupted(); // A thread whose flag is set cannot wait.
             if (output.isUsedUp() && !isLeaving) {
                 leave();
@@ -201,7 +204,7 @@ final class Connection {
             } else {
                 isReading = (isQuiet || turn.needsOwnThread()) && turn.take();
                 LockSupport.parkNanos(this, isReading ? 0 : PAUSE_NANOS);
-                output.flush(); // Answers to pings, which callers leave to the next request.
+                writer.flushAsReader(false); // Answers to pings, which callers leave to the next request.
             }
         }
     }
@@ -210,7 +213,7 @@ final class Connection {
     boolean read(long millis) {
         boolean hasNews;
         try {
-            readFrames(millis);
+            socket.read(millis, frames, writer);
             hasNews = responses.report();
         } catch (Throwable broken) { // Also a lack of memory: the rest cannot be read.
             try {
@@ -224,55 +227,13 @@ final class Connection {
             news.incrementAndGet();
         }
         pool.released(); // The server's settings may allow more streams now.
-        if (turn.isOwnThread()) {
-            output.flush();
-        } else {
-            output.flushUnlessPings();
-        }
+        writer.flushAsReader(!turn.isOwnThread());
         return hasNews;
-    }
-
-    private void readFrames(long millis) throws IOException {
-        Wire from = requireNonNull(wire, "read before the connection is made");
-        if (!from.hasUnread()) {
-            requireNonNull(selector).select(this::resumeOutput, millis);
-        }
-        if (from.read(input) < 0) {
-            throw new EOFException("the server has closed the connection");
-        }
-        input.flip();
-        frames.read(input);
-        input.compact();
-    }
-
-    private void resumeOutput(SelectionKey ready) {
-        if (ready.isWritable()) {
-            ready.interestOps(SelectionKey.OP_READ);
-            output.resume();
-        }
-    }
-
-    private void awaitWritable() {
-        Selector waiting = selector;
-        Wire full = wire;
-        SelectionKey key =
-                waiting == null || full == null ? null : full.channel().keyFor(waiting);
-        try {
-            if (key != null) {
-                key.interestOps(SelectionKey.OP_READ | SelectionKey.OP_WRITE);
-            }
-        } catch (CancelledKeyException closed) {
-            // The thread that reads finds out, and ends the streams.
-        }
-        wakeUp();
     }
 
     /** Lets the thread that reads return at once. */
     void wakeUp() {
-        Selector waiting = selector;
-        if (waiting != null) {
-            waiting.wakeup();
-        }
+        socket.wakeUp();
     }
 
     // The end.
@@ -285,34 +246,31 @@ final class Connection {
     }
 
     boolean isEnded() {
-        return isEnded;
+        return ended.get() != null;
     }
 
     void close() {
         fail(new IOException("the transport was closed"));
     }
 
-    private void fail(Throwable cause) {
-        isLeaving = true;
-        isEnded = true;
-        output.close();
-        boolean isConnected = wire != null;
-        closeSocket();
-        wakeUp();
-        turn.wakeOwnThread(); // It closes the selector, and only then the system closes the socket.
-        Failure failure = new Failure(Connector.kindOf(cause, isConnected), cause, goAway != null);
-        streams.values().forEach(stream -> fail(stream, failure));
-        pool.ended(this, failure);
+    private Failure failureOf(Throwable cause) {
+        Kind kind = Connector.kindOf(cause, socket.wasConnected());
+        IOException announced = goAway;
+        return announced != null && kind == Kind.CONNECTION_LOST
+                ? new Failure(kind, announced, true)
+                : new Failure(kind, cause);
     }
 
-    private void closeSocket() {
-        Wire open = wire;
-        try {
-            if (open != null) {
-                open.channel().close();
-            }
-        } catch (IOException alreadyBroken) {
-            // It is closed now.
-        }
+    /** Ends the connection. Only the first cause counts: the thread that reads then finds a closed socket. */
+    private void fail(Throwable cause) {
+        isLeaving = true;
+        ended.compareAndSet(null, failureOf(cause));
+        Failure failure = requireNonNull(ended.get());
+        output.close();
+        socket.closeSocket();
+        wakeUp();
+        turn.wakeOwnThread(); // It closes the selector, and only then the system closes the socket.
+        streams.values().forEach(stream -> fail(stream, failure));
+        pool.ended(this, failure);
     }
 }

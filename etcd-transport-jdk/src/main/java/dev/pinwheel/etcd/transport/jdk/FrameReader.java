@@ -1,5 +1,7 @@
 package dev.pinwheel.etcd.transport.jdk;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 
@@ -8,8 +10,11 @@ import java.util.Arrays;
  * Needs little memory, whatever the server sends. Not thread-safe. Do not use it after an exception.
  */
 final class FrameReader {
-    /** The longest header block. */
-    static final int MAX_BLOCK = 64 * 1024;
+    /** The longest header block: the headers that the client has announced to accept, and the heads of their frames. */
+    static final int MAX_BLOCK = HeaderDecoder.MAX_LIST + Frames.MAX_PAYLOAD;
+
+    /** The bytes "HTTP", with which a response of HTTP/1 starts. */
+    private static final int HTTP_1 = 0x48545450;
 
     private static final int PRIORITY_LENGTH = 5;
     private static final int SETTING_LENGTH = 6;
@@ -35,7 +40,8 @@ final class FrameReader {
 
         void ping(long payload) throws Http2Exception;
 
-        void goAway(int lastStream, int code) throws Http2Exception;
+        /** The server takes no more streams. The details are its own text, which may be empty. */
+        void goAway(int lastStream, int code, String details) throws Http2Exception;
 
         /** The server allows more bytes, on a stream or, with 0, on the whole connection. */
         void windowUpdate(int stream, int bytes) throws Http2Exception;
@@ -60,7 +66,9 @@ final class FrameReader {
             int length = lengthAndType >>> Byte.SIZE;
             if (length > Frames.MAX_PAYLOAD) {
                 throw new Http2Exception(
-                        "a frame of " + length + " bytes; at most " + Frames.MAX_PAYLOAD + " are allowed");
+                        lengthAndType == HTTP_1
+                                ? "the server answers in HTTP/1, but the v3 API needs HTTP/2; let proxies pass HTTP/2 or gRPC"
+                                : "a frame of " + length + " bytes; HTTP/2 allows " + Frames.MAX_PAYLOAD + " here");
             }
             int end = start + Frames.HEAD + length;
             if (end > in.limit()) {
@@ -116,7 +124,10 @@ final class FrameReader {
             }
             case Frames.GOAWAY -> {
                 require(stream == 0 && length >= 2 * Integer.BYTES, type, stream, length);
-                handler.goAway(payload.getInt() & Integer.MAX_VALUE, payload.getInt());
+                handler.goAway(
+                        payload.getInt() & Integer.MAX_VALUE,
+                        payload.getInt(),
+                        UTF_8.decode(payload).toString());
             }
             case Frames.WINDOW_UPDATE -> {
                 require(length == Integer.BYTES, type, stream, length);

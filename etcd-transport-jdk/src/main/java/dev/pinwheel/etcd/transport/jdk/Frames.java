@@ -1,5 +1,7 @@
 package dev.pinwheel.etcd.transport.jdk;
 
+import java.util.List;
+
 /** The numbers of HTTP/2 frames (RFC 9113, section 6). */
 final class Frames {
     static final int DATA = 0;
@@ -28,8 +30,6 @@ final class Frames {
     static final int MAX_HEADER_LIST_SIZE = 6;
 
     // Error codes.
-    static final int NO_ERROR = 0;
-    static final int PROTOCOL_ERROR = 1;
     static final int REFUSED_STREAM = 7;
     static final int CANCEL = 8;
 
@@ -45,5 +45,25 @@ final class Frames {
     /** The size of both peers' header tables until they say otherwise. */
     static final int HEADER_TABLE = 4_096;
 
+    private static final List<String> ERRORS = List.of(
+            "NO_ERROR",
+            "PROTOCOL_ERROR",
+            "INTERNAL_ERROR",
+            "FLOW_CONTROL_ERROR",
+            "SETTINGS_TIMEOUT",
+            "STREAM_CLOSED",
+            "FRAME_SIZE_ERROR",
+            "REFUSED_STREAM",
+            "CANCEL",
+            "COMPRESSION_ERROR",
+            "CONNECT_ERROR",
+            "ENHANCE_YOUR_CALM",
+            "INADEQUATE_SECURITY",
+            "HTTP_1_1_REQUIRED");
+
     private Frames() {}
+
+    static String errorName(int code) {
+        return code >= 0 && code < ERRORS.size() ? ERRORS.get(code) : "the code " + Integer.toUnsignedString(code);
+    }
 }

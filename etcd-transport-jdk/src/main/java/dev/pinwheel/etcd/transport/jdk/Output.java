@@ -3,31 +3,28 @@ package dev.pinwheel.etcd.transport.jdk;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import dev.pinwheel.etcd.spi.HttpRequest;
-import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/**
- * What a connection sends. Any thread adds frames. One thread at a time writes them, also those that others add
- * meanwhile. Nothing blocks: what the socket does not take at once, the thread that reads the connection sends later.
- * Thread-safe.
- */
+/** What a connection sends. Any thread adds frames, and a {@link SocketWriter} takes them. Thread-safe. */
 final class Output {
     private static final byte[] PREFACE = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(US_ASCII);
-    private static final int CONNECTION_WINDOW = 1 << 30;
 
     /** More answers to pings and settings than this may not wait, because the server does not read them. */
     private static final int MAX_ANSWERS = 1_000;
 
-    /** If more bytes than this wait when a request is cancelled, the server has stopped reading. */
-    private static final int MAX_UNREAD = 32 * 1024 * 1024;
+    /**
+     * If more bytes than this wait when a request is cancelled, the server has stopped reading. Only headers and resets
+     * can pile up like that: {@link RequestBodies} holds the bodies back.
+     */
+    private static final int MAX_UNREAD = 8 * 1024 * 1024;
 
     private final Map<Integer, Stream> streams;
-    private final Runnable whenFull;
 
     // Guarded by this.
     private final HeaderEncoder headers;
+    private final ResponseWindows windows;
     private final RequestBodies bodies = new RequestBodies();
     private FrameBuffer pending = new FrameBuffer();
     private FrameBuffer leaving = new FrameBuffer();
@@ -39,38 +36,35 @@ final class Output {
     private int answers;
     private int pongs;
 
-    private volatile @Nullable Wire wire;
-    private ByteBuffer content = leaving.content(); // Only for the thread that writes.
-
     /**
      * Creates an output.
      *
-     * @param streams the open streams; {@link #open} adds to them
-     * @param whenFull called when the socket takes no more bytes. Then {@link #resume} must follow as soon as it does
+     * @param streams the open streams; {@link #open} and {@link #remove} change them
      */
-    Output(boolean isTls, Map<Integer, Stream> streams, Runnable whenFull) {
+    Output(boolean isTls, int bodyLimit, Map<Integer, Stream> streams) {
         this.headers = new HeaderEncoder(isTls);
+        this.windows = new ResponseWindows(bodyLimit);
         this.streams = streams;
-        this.whenFull = whenFull;
     }
 
-    /** Sends the client's preface. */
-    void begin(Wire connected) {
-        synchronized (this) {
-            wire = connected;
-            pending.put(PREFACE, 0, PREFACE.length);
-            int settings = pending.begin(Frames.SETTINGS, 0, 0);
-            pending.setting(Frames.ENABLE_PUSH, 0);
-            pending.setting(Frames.INITIAL_WINDOW_SIZE, Stream.WINDOW);
-            pending.setting(Frames.MAX_HEADER_LIST_SIZE, HeaderDecoder.MAX_LIST);
-            pending.end(settings);
-            pending.frame(Frames.WINDOW_UPDATE, 0, CONNECTION_WINDOW);
-        }
-        flush();
+    /** Adds the client's preface. */
+    synchronized void begin() {
+        pending.put(PREFACE, 0, PREFACE.length);
+        int settings = pending.begin(Frames.SETTINGS, 0, 0);
+        pending.setting(Frames.ENABLE_PUSH, 0);
+        pending.setting(Frames.INITIAL_WINDOW_SIZE, windows.initial());
+        pending.setting(Frames.MAX_HEADER_LIST_SIZE, HeaderDecoder.MAX_LIST);
+        pending.end(settings);
+        pending.frame(Frames.WINDOW_UPDATE, 0, ResponseWindows.CONNECTION);
+    }
+
+    /** Returns whether the server's settings have arrived, and allow a stream. */
+    synchronized boolean allowsStreams() {
+        return isReady && maxStreams > 0;
     }
 
     /**
-     * Adds a request. {@link #flush} sends it.
+     * Adds a request.
      *
      * @return false if this connection takes no more requests, now or for ever
      */
@@ -81,7 +75,7 @@ final class Output {
         int id = nextStream;
         nextStream += 2;
         bodies.begin(stream.body, id);
-        stream.startOn(connection);
+        stream.startOn(connection, windows.beforeHeaders(stream, streams.values(), pending));
         streams.put(id, stream);
         HttpRequest request = stream.request;
         if (!request.hasOpenBody()) {
@@ -91,6 +85,7 @@ final class Output {
         int frame = pending.begin(Frames.HEADERS, isEmpty ? Frames.END_STREAM : 0, id);
         headers.encode(request, pending);
         pending.endBlock(frame, id);
+        windows.afterHeaders(stream, pending);
         if (isEmpty) {
             stream.body.sentWithHeaders();
         } else {
@@ -105,15 +100,12 @@ final class Output {
     }
 
     /** Adds a part of an open request. */
-    void send(Stream stream, byte[] data, boolean isLast) {
-        synchronized (this) {
-            boolean isWaiting = stream.body.hasUnsent();
-            stream.body.add(data, isLast);
-            if (!isWaiting) {
-                bodies.send(stream.body, pending);
-            }
+    synchronized void send(Stream stream, byte[] data, boolean isLast) {
+        boolean isWaiting = stream.body.hasUnsent();
+        stream.body.add(data, isLast);
+        if (!isWaiting) {
+            bodies.send(stream.body, pending);
         }
-        flush();
     }
 
     /** What ends a stream. */
@@ -206,87 +198,34 @@ final class Output {
         return streams.isEmpty();
     }
 
-    /** Sends the frames that wait, unless another thread does it. */
-    void flush() {
-        flush(0);
+    /** Returns whether several streams are open. */
+    boolean isShared() {
+        return streams.size() > 1;
     }
 
-    /** Sends the frames that wait if they are more than answers to pings. */
-    void flushUnlessPings() {
-        flush(FrameBuffer.PONG_LENGTH);
-    }
-
-    private void flush(int mayWait) {
-        Wire to = wire;
-        synchronized (this) {
-            if (isWriting || to == null || (pending.size() <= pongs * mayWait && !to.needsWrite())) {
-                return;
-            }
-            isWriting = true;
+    /** Makes the caller the writer, unless there is one or nothing to write. It must call {@link #take} then. */
+    synchronized boolean beginWriting(boolean pongsMayWait, Wire to) {
+        int mayWait = pongsMayWait ? pongs * FrameBuffer.PONG_LENGTH : 0;
+        if (isWriting || (pending.size() <= mayWait && !to.needsWrite())) {
+            return false;
         }
-        if (streams.size() > 1) {
-            letOthersAdd();
-        }
-        writePending(to);
+        isWriting = true;
+        return true;
     }
 
-    /** One write is cheaper than several. Only speed depends on this. */
-    @SuppressWarnings("ThreadPriorityCheck")
-    private static void letOthersAdd() {
-        Thread.yield();
-    }
-
-    /** Goes on after {@code whenFull}. */
-    void resume() {
-        Wire to = wire;
-        if (to != null && write(to)) {
-            writePending(to);
-        }
-    }
-
-    /** Writes until nothing is left, also what others add meanwhile. */
-    private void writePending(Wire to) {
-        boolean goesOn = takePending(to);
-        while (goesOn) {
-            goesOn = write(to) && takePending(to);
-        }
-    }
-
-    private synchronized boolean takePending(Wire to) {
+    /** Gives the writer the next frames, after it has written the last. With null, it is no longer the writer. */
+    synchronized @Nullable ByteBuffer take(Wire to) {
         leaving.clear();
         isWriting = pending.size() > 0 || to.needsWrite();
-        if (isWriting) {
-            FrameBuffer full = pending;
-            pending = leaving;
-            leaving = full;
-            content = full.content();
-            answers = 0;
-            pongs = 0;
+        if (!isWriting) {
+            return null;
         }
-        return isWriting;
-    }
-
-    /** Returns false if the socket takes no more. */
-    private boolean write(Wire to) {
-        boolean isWritten = false;
-        try {
-            isWritten = to.write(content);
-        } catch (IOException broken) {
-            // The thread that reads finds the end of the connection, after what the server has sent.
-        } catch (RuntimeException | Error broken) { // Such as a lack of memory. Some bytes may have left.
-            close(to);
-        }
-        if (!isWritten) {
-            whenFull.run();
-        }
-        return isWritten;
-    }
-
-    private static void close(Wire broken) {
-        try {
-            broken.channel().close();
-        } catch (IOException alreadyBroken) {
-            // It is closed now.
-        }
+        FrameBuffer full = pending;
+        pending = leaving;
+        leaving = full;
+        answers = 0;
+        pongs = 0;
+        bodies.refill(pending);
+        return full.content();
     }
 }

@@ -4,9 +4,16 @@ import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Deque;
 
-/** Sends the bodies of all requests of a connection as far as the server's windows allow. Not thread-safe. */
+/**
+ * Sends the bodies of all requests of a connection as far as the server's windows allow, and as fast as the socket
+ * takes them. So a server that stops reading costs no copies of bodies, whatever its windows are. Not thread-safe.
+ */
 final class RequestBodies {
-    private final Deque<RequestBody> blocked = new ArrayDeque<>(); // By the windows.
+    /** Bodies wait while this many bytes wait for the socket. */
+    private static final int MAX_WAITING = 128 * 1024;
+
+    private final Deque<RequestBody> blocked = new ArrayDeque<>(); // By the windows, or by the socket.
+    private boolean waitsForSocket;
     private long window = Frames.DEFAULT_WINDOW;
     private long streamWindow = Frames.DEFAULT_WINDOW;
 
@@ -16,11 +23,12 @@ final class RequestBodies {
         body.window = streamWindow;
     }
 
-    /** Adds as many frames as the windows allow. The others follow with {@link #sendBlocked}. */
+    /** Adds as many frames as it may. The others follow with {@link #sendBlocked} and {@link #refill}. */
     void send(RequestBody body, FrameBuffer out) {
-        window -= body.send(window, out);
+        window -= body.send(Math.min(window, MAX_WAITING - out.size()), out);
         if (body.hasUnsent()) {
             blocked.add(body);
+            waitsForSocket |= out.size() >= MAX_WAITING;
         }
     }
 
@@ -30,6 +38,14 @@ final class RequestBodies {
             blocked.remove(body);
         }
         body.drop();
+    }
+
+    /** Goes on with an empty buffer, if the last one was full. */
+    void refill(FrameBuffer out) {
+        if (waitsForSocket) {
+            waitsForSocket = false;
+            sendBlocked(out);
+        }
     }
 
     void sendBlocked(FrameBuffer out) {

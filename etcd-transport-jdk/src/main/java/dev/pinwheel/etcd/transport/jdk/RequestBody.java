@@ -54,17 +54,17 @@ final class RequestBody {
     }
 
     /**
-     * Adds as many frames as both windows allow.
+     * Adds as many frames as the window of the stream and a limit allow.
      *
-     * @param connectionWindow how many bytes the server accepts on all streams together
+     * @param limit how many bytes the connection takes now. It can be negative
      * @return how many bytes of the windows these frames take
      */
-    long send(long connectionWindow, FrameBuffer out) {
+    long send(long limit, FrameBuffer out) {
         long total = 0;
         while (!unsent.isEmpty() && !isSent) {
             Part part = unsent.element();
             int left = part.bytes.length - part.sent;
-            long allowed = Math.min(connectionWindow - total, window);
+            long allowed = Math.min(limit - total, window);
             int length = (int) Math.min(Math.min(left, Frames.MAX_PAYLOAD), Math.max(allowed, 0));
             if (length == 0 && left > 0) {
                 break;

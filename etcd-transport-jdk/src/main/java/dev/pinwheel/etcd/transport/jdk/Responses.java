@@ -1,7 +1,8 @@
 package dev.pinwheel.etcd.transport.jdk;
 
+import dev.pinwheel.etcd.spi.ServerText;
 import dev.pinwheel.etcd.spi.TransportException.Kind;
-import java.io.IOException;
+import dev.pinwheel.etcd.spi.support.StreamEndedException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -10,8 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Takes the frames of a connection, and passes them on to its streams. Only for the thread that reads. */
 final class Responses implements FrameReader.Handler {
-    /** The server may send this much on all streams together, so that only the windows of the streams count. */
-    private static final int WIDEN_AFTER = 1 << 29;
+    private static final int WIDEN_AFTER = ResponseWindows.CONNECTION / 2;
 
     private final Map<Integer, Stream> streams;
     private final Connection connection;
@@ -87,8 +87,8 @@ final class Responses implements FrameReader.Handler {
         Stream stream = streams.get(id);
         if (stream != null) {
             Kind kind = code == Frames.REFUSED_STREAM && !stream.hasHead() ? Kind.UNPROCESSED : Kind.CONNECTION_LOST;
-            connection.fail(
-                    stream, new Failure(kind, new IOException("the server has reset the stream with code " + code)));
+            String reason = "the server has reset the stream with " + Frames.errorName(code);
+            connection.fail(stream, new Failure(kind, new StreamEndedException(reason)));
         }
     }
 
@@ -109,8 +109,10 @@ final class Responses implements FrameReader.Handler {
     }
 
     @Override
-    public void goAway(int lastStream, int code) {
-        connection.goAway(lastStream, new IOException("the server takes no more requests; its reason is " + code));
+    public void goAway(int lastStream, int code, String details) {
+        String reason = "the server has ended the connection with GOAWAY and " + Frames.errorName(code)
+                + (details.isEmpty() ? "" : ": " + ServerText.printable(details));
+        connection.goAway(lastStream, new StreamEndedException(reason));
     }
 
     @Override

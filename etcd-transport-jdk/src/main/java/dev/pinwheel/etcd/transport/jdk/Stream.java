@@ -5,6 +5,7 @@ import dev.pinwheel.etcd.spi.HttpRequest;
 import dev.pinwheel.etcd.spi.ResponseHead;
 import dev.pinwheel.etcd.spi.TransportException;
 import dev.pinwheel.etcd.spi.support.SerialExchange;
+import dev.pinwheel.etcd.spi.support.StreamEndedException;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -16,9 +17,6 @@ import org.jspecify.annotations.Nullable;
  * each batch of frames.
  */
 final class Stream implements SerialExchange.Stack {
-    /** How many bytes the server may send before the listener has taken any. */
-    static final int WINDOW = 1024 * 1024;
-
     private static final String PROTOCOL = "HTTP/2.0";
 
     /** The size of a buffer for several small chunks. */
@@ -28,6 +26,9 @@ final class Stream implements SerialExchange.Stack {
 
     /** The thread that waits for this exchange, if it can read the connection meanwhile. */
     final @Nullable Thread reader;
+
+    /** Whether the listener had asked for everything when the exchange started. */
+    final boolean takesWholeResponse;
 
     private final SerialExchange exchange;
     private final Executor signals;
@@ -47,7 +48,8 @@ final class Stream implements SerialExchange.Stack {
     private @Nullable Headers trailers;
     private boolean isComplete;
     private boolean isWanted;
-    private int window = WINDOW;
+    private int window; // How many more bytes the server may send.
+    private int widenAfter;
     private int consumed; // Since the window was last widened.
 
     Stream(
@@ -61,6 +63,7 @@ final class Stream implements SerialExchange.Stack {
         this.signals = signals;
         this.reader = reader;
         this.pool = pool;
+        takesWholeResponse = exchange.takesWholeResponse();
     }
 
     /** Hands the request to its pool. Returns false if the pool was discarded. */
@@ -74,7 +77,10 @@ final class Stream implements SerialExchange.Stack {
         return connection;
     }
 
-    void startOn(Connection opened) {
+    /** Call this before another thread can find the stream on its connection. */
+    void startOn(Connection opened, int responseWindow) {
+        window = responseWindow;
+        widenAfter = responseWindow - ResponseWindows.SMALL / 2;
         connection = opened;
     }
 
@@ -167,7 +173,7 @@ final class Stream implements SerialExchange.Stack {
             isWanted = false;
             chunk = chunks.poll();
             consumed += chunk == null ? 0 : chunk.remaining();
-            if (consumed >= WINDOW / 2 && !isComplete) {
+            if (consumed >= widenAfter && !isComplete) {
                 widening = consumed;
                 window += consumed;
                 consumed = 0;
@@ -203,12 +209,16 @@ final class Stream implements SerialExchange.Stack {
     public void abort(TransportException reason) {
         boolean maybeSent = !pool.withdraw(this);
         Connection on = connection;
+        Throwable cause = reason.getCause();
         if (maybeSent && on != null) {
             on.cancel(this);
             maybeSent = maybeSent();
+            if (!maybeSent && cause == null) {
+                cause = new StreamEndedException(
+                        "the connection is open, but the server has not taken the whole request");
+            }
         }
-        exchange.fail(new TransportException(
-                reason.kind(), !maybeSent, String.valueOf(reason.getMessage()), reason.getCause()));
+        exchange.fail(new TransportException(reason.kind(), !maybeSent, String.valueOf(reason.getMessage()), cause));
     }
 
     @Override

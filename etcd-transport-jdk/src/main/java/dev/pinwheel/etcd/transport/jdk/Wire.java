@@ -30,4 +30,13 @@ interface Wire {
 
     /** Returns whether TLS itself has to send something, with the next call of {@link #write}. */
     boolean needsWrite();
+
+    /** Closes the socket, whatever is left to write. */
+    default void close() {
+        try {
+            channel().close();
+        } catch (IOException alreadyBroken) {
+            // It is closed now.
+        }
+    }
 }

@@ -167,31 +167,6 @@ class ConnectionLifeTest {
         }
     }
 
-    /** Cancelled requests that the socket does not take would fill the memory. */
-    @Test
-    void serverThatStopsReading_losesConnection() throws Exception {
-        byte[] body = new byte[1 << 20];
-        try (RawServer server = RawServer.plain(Http2Peer.speaking(
-                        Frame.ofSetting(Frame.INITIAL_WINDOW_SIZE, Integer.MAX_VALUE), peer -> {
-                            int stream = peer.awaitRequest();
-                            peer.send(Frame.ofNumbers(Frame.WINDOW_UPDATE, CONNECTION, 1 << 30));
-                            peer.head(stream, 0);
-                            new CountDownLatch(1).await();
-                        }));
-                Transport transport = new JdkTransportFactory().create(config().build())) {
-            RecordingListener silent = post(transport, server);
-            silent.awaitHead();
-            for (int i = 0; i < 100 && !silent.isEnded(); i++) {
-                RecordingListener cancelled = RecordingListener.unlimited();
-                transport.execute(
-                        HttpRequest.builder("POST", server.uri("/")).body(body).build(), cancelled);
-                cancelled.cancel();
-            }
-            assertThat(silent.isEnded()).isTrue();
-            silent.awaitFailure(Kind.CONNECTION_LOST);
-        }
-    }
-
     @Test
     void interruptedThread_canWaitAgain() throws Exception {
         try (RawServer server = RawServer.plain(Http2Peer.speaking(peer -> {

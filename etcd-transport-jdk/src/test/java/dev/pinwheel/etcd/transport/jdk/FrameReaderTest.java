@@ -61,7 +61,7 @@ class FrameReaderTest {
         }
 
         @Override
-        public void goAway(int lastStream, int code) {
+        public void goAway(int lastStream, int code, String details) {
             calls.add("goaway " + lastStream + " " + code);
         }
 
@@ -122,7 +122,7 @@ class FrameReaderTest {
     @ParameterizedTest
     @CsvSource({
         "004001 00 00 00000001, a frame of 16385 bytes",
-        "485454 50 2f 312e3120, a frame of 4740180 bytes",
+        "485454 50 2f 312e3120, answers in HTTP/1",
         "000001 00 00 00000000 61, type 0 with 1 bytes on stream 0",
         "000001 00 08 00000001 01, more padding than payload",
         "000000 00 08 00000001, more padding than payload",
@@ -146,7 +146,7 @@ class FrameReaderTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"0, 7282", "16384, 4"})
+    @CsvSource({"0, 30947", "16384, 17"})
     void endlessHeaders_areRefused_evenIfEmpty(int size, int most) throws Http2Exception {
         FrameReader reader = new FrameReader(new Recorder());
         reader.read(ByteBuffer.wrap(bytes("000001 01 00 00000001 88")));
@@ -161,7 +161,7 @@ class FrameReaderTest {
                         reader.read(ByteBuffer.wrap(more));
                     }
                 })
-                .withMessageContaining("a header block of more than 65536 bytes");
+                .withMessageContaining("a header block of more than 278528 bytes");
     }
 
     @Provide

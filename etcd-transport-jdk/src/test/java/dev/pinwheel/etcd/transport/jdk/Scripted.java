@@ -9,6 +9,7 @@ import dev.pinwheel.etcd.tck.fixture.RecordingListener;
 import dev.pinwheel.etcd.tck.server.Http2Peer;
 import dev.pinwheel.etcd.tck.server.RawServer;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 
 /** What the tests with a scripted server have in common. */
@@ -16,7 +17,7 @@ final class Scripted {
     private Scripted() {}
 
     static TransportConfig.Builder config() {
-        return TransportConfig.builder().http2(Http2.PRIOR_KNOWLEDGE);
+        return TransportConfig.builder().http2(Http2.PRIOR_KNOWLEDGE).connectTimeout(Duration.ZERO);
     }
 
     static JdkTransport transport() {

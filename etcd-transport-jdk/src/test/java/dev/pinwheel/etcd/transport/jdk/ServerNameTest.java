@@ -19,7 +19,6 @@ import dev.pinwheel.etcd.tck.server.RawServer;
 import java.net.InetAddress;
 import java.net.URI;
 import java.nio.ByteBuffer;
-import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
@@ -31,7 +30,7 @@ class ServerNameTest {
     private final Certificates certificates = Certificates.ofAnotherAuthority();
 
     private TransportConfig.Builder secure() {
-        return config().tls(certificates.client()).connectTimeout(Duration.ZERO);
+        return config().tls(certificates.client());
     }
 
     private static HttpRequest.Builder to(String host, RawServer server) {

@@ -4,20 +4,52 @@ import static dev.pinwheel.etcd.transport.jdk.Scripted.config;
 import static dev.pinwheel.etcd.transport.jdk.Scripted.post;
 import static dev.pinwheel.etcd.transport.jdk.Scripted.start;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import dev.pinwheel.etcd.embedded.wire.http2.Frame;
 import dev.pinwheel.etcd.spi.Transport;
+import dev.pinwheel.etcd.spi.TransportException;
+import dev.pinwheel.etcd.spi.TransportException.Kind;
 import dev.pinwheel.etcd.tck.fixture.RecordingListener;
 import dev.pinwheel.etcd.tck.server.Http2Peer;
 import dev.pinwheel.etcd.tck.server.RawServer;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The client keeps the server's limit of concurrent streams. */
 class StreamLimitTest {
+
+    @Test
+    void noStreamsAllowed_costsOneConnection() throws Exception {
+        try (RawServer server = RawServer.plain(Http2Peer.speaking(0, Http2Peer::stall));
+                Transport transport = new JdkTransport(config().connectTimeout(Duration.ofSeconds(1))
+                        .maxConnectionsPerEndpoint(20)
+                        .build())) {
+            TransportException failure = start(transport, post(server)).awaitFailure(Kind.CONNECT_TIMEOUT);
+            assertThat(failure).hasMessageContaining("MAX_CONCURRENT_STREAMS is 0");
+            assertThat(server.accepted().availablePermits()).isEqualTo(1);
+            await().until(() -> server.openConnections() == 0);
+        }
+    }
+
+    @Test
+    void streamsAllowedLater_requestUsesTheSameConnection() throws Exception {
+        try (RawServer server = RawServer.plain(Http2Peer.speaking(0, peer -> {
+                    peer.send(new Frame(Frame.PING, 0, Frame.CONNECTION, new byte[Long.BYTES]));
+                    peer.await(Frame.PING);
+                    peer.send(Frame.ofSetting(Frame.MAX_CONCURRENT_STREAMS, 1));
+                    Scripted.answerAll(peer);
+                }));
+                Transport transport = Scripted.transport()) {
+            start(transport, post(server)).awaitBody("");
+            assertThat(server.accepted().availablePermits()).isEqualTo(1);
+        }
+    }
 
     /** The stream ends with a cancellation, or with a response while its request is still open. */
     @ParameterizedTest

@@ -36,7 +36,7 @@ class WaitingCallerTest {
             connection.turn.giveBack();
             WaitingCaller caller = new WaitingCaller();
             Stream own = stream(caller, true);
-            own.startOn(connection);
+            own.startOn(connection, ResponseWindows.SMALL);
             caller.waitFor(own);
             caller.wake(Thread.currentThread());
             caller.await(); // Takes the turn, and returns because it was woken.

@@ -6,10 +6,10 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
-class OutputTest {
+class SocketWriterTest implements SocketWriter.Reader {
+    private int waits;
 
     /** The JDK needs memory of its own for each write. */
     private record WithoutMemory(SocketChannel channel) implements Wire {
@@ -34,15 +34,23 @@ class OutputTest {
         }
     }
 
+    @Override
+    public void awaitWritable() {
+        waits++;
+    }
+
+    @Override
+    public void wakeUp() {
+        throw new AssertionError("the writer can write itself");
+    }
+
     /** Otherwise all later requests would wait for this write. */
     @Test
     void errorOfWrite_endsTheConnection() throws IOException {
-        AtomicInteger wakeUps = new AtomicInteger();
         try (SocketChannel channel = SocketChannel.open()) {
-            Output output = new Output(false, new ConcurrentHashMap<>(), wakeUps::incrementAndGet);
-            output.begin(new WithoutMemory(channel));
+            new SocketWriter(new Output(false, 1, new ConcurrentHashMap<>()), this).begin(new WithoutMemory(channel));
             assertThat(channel.isOpen()).isFalse();
-            assertThat(wakeUps).hasValue(1);
+            assertThat(waits).isEqualTo(1);
         }
     }
 }

@@ -1,0 +1,96 @@
+package dev.pinwheel.etcd.transport.jdk;
+
+import static dev.pinwheel.etcd.transport.jdk.Scripted.post;
+import static dev.pinwheel.etcd.transport.jdk.Scripted.start;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pinwheel.etcd.spi.Transport;
+import dev.pinwheel.etcd.tck.fixture.RecordingListener;
+import dev.pinwheel.etcd.tck.server.Http2Peer;
+import dev.pinwheel.etcd.tck.server.RawServer;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledForJreRange;
+import org.junit.jupiter.api.condition.JRE;
+
+/** A virtual thread that gets no carrier thread holds up no other caller. */
+@EnabledForJreRange(min = JRE.JAVA_21)
+class VirtualCallerTest {
+
+    /** Only a new JVM can have a single carrier thread. */
+    @Test
+    void busyCarrier_stopsNoOtherCaller() throws Exception {
+        Process child = new ProcessBuilder(
+                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "-Djdk.virtualThreadScheduler.parallelism=1",
+                        "-Djdk.virtualThreadScheduler.maxPoolSize=1",
+                        "-cp",
+                        System.getProperty("java.class.path"),
+                        OneCarrier.class.getName())
+                .redirectErrorStream(true)
+                .start();
+        try (InputStream output = child.getInputStream()) {
+            assertThat(child.waitFor(2, TimeUnit.MINUTES)).isTrue();
+            assertThat(child.exitValue())
+                    .as(new String(output.readAllBytes(), StandardCharsets.UTF_8))
+                    .isZero();
+        } finally {
+            child.destroyForcibly();
+        }
+    }
+
+    static final class OneCarrier {
+        private OneCarrier() {}
+
+        public static void main(String[] arguments) throws Exception {
+            try (RawServer server = RawServer.plain(Http2Peer.speaking(OneCarrier::answerAllButFirst));
+                    Transport transport = Scripted.transport()) {
+                start(transport, post(server)).awaitHead();
+                CountDownLatch isRunning = new CountDownLatch(1);
+                CountDownLatch isCarrierLost = new CountDownLatch(1);
+                AtomicBoolean isQueued = new AtomicBoolean();
+                RecordingListener virtual = RecordingListener.unlimited();
+                startVirtual(() -> {
+                    isRunning.countDown();
+                    while (!isQueued.get()) {
+                        Thread.onSpinWait();
+                    }
+                    transport.execute(post(server).build(), virtual);
+                });
+                isRunning.await();
+                startVirtual(() -> {
+                    isCarrierLost.countDown();
+                    keepCarrier();
+                });
+                isQueued.set(true);
+                isCarrierLost.await();
+                start(transport, post(server)).awaitBody("");
+                virtual.awaitBody("");
+            }
+        }
+
+        private static void answerAllButFirst(Http2Peer peer) throws IOException {
+            peer.head(peer.awaitRequest(), 0);
+            Scripted.answerAll(peer);
+        }
+
+        private static void startVirtual(Runnable task) throws ReflectiveOperationException {
+            Thread.class.getMethod("startVirtualThread", Runnable.class).invoke(null, task);
+        }
+
+        /** Waits for input that never comes. A virtual thread keeps its carrier meanwhile. */
+        private static void keepCarrier() {
+            try {
+                assertThat(System.in.read()).isNegative();
+            } catch (IOException ended) {
+                // The test is over.
+            }
+        }
+    }
+}
