@@ -18,23 +18,27 @@ import java.util.stream.Stream;
  * keys.
  *
  * @param began the revision at which the state was created
- * @param wanted the keys that the copy is about to write or keep
  */
-record ForeignKeys(Map<Bytes, Entry> entries, long began, Set<Bytes> wanted) {
+record ForeignKeys(Map<Bytes, Entry> entries, long began) {
 
     /**
      * Returns an empty value if the keys cannot be told from those that v2 has deleted.
      *
      * @param checksum empty in the states of the first release; then every key that v3 had before is kept
+     * @param inV2 the keys that the copy is about to write or keep
      */
-    Optional<Set<Bytes>> find(OptionalLong checksum) {
+    Optional<Set<Bytes>> find(OptionalLong checksum, Stream<Bytes> inV2) {
         Set<Bytes> untouched = untouchedAnd((key, entry) -> false);
+        if (checksum.equals(OptionalLong.of(checksum(untouched, entries)))) {
+            return Optional.of(untouched);
+        }
+        Set<Bytes> wanted = inV2.collect(Collectors.toSet());
         Set<Bytes> writtenAgain = untouchedAnd((key, entry) -> !wanted.contains(key) && entry.created() <= began);
         Set<Bytes> createdAgain = untouchedAnd((key, entry) -> !wanted.contains(key));
         if (checksum.isEmpty() || createdAgain.equals(untouched)) {
             return Optional.of(writtenAgain);
         }
-        return Stream.of(untouched, writtenAgain, createdAgain)
+        return Stream.of(writtenAgain, createdAgain)
                 .filter(guess -> checksum(guess, entries) == checksum.getAsLong())
                 .findFirst();
     }

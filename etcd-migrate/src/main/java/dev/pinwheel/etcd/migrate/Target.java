@@ -19,7 +19,6 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Writes to v3 in batches, each key on condition that it is as the copy left it. Not thread-safe. */
@@ -66,9 +65,8 @@ final class Target {
      */
     void findForeignKeys(Stream<String> wanted) {
         if (!knowsForeignKeys) {
-            foreign.addAll(new ForeignKeys(
-                            entries, stored.created(), wanted.map(Bytes::utf8).collect(Collectors.toSet()))
-                    .find(state().foreign())
+            foreign.addAll(new ForeignKeys(entries, stored.created())
+                    .find(state().foreign(), wanted.map(Bytes::utf8))
                     .orElseThrow(state()::changedByAnother));
             foreignChecksum = ForeignKeys.checksum(foreign, entries);
             knowsForeignKeys = true;
