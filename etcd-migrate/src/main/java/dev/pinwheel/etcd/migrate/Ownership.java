@@ -1,7 +1,5 @@
 package dev.pinwheel.etcd.migrate;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import dev.pinwheel.etcd.Bytes;
 import dev.pinwheel.etcd.WatchPosition;
 import dev.pinwheel.etcd.migrate.StateStore.Stored;
@@ -72,7 +70,7 @@ record Ownership(EtcdClient client, StateStore store, String owner) {
         if (!overwrite && !found.entries().isEmpty()) {
             throw new MigrationException("v3 already has keys below "
                     + store.scope().prefix() + " (" + found.entries().size() + ", first "
-                    + new String(found.entries().firstKey().toByteArray(), UTF_8)
+                    + found.entries().firstKey()
                     + "); choose another --to-prefix, or add --overwrite to replace those that v2 has too");
         }
         State state =
