@@ -14,6 +14,7 @@ import dev.pinwheel.etcd.spi.ResponseListener;
 import dev.pinwheel.etcd.spi.Route;
 import dev.pinwheel.etcd.spi.TransportException;
 import dev.pinwheel.etcd.spi.TransportException.Kind;
+import dev.pinwheel.etcd.spi.support.StreamEndedException;
 import java.net.URI;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -237,7 +238,11 @@ abstract class Attempt implements ResponseListener {
             if (head == null) {
                 connection.silence().checkOnce(); // Calls with short deadlines never wait long enough to begin that.
             }
-            String description = describe(why, isUnsent(failure));
+            String description = why == Abort.RESPONSE_TIMEOUT
+                            && cause != null
+                            && cause.getCause() instanceof StreamEndedException held
+                    ? "not sent within " + DurationText.of(timeout.waited()) + ": " + held.getMessage()
+                    : describe(why, isUnsent(failure));
             end(failed(description, failure, why));
         } else if (cause != null && (failure.kind() == Kind.LISTENER || cause instanceof VirtualMachineError)) {
             broken(cause);
