@@ -55,6 +55,9 @@ public abstract sealed class EtcdException extends RuntimeException
      * {@code exactlyOnce()} can find out: the client goes on in the background until a majority of the members answers.
      * For all others, and if the cluster no longer has the history that would tell, or the client is closed before, the
      * future fails with an {@link IllegalStateException}.
+     *
+     * <p>A transaction counts as applied if the branch that etcd took has a write. If {@code putAll} has written only a
+     * part, the future fails.
      */
     public CompletableFuture<Boolean> wasApplied() {
         if (wasApplied != null) {
