@@ -41,8 +41,9 @@ public final class WatchOptions {
 
     /**
      * Starts with the first change after the watch has read the store's revision. The blocking {@code watch} returns
-     * after that read. Those of {@code async()} return before it: to be sure of the next write, start them from a
-     * position or a snapshot.
+     * after that read. Those of {@code async()} return before it, and the client's writes wait for it. So the watch
+     * delivers every write that its client begins after {@code watch}, or a publisher's {@code subscribe}, has
+     * returned.
      */
     public static WatchOptions fromNow() {
         return new WatchOptions(Optional.empty(), Set.of());

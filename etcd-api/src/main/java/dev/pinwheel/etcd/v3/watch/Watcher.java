@@ -27,6 +27,7 @@ import java.util.Optional;
  *   <li>a {@link WatchGapException} if changes were lost, unless {@link WatchOptions#snapshotAfterGap} was asked for;
  *   <li>a {@link RefusedException} if etcd refuses it, for example because the right to read the range was revoked;
  *   <li>an {@link InvalidResponseException} if what responds again and again is not etcd;
+ *   <li>a {@link CallCancelledException} with a cause if the client itself fails, for example without memory;
  *   <li>{@link #close()}.
  * </ul>
  *
@@ -40,9 +41,9 @@ public interface Watcher extends Iterable<WatchEvent>, AutoCloseable {
     /**
      * Waits for the next event.
      *
-     * @throws EtcdException if the watch has ended. A {@link CallCancelledException} means that the thread was
-     *     interrupted (its interrupt flag stays set), or that the watcher or client was closed. After an interrupt the
-     *     watch continues, and the next call loses nothing
+     * @throws EtcdException if the watch has ended. A {@link CallCancelledException} without a cause means that the
+     *     thread was interrupted (its interrupt flag stays set), or that the watcher or client was closed. After an
+     *     interrupt the watch continues, and the next call loses nothing
      * @throws IllegalStateException if the watcher is closed
      */
     WatchEvent next();
@@ -56,7 +57,10 @@ public interface Watcher extends Iterable<WatchEvent>, AutoCloseable {
      */
     Optional<WatchEvent> next(Duration atMost);
 
-    /** Returns how far the watch has come. The position also advances while the range does not change. */
+    /**
+     * Returns how far the watch has come. The position also advances while the range does not change. That of a watch
+     * {@link WatchOptions#fromSnapshot()} is revision 0 until its first snapshot was taken.
+     */
     WatchPosition position();
 
     /** Returns an iterator whose {@code next()} is {@link #next()}. It has a next event until the watcher is closed. */

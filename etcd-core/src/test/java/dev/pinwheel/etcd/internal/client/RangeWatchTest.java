@@ -1,5 +1,8 @@
 package dev.pinwheel.etcd.internal.client;
 
+import static dev.pinwheel.etcd.internal.client.ScriptedWatches.next;
+import static dev.pinwheel.etcd.internal.client.ScriptedWatches.put;
+import static dev.pinwheel.etcd.internal.client.ScriptedWatches.requested;
 import static dev.pinwheel.etcd.internal.v3.wire.FakeWatches.FIRST;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -51,16 +54,6 @@ class RangeWatchTest {
         return client.kv().watch(ALL, WatchOptions.after(after));
     }
 
-    /** Reads the client's next request, apart from those for progress. */
-    private static Request next(ScriptedStream server) throws InterruptedException {
-        Request next = FakeWatches.request(server.received());
-        return next.kind() == Kind.PROGRESS ? next(server) : next;
-    }
-
-    private static byte[] put(long id, long revision) {
-        return FakeWatches.puts(id, "a", 1, List.of(revision));
-    }
-
     private static long revision(WatchEvent event) {
         return ((WatchEvent.Put) event).entry().modRevision();
     }
@@ -99,7 +92,7 @@ class RangeWatchTest {
     @Test // V1, V2
     void lostStream_isReplacedAtTheNextRevision() throws InterruptedException {
         try (Watcher watcher = watch(4)) {
-            ScriptedStream server = etcd.transport().stream();
+            ScriptedStream server = requested(etcd);
             server.send(FakeWatches.created(0, 9), put(0, 6)).lose();
             assertThat(revision(watcher.next())).isEqualTo(6);
             ScriptedStream other = etcd.transport().stream();
@@ -168,7 +161,7 @@ class RangeWatchTest {
             for (int i = 0; i < 5; i++) {
                 etcd.transport().stream().end(code, text);
             }
-            etcd.transport().stream().send(FakeWatches.created(FIRST, 9), put(FIRST, 2));
+            requested(etcd).send(FakeWatches.created(FIRST, 9), put(FIRST, 2));
             assertThat(revision(watcher.next())).isEqualTo(2);
         }
     }
@@ -177,11 +170,12 @@ class RangeWatchTest {
     void refusedToken_movesNewWatchesToAnotherStream() throws InterruptedException {
         etcd.then(login -> new Reaction.Grpc(TOKEN, Headers.of("grpc-status", "0")));
         try (Watcher old = watch(1)) {
-            ScriptedStream server = etcd.transport().stream().send(FakeWatches.created(0, 1));
+            ScriptedStream server = requested(etcd).send(FakeWatches.created(0, 1));
             try (Watcher refused = watch(1)) {
+                next(server);
                 server.send(
                         FakeWatches.refused("rpc error: code = Unauthenticated desc = etcdserver: invalid auth token"));
-                ScriptedStream another = etcd.transport().stream();
+                ScriptedStream another = requested(etcd);
                 assertThat(another.request().headers().first("Authorization")).contains("token");
                 another.send(FakeWatches.created(0, 1), put(0, 2));
                 assertThat(revision(refused.next())).isEqualTo(2);
@@ -194,7 +188,7 @@ class RangeWatchTest {
     @Test
     void revokedRight_endsTheWatch() throws InterruptedException {
         try (Watcher watcher = watch(1)) {
-            etcd.transport().stream()
+            requested(etcd)
                     .send(FakeWatches.refused(
                             "rpc error: code = PermissionDenied desc = etcdserver: permission denied"));
             assertThatThrownBy(watcher::next)
@@ -206,7 +200,7 @@ class RangeWatchTest {
     @Test // E7, E12
     void keyOutsideOfTheRange_endsTheWatch() throws InterruptedException {
         try (Watcher watcher = client.kv().watch(KeyRange.key("b"), WatchOptions.after(1))) {
-            etcd.transport().stream().send(FakeWatches.created(0, 1), put(0, 2));
+            requested(etcd).send(FakeWatches.created(0, 1), put(0, 2));
             assertThatThrownBy(watcher::next)
                     .isInstanceOf(InvalidResponseException.class)
                     .hasMessageContaining("outside of the watched range");
@@ -216,7 +210,7 @@ class RangeWatchTest {
     @Test // W11
     void progress_movesThePosition() throws InterruptedException {
         try (Watcher watcher = watch(1)) {
-            ScriptedStream server = etcd.transport().stream();
+            ScriptedStream server = requested(etcd);
             server.send(FakeWatches.created(FIRST, 1), FakeWatches.progress(-1, 50));
             Awaitility.await().until(() -> watcher.position().revision() == 50);
             server.lose();
@@ -227,7 +221,7 @@ class RangeWatchTest {
     @Test // A response before there is any watch is the sign of such a member.
     void progressOfAnOldMember_isIgnored() throws InterruptedException {
         try (Watcher watcher = watch(1)) {
-            ScriptedStream server = etcd.transport().stream();
+            ScriptedStream server = requested(etcd);
             server.send(
                     FakeWatches.progress(-1, 40), FakeWatches.created(0, 1), FakeWatches.progress(-1, 50), put(0, 45));
             assertThat(revision(watcher.next())).isEqualTo(45);
@@ -243,7 +237,7 @@ class RangeWatchTest {
                 seen.add(revision(event));
             }
         });
-        etcd.transport().stream().send(FakeWatches.created(FIRST, 1), put(FIRST, 2));
+        requested(etcd).send(FakeWatches.created(FIRST, 1), put(FIRST, 2));
         Awaitility.await().until(() -> seen.equals(List.of(2L)));
         watcher.close();
         assertThat(loop).succeedsWithin(Duration.ofSeconds(10));
@@ -297,10 +291,10 @@ class RangeWatchTest {
                         .responseTimeout(Duration.ofMillis(200))
                         .build();
                 Watcher watcher = single.kv().watch(ALL)) {
-            ScriptedStream dead = etcd.transport().stream().send(FakeWatches.created(0, 1));
+            ScriptedStream dead = requested(etcd).send(FakeWatches.created(0, 1));
             etcd.transport().on("a", ScriptedTransport.silence());
             assertThat(dead.awaitCancelled()).isTrue();
-            etcd.transport().stream().send(FakeWatches.created(0, 1), put(0, 2));
+            requested(etcd).send(FakeWatches.created(0, 1), put(0, 2));
             assertThat(revision(watcher.next())).isEqualTo(2);
         }
     }
@@ -308,7 +302,7 @@ class RangeWatchTest {
     @Test // V2
     void thousandsOfEvents_arriveInOrder() throws InterruptedException {
         try (Watcher watcher = watch(1)) {
-            ScriptedStream server = etcd.transport().stream();
+            ScriptedStream server = requested(etcd);
             server.send(FakeWatches.created(0, 1));
             for (long first = 2; first < 5_002; first += 500) {
                 server.send(FakeWatches.puts(

@@ -2,6 +2,7 @@ package dev.pinwheel.etcd.internal.client;
 
 import dev.pinwheel.etcd.internal.client.ScriptedTransport.Reaction;
 import dev.pinwheel.etcd.internal.v3.wire.FakeStore;
+import dev.pinwheel.etcd.internal.v3.wire.FakeWatches;
 import dev.pinwheel.etcd.spi.Headers;
 import dev.pinwheel.etcd.spi.HttpRequest;
 import dev.pinwheel.etcd.v3.EtcdClient;
@@ -17,6 +18,7 @@ final class ScriptedEtcd {
     private final FakeStore store = new FakeStore();
     private final ScriptedTransport transport = new ScriptedTransport().onAny(this::react);
     private final Queue<Function<HttpRequest, Reaction>> next = new ConcurrentLinkedQueue<>();
+    private volatile String version = "3.6.17";
 
     EtcdClient client() {
         return builder().build();
@@ -64,7 +66,15 @@ final class ScriptedEtcd {
         return new Reaction.Grpc(store.answer(request.uri().getPath(), message), Headers.of("grpc-status", "0"));
     }
 
+    /** Sets what the members tell a stream of watches about their version. */
+    void version(String other) {
+        version = other;
+    }
+
     private Reaction react(HttpRequest request) {
+        if (request.uri().getPath().endsWith("Maintenance/Status")) {
+            return new Reaction.Grpc(FakeWatches.status(version), Headers.of("grpc-status", "0"));
+        }
         Function<HttpRequest, Reaction> scripted = next.poll();
         return scripted == null ? answer(request) : scripted.apply(request);
     }

@@ -1,6 +1,7 @@
 package dev.pinwheel.etcd.internal.v3.watch;
 
 import dev.pinwheel.etcd.internal.engine.ClientEvents;
+import dev.pinwheel.etcd.internal.engine.Futures;
 import dev.pinwheel.etcd.v3.kv.KeyValue;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -52,7 +53,7 @@ final class ChangeListeners {
         listeners.add(listener);
         try {
             consumer.accept(first.entries());
-        } catch (RuntimeException | Error refused) {
+        } catch (Throwable refused) {
             listeners.remove(listener);
             throw refused;
         }
@@ -80,16 +81,8 @@ final class ChangeListeners {
         for (Listener listener : listeners) {
             if (listener.isOutdated(latest)) {
                 listener.seen = latest;
-                call(listener, latest);
+                Futures.guard(() -> listener.consumer.accept(latest.entries()), events::callbackFailed);
             }
-        }
-    }
-
-    private void call(Listener listener, LocalCopy.State latest) {
-        try {
-            listener.consumer.accept(latest.entries());
-        } catch (RuntimeException | Error thrown) {
-            events.callbackFailed(thrown);
         }
     }
 }

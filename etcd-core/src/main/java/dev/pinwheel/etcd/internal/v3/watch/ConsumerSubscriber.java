@@ -2,6 +2,7 @@ package dev.pinwheel.etcd.internal.v3.watch;
 
 import dev.pinwheel.etcd.internal.engine.CallFuture;
 import dev.pinwheel.etcd.internal.engine.ClientEvents;
+import dev.pinwheel.etcd.internal.engine.Futures;
 import dev.pinwheel.etcd.v3.watch.WatchEvent;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Flow;
@@ -19,7 +20,7 @@ final class ConsumerSubscriber implements Flow.Subscriber<WatchEvent> {
 
     private final Consumer<WatchEvent> consumer;
     private final ClientEvents events;
-    private final CompletableFuture<Void> future = new CallFuture<>(this::cancel);
+    private final CallFuture<Void> future = new CallFuture<>(this::cancel);
     private volatile Flow.Subscription subscription = NONE;
 
     ConsumerSubscriber(Consumer<WatchEvent> consumer, ClientEvents events) {
@@ -48,21 +49,17 @@ final class ConsumerSubscriber implements Flow.Subscriber<WatchEvent> {
 
     @Override
     public void onNext(WatchEvent event) {
-        try {
-            consumer.accept(event);
-        } catch (RuntimeException | Error thrown) {
-            events.callbackFailed(thrown);
-        }
+        Futures.guard(() -> consumer.accept(event), events::callbackFailed);
         subscription.request(1);
     }
 
     @Override
     public void onError(Throwable reason) {
-        future.completeExceptionally(reason);
+        future.fail(reason);
     }
 
     @Override
     public void onComplete() {
-        future.complete(null); // A watch never completes.
+        future.fail(new IllegalStateException("the watch has completed, which no watch does"));
     }
 }

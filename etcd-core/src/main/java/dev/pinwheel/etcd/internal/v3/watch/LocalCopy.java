@@ -59,6 +59,12 @@ final class LocalCopy implements Source.Listener<WatchEvent> {
         return isOpen() ? Optional.of(now) : Optional.empty();
     }
 
+    /** Returns whether nothing has changed since the copy had this state. */
+    @SuppressWarnings("ReferenceEquality") // Each change makes another state, and comparing entries takes long.
+    boolean isAt(State earlier) {
+        return state == earlier;
+    }
+
     /** Runs an action after each change. The action must not block. */
     void whenChanged(Runnable action) {
         listeners.add(action);

@@ -1,6 +1,7 @@
 package dev.pinwheel.etcd.internal.v3.watch;
 
 import dev.pinwheel.etcd.internal.v3.wire.MalformedMessageException;
+import dev.pinwheel.etcd.internal.v3.wire.WatchResponse;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -16,6 +17,7 @@ import java.util.Optional;
  * others go alone, too. Thread-safe.
  */
 final class MemberWatches {
+    private final ProgressReports<MemberWatch> reports;
     private final List<MemberWatch> waiting = new ArrayList<>();
 
     /** Those that the member was asked to create, in this order, by the ids that the client has chosen. */
@@ -30,6 +32,11 @@ final class MemberWatches {
         UNKNOWN,
         ETCD,
         PROXY
+    }
+
+    /** No watches yet. Tells the reports which ones the member has. */
+    MemberWatches(ProgressReports<MemberWatch> reports) {
+        this.reports = reports;
     }
 
     synchronized void add(MemberWatch one) {
@@ -47,12 +54,10 @@ final class MemberWatches {
         return next;
     }
 
-    /**
-     * The member has created a watch, or has refused to.
-     *
-     * @param id that of the response, which for a refused watch may be any
-     */
-    synchronized MemberWatch created(long id, boolean isRefused) throws MalformedMessageException {
+    /** The member has created a watch, or has refused to. A refusal may have any id. */
+    synchronized MemberWatch created(WatchResponse response) throws MalformedMessageException {
+        long id = response.id();
+        boolean isRefused = response.isCanceled();
         MemberWatch one = requested.remove(id);
         if (one != null) {
             server = Server.ETCD;
@@ -63,9 +68,15 @@ final class MemberWatches {
         } else {
             throw new MalformedMessageException("the response creates a watch that was not requested");
         }
-        if (!isRefused) {
+        if (server == Server.PROXY) {
+            reports.distrust(); // Proxies report progress only by themselves.
+        }
+        if (isRefused) {
+            reports.remove(one);
+        } else {
             one.created(id);
             created.put(id, one);
+            reports.created(one, response.header().revision());
         }
         return one;
     }
@@ -82,6 +93,7 @@ final class MemberWatches {
 
     /** Removes a watch. Returns false if the member has not created it, or the stream no longer has it. */
     synchronized boolean remove(MemberWatch one) {
+        reports.remove(one);
         return created.remove(one.id(), one);
     }
 
@@ -91,6 +103,7 @@ final class MemberWatches {
     }
 
     synchronized boolean isEmpty() {
+        waiting.removeIf(MemberWatch::isCancelled);
         return waiting.isEmpty() && requested.isEmpty() && created.isEmpty();
     }
 
@@ -99,6 +112,7 @@ final class MemberWatches {
         List<MemberWatch> all = new ArrayList<>(created.values());
         all.addAll(requested.values());
         all.addAll(waiting);
+        all.forEach(reports::remove);
         created.clear();
         requested.clear();
         waiting.clear();

@@ -1,7 +1,7 @@
 package dev.pinwheel.etcd.internal.v3.watch;
 
 import dev.pinwheel.etcd.CallCancelledException;
-import dev.pinwheel.etcd.RefusedException;
+import dev.pinwheel.etcd.EtcdException;
 import dev.pinwheel.etcd.WatchPosition;
 import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.engine.ClientEvents;
@@ -12,19 +12,23 @@ import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The watch that keeps a local copy up to date, and knows how current the copy is. Thread-safe.
  *
  * <p>A member that is cut off from the cluster reports progress, too, and knows nothing of newer changes. So the copy
  * is confirmed in two steps: a read with a quorum finds the revision of the store, and then the watch has to reach it.
+ * If the member's progress reports stay away, a read compares the range with the copy.
  */
 final class MirrorWatch {
     private static final Duration INTERVAL = Duration.ofSeconds(5);
     private static final Duration FIRST_PAUSE = Duration.ofMillis(20);
     private static final Duration LONGEST_PAUSE = Duration.ofSeconds(1);
+
+    /** Reports have stayed away for 300 ms when the pause is so long. A new watch delays them for 100 ms. */
+    private static final Duration PAUSE_WITHOUT_REPORTS = FIRST_PAUSE.multipliedBy(16);
 
     private final String name;
     private final RangeReader reader;
@@ -33,6 +37,7 @@ final class MirrorWatch {
     private final LocalCopy copy = new LocalCopy(this::ended);
     private final Watch watch;
     private final Set<Waiter> waiters = ConcurrentHashMap.newKeySet();
+    private final AtomicBoolean isComparing = new AtomicBoolean();
     private volatile long confirmedAt;
 
     /** Waits until the copy includes a revision. Not a record, because two of them are never equal. */
@@ -86,7 +91,7 @@ final class MirrorWatch {
 
     private void ended(Supplier<RuntimeException> reason) {
         RuntimeException exception = reason.get();
-        if (!(exception instanceof CallCancelledException)) {
+        if (!(exception instanceof CallCancelledException) || WatchExceptions.isBroken(exception)) {
             events.mirrorEnded(name, exception);
         }
         waiters.forEach(this::fail);
@@ -99,7 +104,7 @@ final class MirrorWatch {
     }
 
     private void confirmAfter(Duration pause) {
-        timer.after(pause, () -> {
+        after(pause, () -> {
             if (copy.isOpen()) {
                 confirm();
             }
@@ -117,18 +122,27 @@ final class MirrorWatch {
                         .thenCompose(present -> whenReached(present.position().revision()))
                         .thenRun(() -> confirmedAt = askedAt),
                 (done, failure) -> {
-                    if (!endIfRefused(failure)) {
-                        confirmAfter(INTERVAL.minusNanos(System.nanoTime() - askedAt));
+                    if (failure != null) {
+                        readFailed(failure);
                     }
-                });
+                    confirmAfter(INTERVAL.minusNanos(System.nanoTime() - askedAt));
+                },
+                watch::broke);
     }
 
-    private boolean endIfRefused(@Nullable Throwable failure) {
-        if (failure instanceof RefusedException refused && WatchExceptions.isFinal(refused)) {
-            watch.end(refused);
-            return true;
+    /** A mirror waits for the cluster as long as it takes, but not for a right or for a fault of the client. */
+    private void readFailed(Throwable failure) {
+        if (failure instanceof EtcdException known) {
+            if (WatchExceptions.isFinal(known)) {
+                watch.end(() -> known);
+            }
+        } else if (copy.isOpen()) {
+            watch.broke(failure);
         }
-        return false;
+    }
+
+    private void after(Duration pause, Runnable step) {
+        timer.after(pause, () -> Futures.guard(step, watch::broke));
     }
 
     /** Waits until the copy includes all changes up to a revision. */
@@ -136,15 +150,12 @@ final class MirrorWatch {
         Waiter waiter = new Waiter(revision);
         waiters.add(waiter);
         moved();
-        ask(waiter, FIRST_PAUSE);
+        Futures.guard(() -> ask(waiter, FIRST_PAUSE), watch::broke);
         return waiter;
     }
 
     private void moved() {
-        reached(watch.position().revision());
-    }
-
-    private void reached(long revision) {
+        long revision = watch.position().revision();
         waiters.removeIf(waiter -> {
             boolean isReached = waiter.revision <= revision;
             if (isReached) {
@@ -160,34 +171,34 @@ final class MirrorWatch {
             waiters.remove(waiter);
         } else if (!copy.isOpen()) {
             fail(waiter);
-        } else if (watch.requestProgress()) {
-            askLater(waiter, pause);
         } else {
-            compare(() -> askLater(waiter, pause));
+            if (!watch.requestProgress() || pause.compareTo(PAUSE_WITHOUT_REPORTS) >= 0) {
+                copy.latest().ifPresent(this::compare);
+            }
+            Duration longer = pause.multipliedBy(2);
+            after(pause, () -> ask(waiter, longer.compareTo(LONGEST_PAUSE) < 0 ? longer : LONGEST_PAUSE));
         }
     }
 
-    private void askLater(Waiter waiter, Duration pause) {
-        Duration longer = pause.multipliedBy(2);
-        Duration next = longer.compareTo(LONGEST_PAUSE) < 0 ? longer : LONGEST_PAUSE;
-        timer.after(pause, () -> ask(waiter, next));
-    }
-
     /**
-     * For members that cannot report progress: the copy is current if no key was written since its last change, and the
-     * number of keys is the same.
+     * The copy is current if no key was written since its last change, and the number of keys is the same. The watch
+     * then skips the changes that have undone each other, or else the copy would go back in time when they arrive.
      */
-    private void compare(Runnable then) {
-        LocalCopy.State now = copy.state();
-        Futures.whenDone(reader.modifiedAfter(now.revision()), (found, failure) -> {
-            if (failure == null
-                    && found.entries().isEmpty()
-                    && found.count() == now.entries().size()) {
-                reached(found.header().revision());
-            }
-            if (!endIfRefused(failure)) {
-                then.run();
-            }
-        });
+    private void compare(LocalCopy.State now) {
+        if (isComparing.getAndSet(true)) {
+            return;
+        }
+        Futures.whenDone(
+                reader.modifiedAfter(now.revision()),
+                (found, failure) -> {
+                    isComparing.set(false);
+                    if (failure != null) {
+                        readFailed(failure);
+                    } else if (found.entries().isEmpty()
+                            && found.count() == now.entries().size()) {
+                        watch.skipTo(found.position(), () -> copy.isAt(now));
+                    }
+                },
+                watch::broke);
     }
 }

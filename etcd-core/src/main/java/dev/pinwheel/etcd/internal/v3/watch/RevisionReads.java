@@ -20,8 +20,8 @@ final class RevisionReads {
         if (shared != null) {
             return shared.exceptionallyCompose(failure -> afterFailure(failure, reader));
         }
-        Futures.whenDone(reader.start(false), (found, failure) -> {
-            running.set(null);
+        Futures.whenDone(CompletableFuture.completedFuture(false).thenCompose(reader::start), (found, failure) -> {
+            running.set(null); // Also if the read has not started, or else all later ones would wait for it.
             Futures.complete(mine, found, failure);
         });
         return mine.copy();

@@ -1,12 +1,12 @@
 package dev.pinwheel.etcd.internal.v3.watch;
 
+import dev.pinwheel.etcd.EtcdException;
 import dev.pinwheel.etcd.WatchPosition;
 import dev.pinwheel.etcd.internal.engine.Futures;
 import dev.pinwheel.etcd.internal.engine.Steps;
 import dev.pinwheel.etcd.internal.engine.Timer;
 import dev.pinwheel.etcd.internal.engine.WatchLag;
 import dev.pinwheel.etcd.internal.stream.EventSource;
-import dev.pinwheel.etcd.internal.stream.SerialExecutor;
 import dev.pinwheel.etcd.internal.v3.GrpcStream;
 import dev.pinwheel.etcd.internal.v3.wire.WatchedChange;
 import dev.pinwheel.etcd.v3.kv.Header;
@@ -15,6 +15,7 @@ import dev.pinwheel.etcd.v3.watch.WatchOptions;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -28,23 +29,23 @@ import org.jspecify.annotations.Nullable;
 final class Watch implements EventSource {
     private final Watches watches;
     private final WatchedRange range;
+    private final WatchOptions options;
     private final Listener<WatchEvent> listener;
-    private final Runnable whenMoved;
     private final Backlog backlog;
+    private final Delivery delivery;
     private final WatchLag withoutStream = new WatchLag();
-    private final SerialExecutor serial = new SerialExecutor(Runnable::run);
+    private final WatchSteps steps = new WatchSteps(this::endBroken);
 
-    private volatile WatchPosition position;
-    private volatile boolean hasEnded;
+    /** Ends when the watch has read where it starts, or has ended. */
+    private final CompletableFuture<Void> firstRead = new CompletableFuture<>();
+
     private volatile @Nullable WatchStream lastStream;
 
-    // Only tasks of the serial executor use the fields below.
+    // Only steps use the fields below.
     private WatchState state;
     private boolean hasBegun;
     private boolean isBehind;
-    private Runnable takeMore = () -> {};
-    private @Nullable Object current; // What the watch is doing. The results of anything else are dropped.
-    private Runnable stopCurrent = () -> {};
+    private boolean opensEarly;
 
     /**
      * A watch that has not started.
@@ -59,17 +60,17 @@ final class Watch implements EventSource {
             Runnable whenMoved) {
         this.watches = watches;
         this.range = range;
+        this.options = options;
         this.listener = listener;
-        this.whenMoved = whenMoved;
         this.backlog = watches.newBacklog(listener);
         this.state = WatchState.of(options);
-        this.position = state.position();
+        this.delivery = new Delivery(backlog, state.position(), whenMoved);
     }
 
     /** Returns steps that start the watch. If it begins with a read, they end after it, or with its failure. */
     Steps<EventSource> opening() {
         Steps<Runnable> first = state.task() instanceof WatchTask.Read read
-                ? range.reader().read(read.withEntries()).map(found -> () -> advance(state.read(found)))
+                ? range.reader().read(read.withEntries()).map(found -> () -> found(found))
                 : Steps.done(this::act);
         return first.then(step -> {
             begin(step);
@@ -77,13 +78,17 @@ final class Watch implements EventSource {
         });
     }
 
+    /** A watch from now on delivers every write that the client begins after this method has returned. */
     @Override
     public void start() {
+        if (options.start().isEmpty() && !options.hasSnapshotAtStart()) {
+            watches.holdWritesUntil(firstRead);
+        }
         begin(this::act);
     }
 
     private void begin(Runnable firstStep) {
-        inOrder(() -> {
+        steps.add(() -> {
             withoutStream.behind();
             watches.add(this);
             hasBegun = true;
@@ -99,51 +104,57 @@ final class Watch implements EventSource {
         return range;
     }
 
-    @Override
-    public WatchPosition position() {
-        return position;
+    WatchOptions options() {
+        return options;
     }
 
-    /**
-     * Asks the member how far the watch has come. The member responds only if it has sent all changes.
-     *
-     * @return whether the member can report that
-     */
+    @Override
+    public WatchPosition position() {
+        return delivery.position();
+    }
+
+    /** Asks the member how far the watch has come; see {@link WatchStream#requestProgress}. */
     boolean requestProgress() {
         WatchStream stream = lastStream;
         return stream == null || stream.requestProgress();
     }
 
+    /** Skips the changes up to a position, if the listener's copy of the range is still the one of that position. */
+    void skipTo(WatchPosition present, BooleanSupplier isSame) {
+        steps.add(() -> {
+            if (isSame.getAsBoolean()) {
+                advance(state.skippedTo(present));
+            }
+        });
+    }
+
     @Override
     public void request(int events) {
-        inOrder(() -> {
+        steps.add(() -> {
             backlog.request(events);
-            deliver();
+            advance(state);
         });
     }
 
     @Override
     public void cancel() {
-        inOrder(this::stop);
+        steps.add(this::stop);
     }
 
     /** Ends the watch for a reason that another part of the client has found. */
-    void end(RuntimeException reason) {
-        inOrder(() -> end(() -> reason));
+    void end(Supplier<RuntimeException> reason) {
+        steps.add(() -> endNow(reason));
     }
 
-    /** Ends the watch because its client is closed. */
-    void clientClosed() {
-        inOrder(() -> end(() -> WatchExceptions.clientClosed(range)));
+    /** Ends the watch because another part of the client has thrown while it worked for the watch. */
+    void broke(Throwable cause) {
+        steps.addFailure(cause);
     }
 
     /** Does the next task, unless the watch is busy or its listener has to catch up. */
     private void act() {
-        if (!hasBegun || hasEnded || current != null) {
-            return;
-        }
         boolean canWait = isBehind || !(state.task() instanceof WatchTask.Receive);
-        if (canWait && !backlog.isEmpty()) {
+        if (!hasBegun || !steps.isIdle() || (canWait && !backlog.isEmpty())) {
             return;
         }
         Duration pause = state.pause(watches.random());
@@ -151,8 +162,9 @@ final class Watch implements EventSource {
             begin(state.task());
         } else {
             Object waiting = new Object();
-            Timer.Task wake = watches.timer().after(pause, () -> ifCurrent(waiting, () -> begin(state.task())));
-            doing(waiting, wake::cancel);
+            Timer.Task wake =
+                    watches.timer().after(pause, () -> steps.addIfCurrent(waiting, () -> begin(state.task())));
+            steps.doing(waiting, wake::cancel);
         }
     }
 
@@ -160,13 +172,14 @@ final class Watch implements EventSource {
         if (task instanceof WatchTask.Read read) {
             read(read);
         } else if (task instanceof WatchTask.ReportGap gap) {
-            end(() -> WatchExceptions.gap(range, gap));
+            endNow(() -> WatchExceptions.gap(range, gap));
         } else {
-            MemberWatch created = watches.request(this, state.options(), state.next());
+            MemberWatch created = watches.request(this, state.next(), opensEarly);
             WatchStream stream = watches.stream(isBehind);
             isBehind = false;
+            opensEarly = false;
             lastStream = stream;
-            doing(created, () -> stream.cancel(created));
+            steps.doing(created, () -> stream.cancel(created));
             stream.create(created);
         }
     }
@@ -175,83 +188,72 @@ final class Watch implements EventSource {
         CompletableFuture<RangeRead> read = task instanceof WatchTask.Verify
                 ? watches.readRevision(range.reader())
                 : range.reader().start(task.withEntries());
-        doing(read, () -> read.cancel(true));
+        steps.doing(read, () -> read.cancel(true));
         Futures.whenDone(
                 read,
-                (found, failure) -> ifCurrent(read, () -> {
-                    current = null;
+                (found, failure) -> steps.addIfCurrent(read, () -> {
+                    steps.stopCurrent();
                     if (failure == null) {
                         watches.reportGap(this, task);
-                        advance(state.read(found));
+                        found(found);
                     } else {
                         readFailed(failure);
                     }
                 }));
     }
 
+    private void found(RangeRead found) {
+        WatchStep step = state.read(found);
+        if (state.task() instanceof WatchTask.Begin && step.events().isEmpty()) {
+            delivery.moveTo(step.state().position());
+        }
+        firstRead.complete(null);
+        advance(step);
+    }
+
     /** A watch that has begun waits for the cluster as long as it takes. */
     private void readFailed(Throwable failure) {
-        if (failure instanceof RuntimeException reason
-                && (WatchExceptions.isFinal(reason) || state.task() instanceof WatchTask.Begin)) {
-            end(() -> reason);
+        if (!(failure instanceof EtcdException reason)) {
+            endBroken(failure);
+        } else if (WatchExceptions.isFinal(reason) || state.task() instanceof WatchTask.Begin) {
+            endNow(() -> reason);
         } else {
             advance(state.failed());
         }
     }
 
-    private void doing(Object what, Runnable stop) {
-        current = what;
-        stopCurrent = stop;
-    }
-
-    private void stopCurrent() {
-        withoutStream.behind();
-        Runnable stop = stopCurrent;
-        current = null;
-        stopCurrent = () -> {};
-        stop.run();
-    }
-
-    private void advance(WatchState next) {
-        boolean isDone = !(next.task() instanceof WatchTask.Receive);
-        state = next;
-        if (isDone) {
-            stopCurrent();
-        }
-        deliver();
-    }
-
     private void advance(WatchStep step) {
-        for (WatchEvent event : step.events()) {
-            if (!range.hides(event)) {
-                backlog.add(event);
-            }
-        }
+        step.events().forEach(backlog::add);
         advance(step.state());
     }
 
-    private void deliver() {
-        // While an event waits, or was delivered and perhaps not taken, the position stays before it.
-        if (backlog.deliver() && !position.equals(state.position())) {
-            position = state.position();
-            whenMoved.run();
+    private void advance(WatchState next) {
+        boolean leavesMember = state.task() instanceof WatchTask.Receive && !(next.task() instanceof WatchTask.Receive);
+        state = next;
+        if (leavesMember) {
+            leaveMember();
         }
-        if (!backlog.isLarge()) {
-            Runnable take = takeMore;
-            takeMore = () -> {};
-            take.run();
-        }
+        delivery.deliver(state.position());
         act();
     }
 
-    private void end(Supplier<RuntimeException> reason) {
+    private void leaveMember() {
+        withoutStream.behind();
+        steps.stopCurrent();
+    }
+
+    private void endBroken(Throwable cause) {
+        endNow(() -> watches.isClosed() ? WatchExceptions.clientClosed(range) : WatchExceptions.broken(range, cause));
+    }
+
+    private void endNow(Supplier<RuntimeException> reason) {
         stop();
         listener.ended(reason);
     }
 
     private void stop() {
-        hasEnded = true;
-        stopCurrent();
+        Futures.guard(steps::end, Futures::log);
+        firstRead.complete(null);
         backlog.clear();
         watches.remove(this);
     }
@@ -259,7 +261,7 @@ final class Watch implements EventSource {
     // The stream that carries the watch calls the methods below, on any thread.
 
     void created(MemberWatch by, Header header) {
-        ifCurrent(by, () -> {
+        steps.addIfCurrent(by, () -> {
             withoutStream.caughtUp();
             advance(state.created(header.clusterId(), header.revision()));
         });
@@ -276,9 +278,9 @@ final class Watch implements EventSource {
 
     /** Runs an action when the listener has taken most events. */
     void whenCaughtUp(MemberWatch by, Runnable action) {
-        ifCurrent(by, () -> {
-            takeMore = action;
-            deliver();
+        steps.addIfCurrent(by, () -> {
+            delivery.whenCaughtUp(action);
+            advance(state);
         });
     }
 
@@ -289,60 +291,43 @@ final class Watch implements EventSource {
      */
     void received(MemberWatch by, List<WatchedChange> changes, boolean isFragment, int size) {
         backlog.reserve(size);
-        ifCurrent(by, () -> advance(state.received(changes, isFragment)));
-        serial.execute(() -> backlog.release(size));
+        steps.addIfCurrent(by, () -> advance(state.received(changes, isFragment, range::hides)));
+        steps.addCleanUp(() -> backlog.release(size));
     }
 
-    /** All changes up to the revision of the header were sent before. */
-    void progressed(MemberWatch by, Header header) {
-        ifCurrent(by, () -> advance(state.progressed(header.revision())));
+    /** All changes up to the revision were sent before. */
+    void progressed(MemberWatch by, long revision) {
+        steps.addIfCurrent(by, () -> advance(state.progressed(revision)));
     }
 
     /** The member no longer has the changes that the watch needs. */
     void compacted(MemberWatch by) {
-        ifCurrent(by, () -> advance(state.compacted()));
+        steps.addIfCurrent(by, () -> advance(state.compacted()));
     }
 
-    /** The watch has to go on with another stream. */
+    /** The watch has to start at a revision that the member has reached, so that other watches get reports. */
+    void reopenEarly(MemberWatch by) {
+        steps.addIfCurrent(by, () -> opensEarly = true);
+        interrupted(by);
+    }
+
+    /** The watch has to be created again, perhaps on another stream. */
     void interrupted(MemberWatch by) {
-        ifCurrent(by, () -> {
+        steps.addIfCurrent(by, () -> {
             isBehind = backlog.isLarge();
-            stopCurrent();
+            leaveMember();
             advance(state.interrupted());
         });
     }
 
     /** The member has ended this watch, or has not created it. */
     void ended(MemberWatch by, GrpcStream.End how) {
-        ifCurrent(by, () -> {
+        steps.addIfCurrent(by, () -> {
             if (how.kind() == GrpcStream.End.Kind.REFUSED) {
-                end(how.exception());
+                endNow(how.exception());
             } else {
-                stopCurrent();
+                leaveMember();
                 advance(state.failed());
-            }
-        });
-    }
-
-    private void ifCurrent(Object expected, Runnable action) {
-        inOrder(() -> {
-            if (expected.equals(current)) {
-                action.run();
-            }
-        });
-    }
-
-    /** Runs the task after those before it, unless the watch has ended. */
-    private void inOrder(Runnable task) {
-        serial.execute(() -> {
-            if (!hasEnded) {
-                try {
-                    task.run();
-                } catch (RuntimeException | Error broken) {
-                    end(() -> watches.isClosed()
-                            ? WatchExceptions.clientClosed(range)
-                            : WatchExceptions.broken(range, broken));
-                }
             }
         });
     }

@@ -4,18 +4,23 @@ import dev.pinwheel.etcd.CallCancelledException;
 import dev.pinwheel.etcd.Outcome;
 import dev.pinwheel.etcd.RefusedException;
 import dev.pinwheel.etcd.WatchGapException;
-import org.jspecify.annotations.Nullable;
 
 /** Makes the exceptions with which a watch ends. */
 final class WatchExceptions {
     private WatchExceptions() {}
 
     /**
-     * Returns whether a refusal concerns the watch, such as that of its user. Proxies refuse requests for reasons of
-     * their own, for example while they restart.
+     * Returns whether a failure ends the watch: a fault of the client, or a refusal that concerns the watch, such as
+     * that of its user. Proxies refuse requests for reasons of their own, for example while they restart.
      */
-    static boolean isFinal(@Nullable Throwable refusal) {
-        return refusal instanceof RefusedException refused && refused.reason() != RefusedException.Reason.OTHER;
+    static boolean isFinal(RuntimeException failure) {
+        return isBroken(failure)
+                || (failure instanceof RefusedException refused && refused.reason() != RefusedException.Reason.OTHER);
+    }
+
+    /** Returns whether work has ended because the client's own code threw. */
+    static boolean isBroken(RuntimeException failure) {
+        return failure instanceof CallCancelledException && failure.getCause() != null;
     }
 
     static RuntimeException clientClosed(WatchedRange range) {
@@ -25,7 +30,10 @@ final class WatchExceptions {
 
     /** The client itself has a fault. */
     static RuntimeException broken(WatchedRange range, Throwable cause) {
-        return new IllegalStateException("the watch of " + range + " broke: " + cause, cause);
+        return new CallCancelledException(
+                "the watch of " + range + " was cancelled, because the client threw " + cause,
+                Outcome.NOT_APPLIED,
+                cause);
     }
 
     static RuntimeException gap(WatchedRange range, WatchTask.ReportGap gap) {

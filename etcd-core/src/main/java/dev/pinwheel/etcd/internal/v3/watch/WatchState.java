@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 
 /**
@@ -81,23 +82,31 @@ record WatchState(WatchOptions options, String clusterId, long next, int deliver
     }
 
     /**
-     * Changes have arrived.
+     * Changes have arrived. Those before {@link #next} are dropped. The last visible change completes a revision.
      *
      * @param isFragment whether more changes of the same response follow
      */
-    WatchStep received(List<WatchedChange> arrived, boolean isFragment) {
-        WatchTask.Receive before = receiving();
-        List<WatchedChange> changes = new ArrayList<>();
-        before.held().ifPresent(changes::add);
-        changes.addAll(arrived);
-        if (changes.isEmpty()) {
-            return step(this);
+    WatchStep received(List<WatchedChange> arrived, boolean isFragment, Predicate<WatchedChange> isHidden) {
+        List<WatchedChange> visible = new ArrayList<>(arrived.size() + 1);
+        receiving().held().ifPresent(visible::add);
+        for (WatchedChange change : arrived) {
+            if (!isHidden.test(change)) {
+                visible.add(change);
+            }
         }
+        WatchStep step = visible.isEmpty() ? step(this) : receivedVisible(visible, isFragment);
+        return isFragment || arrived.isEmpty()
+                ? step
+                : new WatchStep(
+                        step.state().progressed(arrived.get(arrived.size() - 1).revision()), step.events());
+    }
+
+    private WatchStep receivedVisible(List<WatchedChange> changes, boolean isFragment) {
         int complete = isFragment ? changes.size() - 1 : changes.size();
         List<WatchEvent> events = new ArrayList<>(complete);
         long at = next;
         int deliveredAt = delivered;
-        int toSkip = before.toSkip();
+        int toSkip = receiving().toSkip();
         for (int i = 0; i < complete; i++) {
             long revision = changes.get(i).revision();
             if (revision > at) {
@@ -135,6 +144,12 @@ record WatchState(WatchOptions options, String clusterId, long next, int deliver
     WatchState progressed(long revision) {
         boolean isNews = revision + 1 > next && receiving().held().isEmpty();
         return isNews ? after(revision + 1) : this;
+    }
+
+    /** The listener needs no change up to this position. Does nothing while it has only a part of a revision. */
+    WatchState skippedTo(WatchPosition present) {
+        boolean canSkip = task instanceof WatchTask.Receive && delivered == 0 && !isAnother(present.clusterId());
+        return canSkip ? progressed(present.revision()) : this;
     }
 
     /** Everything before this revision was delivered, and the watch goes on receiving. */

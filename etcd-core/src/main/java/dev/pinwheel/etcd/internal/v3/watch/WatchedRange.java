@@ -1,8 +1,8 @@
 package dev.pinwheel.etcd.internal.v3.watch;
 
 import dev.pinwheel.etcd.internal.v3.wire.Namespace;
+import dev.pinwheel.etcd.internal.v3.wire.WatchedChange;
 import dev.pinwheel.etcd.v3.kv.KeyRange;
-import dev.pinwheel.etcd.v3.watch.WatchEvent;
 import java.util.Optional;
 
 /**
@@ -20,13 +20,9 @@ public record WatchedRange(KeyRange keys, Namespace namespace, RangeReader reade
         }
     }
 
-    /** Returns whether an event is left out. */
-    boolean hides(WatchEvent event) {
-        return hidden.isPresent()
-                && ((event instanceof WatchEvent.Put put
-                                && hidden.get().contains(put.entry().keyBytes()))
-                        || (event instanceof WatchEvent.Delete delete
-                                && hidden.get().contains(delete.keyBytes())));
+    /** Returns whether a change is left out. */
+    boolean hides(WatchedChange change) {
+        return hidden.isPresent() && hidden.get().contains(change.entry().keyBytes());
     }
 
     /** Returns the keys for messages. */

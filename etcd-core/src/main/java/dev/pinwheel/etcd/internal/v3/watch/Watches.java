@@ -12,7 +12,6 @@ import dev.pinwheel.etcd.internal.stream.EventPublisher;
 import dev.pinwheel.etcd.internal.stream.Source;
 import dev.pinwheel.etcd.internal.v3.GrpcStream;
 import dev.pinwheel.etcd.internal.v3.GrpcStreams;
-import dev.pinwheel.etcd.internal.v3.wire.WatchRequests;
 import dev.pinwheel.etcd.v3.watch.Mirror;
 import dev.pinwheel.etcd.v3.watch.WatchEvent;
 import dev.pinwheel.etcd.v3.watch.WatchOptions;
@@ -124,7 +123,7 @@ public final class Watches implements AutoCloseable {
     void add(Watch watch) {
         open.add(watch);
         if (isClosed) {
-            watch.clientClosed();
+            endWithClient(watch);
         }
     }
 
@@ -150,11 +149,13 @@ public final class Watches implements AutoCloseable {
     }
 
     /** Returns what a watch requests of a member, with an id of its own. */
-    MemberWatch request(Watch watch, WatchOptions options, long from) {
-        long id = lastId.incrementAndGet();
-        WatchedRange range = watch.range();
-        return new MemberWatch(
-                watch, id, WatchRequests.create(id, range.namespace(), range.keys(), options, from, areResponsesCut));
+    MemberWatch request(Watch watch, long next, boolean isEarly) {
+        return new MemberWatch(watch, lastId.incrementAndGet(), next, isEarly, areResponsesCut);
+    }
+
+    /** Lets the writes that the client begins from now on wait for a read. */
+    void holdWritesUntil(CompletableFuture<?> read) {
+        streams.engine().writes().closeUntil(read);
     }
 
     /**
@@ -225,6 +226,10 @@ public final class Watches implements AutoCloseable {
     @Override
     public void close() {
         isClosed = true;
-        open.forEach(Watch::clientClosed);
+        open.forEach(Watches::endWithClient);
+    }
+
+    private static void endWithClient(Watch watch) {
+        watch.end(() -> WatchExceptions.clientClosed(watch.range()));
     }
 }

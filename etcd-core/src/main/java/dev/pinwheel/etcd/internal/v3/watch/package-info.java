@@ -13,8 +13,9 @@
  *   <li>The changes of a complete response move it past the last of them. The header of the response does not count: it
  *       has the newest revision of the store, also if older changes are still to come.
  *   <li>The end of a stream, whatever the reason, and the creation of a watch move nothing.
- *   <li>A progress report moves it past its revision, but only for a watch that was created before, and only on servers
- *       that send such reports in order with the changes.
+ *   <li>A progress report moves it past its revision, but only if the member had the watch when it computed the report;
+ *       see {@link dev.pinwheel.etcd.internal.v3.watch.ProgressReports}.
+ *   <li>A mirror moves it past a revision at which a read has found the range equal to the copy.
  * </ul>
  */
 @NullMarked

@@ -6,38 +6,42 @@ import dev.pinwheel.etcd.Bytes;
 import dev.pinwheel.etcd.GapReason;
 import dev.pinwheel.etcd.WatchPosition;
 import dev.pinwheel.etcd.WatchPosition.ApiVersion;
+import dev.pinwheel.etcd.internal.v3.watch.ModelStream.Message;
+import dev.pinwheel.etcd.internal.v3.watch.ModelStream.Release;
 import dev.pinwheel.etcd.internal.v3.wire.WatchedChange;
 import dev.pinwheel.etcd.v3.kv.KeyValue;
 import dev.pinwheel.etcd.v3.watch.WatchEvent;
 import dev.pinwheel.etcd.v3.watch.WatchOptions;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
 /**
- * A model of etcd with one watch. Its members send what real ones do, also late, twice, in part, or not at all. Checks
- * that the watch delivers every change once and in order, or reports a gap that has a reason.
+ * A model of etcd with one watch, which shares its streams with another. See {@link ModelStream} for the members.
+ * Checks that the watch delivers every change once and in order, or reports a gap that has a reason.
  */
 final class ModelCluster {
 
     /** What can happen. */
     enum Act {
-        /** A transaction writes one to three keys. */
+        /** A transaction writes some keys of the range, hidden ones, or only keys outside of it. */
         WRITE,
         /** The member that the watch uses catches up by one revision. */
         APPLY,
-        /** The watch does its next task, or gets the next part of a response. */
+        /** The watch does its next task, or its member does. */
         STEP,
         /** The stream ends, and the watch goes to a member that may be far behind. */
         LOSE_STREAM,
-        /** The watch leaves the member, because its listener is slow. */
+        /** The watch is cancelled at the member, because its listener is slow. */
         FALL_BEHIND,
-        /** The member reports how far the watch has come. */
+        /** The member's queue is full. */
+        OVERFLOW,
+        /** The client asks for a progress report, and the member handles the requests that it has. */
         PROGRESS,
+        /** The member reports the progress of each watch by itself. */
+        NOTIFY,
         /** The member sends earlier changes again, as etcd 3.4.23 does after it has caught up. */
         REPEAT,
         COMPACT,
@@ -57,24 +61,35 @@ final class ModelCluster {
         SNAPSHOT_AFTER_GAP,
         TRANSACTION_IN_PARTS,
         VERIFIED_LAG,
+        CREATED_BEFORE_REPORT,
+        REPORT_BEFORE_CREATED,
+        REPORT_COUNTED,
+        HIDDEN_LAST_CHANGE,
         EVENT
     }
 
+    private static final int NONE = -2;
+
+    /** What transactions write: c is deleted, and h is hidden. */
+    private static final List<String> WRITES = List.of("a", "ab", "abc", "c", "ach", "ha", "h", "", "");
+
     private final Set<Seen> seen = EnumSet.noneOf(Seen.class);
     private final WatchOptions options;
+    private final Release release;
 
     /** The keys that each revision has changed. Revision 1 is that of an empty store. */
     private final List<List<String>> log = new ArrayList<>(List.of(List.of(), List.of()));
 
     private String id = "a1";
-    private long compacted;
-    private int applied = 1;
+    private int compacted;
     private boolean isNextReadOld;
 
     private WatchState state;
     private boolean isCreated;
-    private int sent; // The last revision that the member has sent, or has begun to send.
-    private final Deque<WatchedChange> rest = new ArrayDeque<>(); // Of a response of which a part was sent.
+    private ModelStream stream;
+    private ProgressReports<Integer> reports = new ProgressReports<>();
+    private int current = NONE; // The id of the watch at the member.
+    private int lastId;
 
     // What the watch has to deliver next, and why it may report a gap instead.
     private int dueRevision;
@@ -82,10 +97,12 @@ final class ModelCluster {
     private Optional<GapReason> loss = Optional.empty();
     private Optional<WatchPosition> last = Optional.empty();
 
-    ModelCluster(WatchOptions options) {
+    ModelCluster(WatchOptions options, Release release) {
         this.options = options;
+        this.release = release;
         this.state = WatchState.of(options);
         this.dueRevision = (int) state.next();
+        openStream(1);
     }
 
     Set<Seen> seen() {
@@ -94,21 +111,16 @@ final class ModelCluster {
 
     void play(Act act, int number) {
         switch (act) {
-            case WRITE -> write(1 + number % 3);
-            case APPLY -> applied = Math.min(applied + 1, revision());
+            case WRITE -> write(WRITES.get(number % WRITES.size()));
+            case APPLY -> stream.apply(revision());
             case STEP -> step(number);
-            case LOSE_STREAM -> {
-                interrupt();
-                applied = Math.max(1, revision() - number % 4);
-            }
+            case LOSE_STREAM -> openStream(Math.max(1, revision() - number % 4));
             case FALL_BEHIND -> interrupt();
-            case PROGRESS -> {
-                if (isCreated && rest.isEmpty() && sent == applied) {
-                    state = state.progressed(applied);
-                }
-            }
-            case REPEAT -> repeat(number);
-            case COMPACT -> compact(number);
+            case OVERFLOW -> stream.overflow();
+            case PROGRESS -> requestReport(number % 4);
+            case NOTIFY -> stream.notifyProgress();
+            case REPEAT -> stream.repeat(number % 3);
+            case COMPACT -> compacted = Math.max(compacted, revision() - number % 5);
             case OLD_READ -> isNextReadOld = true;
             case RESTORE -> restore(number);
             case OTHER_CLUSTER -> join(number);
@@ -118,10 +130,10 @@ final class ModelCluster {
 
     /** Lets everything arrive, and checks that nothing is missing. */
     void settle() {
-        write(1);
         isNextReadOld = false;
-        applied = revision();
-        for (int i = 0; i < 10 * revision() && !isDone(); i++) {
+        write("a");
+        for (int i = 0; i < 5_000 && !isDone(); i++) {
+            stream.apply(revision());
             step(i);
         }
         assertThat(isDone())
@@ -137,21 +149,33 @@ final class ModelCluster {
         return log.size() - 1;
     }
 
-    private void write(int keys) {
-        log.add(List.of("a", "b", "c").subList(0, keys));
+    private void write(String keys) {
+        log.add(keys.chars().mapToObj(Character::toString).toList());
     }
 
-    private void compact(int number) {
-        compacted = Math.max(compacted, revision() - number % 5);
-        if (isCreated && sent + 1 < compacted && rest.isEmpty() && sent < applied) {
-            isCreated = false;
-            loseHistory();
-            state = state.compacted();
+    /** The stream begins as those of the client do. Its other watch is created at once. */
+    private void openStream(int applied) {
+        current = NONE;
+        interrupt();
+        stream = new ModelStream(release, this::changes, applied);
+        reports = new ProgressReports<>();
+        stream.requestReport();
+        reports.creating(ModelStream.NEIGHBOR, applied);
+        stream.create(ModelStream.NEIGHBOR, applied);
+        for (int i = 0; i < 3; i++) {
+            stream.handle();
+            stream.send(true, 1).ifPresent(this::receive);
         }
+        stream.sync(1, compacted);
     }
 
-    private void loseHistory() {
-        loss = Optional.of(GapReason.HISTORY_CLEARED);
+    private void requestReport(int handled) {
+        if (reports.request() || !reports.isTrusted()) {
+            stream.requestReport();
+        }
+        for (int i = 0; i < handled; i++) {
+            stream.handle();
+        }
     }
 
     private void restore(int number) {
@@ -166,7 +190,7 @@ final class ModelCluster {
         id = Integer.toHexString(Integer.parseInt(id, 16) + 1);
         log.subList(2, log.size()).clear();
         compacted = 0;
-        write(1 + number % 3);
+        write(WRITES.get(number % 3));
         beginAnew(GapReason.OTHER_CLUSTER);
     }
 
@@ -174,8 +198,7 @@ final class ModelCluster {
      * The watch cannot notice a restored cluster that has passed its revision again, so it asks before others write.
      */
     private void beginAnew(GapReason reason) {
-        interrupt();
-        applied = revision();
+        openStream(revision());
         boolean isLoss = reason == GapReason.OTHER_CLUSTER
                 ? !state.clusterId().isEmpty() // Otherwise the watch takes whichever cluster responds.
                 : (dueChange > 0 ? dueRevision : dueRevision - 1) > revision(); // Otherwise it has seen nothing of it.
@@ -183,15 +206,23 @@ final class ModelCluster {
             loss = Optional.of(reason);
         }
         isNextReadOld = false;
-        for (int i = 0; i < 6 && !isCreated; i++) {
-            step(0);
+        for (int i = 0; i < 100 && !isCreated; i++) {
+            step(i);
         }
     }
 
     private void interrupt() {
-        isCreated = false;
-        rest.clear();
+        leaveMember();
         state = state.interrupted();
+    }
+
+    private void leaveMember() {
+        if (current != NONE) {
+            reports.remove(current);
+            stream.cancel(current);
+        }
+        current = NONE;
+        isCreated = false;
     }
 
     private void resume(WatchPosition position) {
@@ -219,10 +250,14 @@ final class ModelCluster {
             read(read);
         } else if (state.task() instanceof WatchTask.ReportGap gap) {
             reported(gap);
-        } else if (!isCreated) {
+        } else if (current == NONE) {
             create();
         } else {
-            send(number);
+            switch (number % 7) {
+                case 0, 1 -> stream.handle();
+                case 2 -> stream.sync(1 + number % 3, compacted);
+                default -> stream.send(number % 7 < 5, 1 + number % 5).ifPresent(this::receive);
+            }
         }
     }
 
@@ -252,41 +287,56 @@ final class ModelCluster {
     }
 
     private void create() {
-        long from = state.next();
-        isCreated = true;
-        sent = (int) from - 1;
-        state = state.created(id, applied);
-        isCreated = state.task() instanceof WatchTask.Receive;
-        if (isCreated && from < compacted) {
-            isCreated = false;
-            loseHistory();
-            state = state.compacted();
+        int start = (int) MemberWatch.start(state.next(), release.version().losesDeletions());
+        current = ++lastId;
+        reports.creating(current, start);
+        stream.create(current, start);
+    }
+
+    private void receive(Message message) {
+        if (message.kind() == Message.Kind.CREATED) {
+            reports.created(message.id(), message.revision());
+        }
+        if (message.id() == -1) {
+            see(Seen.REPORT_BEFORE_CREATED, current != NONE && !isCreated);
+            if (reports.received(message.revision(), release.version()).contains(current)) {
+                seen.add(Seen.REPORT_COUNTED);
+                accept(state.progressed(message.revision()));
+            }
+        } else if (message.id() == current) {
+            receiveOwn(message);
         }
     }
 
-    /** Sends the next part of a response, or begins one with the changes of some revisions. */
-    private void send(int number) {
-        if (rest.isEmpty()) {
-            int to = Math.min(applied, sent + 1 + number % 3);
-            for (int revision = sent + 1; revision <= to; revision++) {
-                rest.addAll(changes(revision));
+    private void receiveOwn(Message message) {
+        switch (message.kind()) {
+            case CREATED -> {
+                see(Seen.CREATED_BEFORE_REPORT, stream.hasQueuedReport());
+                isCreated = true;
+                accept(state.created(id, message.revision()));
             }
-            sent = Math.max(sent, to);
-        }
-        if (!rest.isEmpty()) {
-            List<WatchedChange> part = new ArrayList<>();
-            for (int i = 0; i <= number % 5 && !rest.isEmpty(); i++) {
-                part.add(rest.remove());
+            case COMPACTED -> {
+                loss = Optional.of(GapReason.HISTORY_CLEARED);
+                accept(state.compacted());
             }
-            accept(state.received(part, !rest.isEmpty()));
+            case REPORT -> accept(state.progressed(message.revision()));
+            case CHANGES, FRAGMENT ->
+                accept(state.received(
+                        message.changes(),
+                        message.kind() == Message.Kind.FRAGMENT,
+                        change -> change.entry().key().equals("h")));
+            case CANCELED -> throw new AssertionError("the watch has cancelled an id that it still uses");
         }
     }
 
-    private void repeat(int number) {
-        int revision = Math.max(2, sent - number % 3);
-        if (isCreated && rest.isEmpty() && revision <= sent && revision < log.size() && revision < state.next()) {
-            accept(state.received(changes(revision), false));
+    private void see(Seen what, boolean hasHappened) {
+        if (hasHappened) {
+            seen.add(what);
         }
+    }
+
+    private List<String> visible(int revision) {
+        return log.get(revision).stream().filter(key -> !key.equals("h")).toList();
     }
 
     private List<WatchedChange> changes(int revision) {
@@ -299,8 +349,25 @@ final class ModelCluster {
     }
 
     private void accept(WatchStep step) {
-        state = step.state();
         step.events().forEach(this::delivered);
+        accept(step.state());
+    }
+
+    private void accept(WatchState next) {
+        state = next;
+        if (!(state.task() instanceof WatchTask.Receive)) {
+            leaveMember();
+        } else if (loss.isEmpty()) {
+            passQuietRevisions(state.next());
+        }
+    }
+
+    private void passQuietRevisions(long until) {
+        for (; dueRevision < until; dueRevision++) {
+            assertThat(visible(dueRevision))
+                    .as("the changes of revision %d, which the watch has passed", dueRevision)
+                    .isEmpty();
+        }
     }
 
     private void delivered(WatchEvent event) {
@@ -314,12 +381,14 @@ final class ModelCluster {
         }
         seen.add(Seen.EVENT);
         assertThat(loss).as("nothing is delivered across a gap").isEmpty();
-        List<String> keys = log.get(dueRevision);
+        passQuietRevisions(revisionOf(event));
+        List<String> keys = visible(dueRevision);
         assertThat(describe(event)).isEqualTo(keys.get(dueChange) + "@" + dueRevision);
         dueChange++;
         boolean isComplete = dueChange == keys.size();
         assertThat(event.position()).isEqualTo(position(isComplete ? dueRevision : dueRevision - 1));
         if (isComplete) {
+            see(Seen.HIDDEN_LAST_CHANGE, log.get(dueRevision).indexOf("h") == keys.size());
             due(event.position());
         } else {
             last = Optional.of(event.position());
@@ -327,9 +396,12 @@ final class ModelCluster {
         }
     }
 
+    private static long revisionOf(WatchEvent event) {
+        return event instanceof WatchEvent.Put put ? put.entry().modRevision() : ((WatchEvent.Delete) event).revision();
+    }
+
     private static String describe(WatchEvent event) {
-        return event instanceof WatchEvent.Put put
-                ? put.key() + "@" + put.entry().modRevision()
-                : ((WatchEvent.Delete) event).key() + "@" + ((WatchEvent.Delete) event).revision();
+        String key = event instanceof WatchEvent.Put put ? put.key() : ((WatchEvent.Delete) event).key();
+        return key + "@" + revisionOf(event);
     }
 }

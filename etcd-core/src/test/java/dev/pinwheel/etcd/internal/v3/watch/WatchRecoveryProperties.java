@@ -2,6 +2,7 @@ package dev.pinwheel.etcd.internal.v3.watch;
 
 import dev.pinwheel.etcd.internal.v3.watch.ModelCluster.Act;
 import dev.pinwheel.etcd.internal.v3.watch.ModelCluster.Seen;
+import dev.pinwheel.etcd.internal.v3.watch.ModelStream.Release;
 import dev.pinwheel.etcd.v3.watch.WatchOptions;
 import java.util.List;
 import net.jqwik.api.Arbitraries;
@@ -10,6 +11,7 @@ import net.jqwik.api.Combinators;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
+import net.jqwik.api.RandomDistribution;
 import net.jqwik.api.Tuple;
 import net.jqwik.api.statistics.Statistics;
 
@@ -21,8 +23,10 @@ class WatchRecoveryProperties {
 
     @Property(tries = 3_000) // V1, V4
     void everyChange_isDeliveredOnceInOrder_orInAGap(
-            @ForAll("options") WatchOptions options, @ForAll("happenings") List<Happening> happenings) {
-        ModelCluster cluster = new ModelCluster(options);
+            @ForAll("options") WatchOptions options,
+            @ForAll Release release,
+            @ForAll("happenings") List<Happening> happenings) {
+        ModelCluster cluster = new ModelCluster(options, release);
         happenings.forEach(one -> cluster.play(one.act(), one.number()));
         cluster.settle();
         for (Seen what : Seen.values()) {
@@ -46,21 +50,25 @@ class WatchRecoveryProperties {
     Arbitrary<List<Happening>> happenings() {
         Arbitrary<Act> acts = Arbitraries.frequency(
                 Tuple.of(30, Act.WRITE),
-                Tuple.of(20, Act.APPLY),
-                Tuple.of(50, Act.STEP),
+                Tuple.of(35, Act.APPLY),
+                Tuple.of(150, Act.STEP),
                 Tuple.of(6, Act.LOSE_STREAM),
-                Tuple.of(4, Act.FALL_BEHIND),
-                Tuple.of(6, Act.PROGRESS),
+                Tuple.of(10, Act.FALL_BEHIND),
+                Tuple.of(3, Act.OVERFLOW),
+                Tuple.of(2, Act.NOTIFY),
+                Tuple.of(25, Act.PROGRESS),
                 Tuple.of(4, Act.REPEAT),
-                Tuple.of(3, Act.COMPACT),
+                Tuple.of(5, Act.COMPACT),
                 Tuple.of(2, Act.OLD_READ),
                 Tuple.of(1, Act.RESTORE),
                 Tuple.of(1, Act.OTHER_CLUSTER),
                 Tuple.of(2, Act.RESUME));
-        return Combinators.combine(acts, Arbitraries.integers().between(0, 60))
+        return Combinators.combine(
+                        acts, Arbitraries.integers().between(0, 314).withDistribution(RandomDistribution.uniform()))
                 .as(Happening::new)
                 .list()
                 .ofMinSize(1)
-                .ofMaxSize(100);
+                .ofMaxSize(250)
+                .withSizeDistribution(RandomDistribution.uniform());
     }
 }

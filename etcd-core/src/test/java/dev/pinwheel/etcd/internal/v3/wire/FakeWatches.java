@@ -78,6 +78,17 @@ public final class FakeWatches {
         return message(response(id, revision));
     }
 
+    /** The history that a watch needs was compacted at this revision. */
+    public static byte[] compacted(long id, long revision) {
+        return message(response(id, 0).flag(4, true).number(5, revision));
+    }
+
+    /** The status of a member of this version, with gRPC's prefix. */
+    public static byte[] status(String version) {
+        ProtoWriter header = new ProtoWriter().number(1, CLUSTER).number(2, 8).number(3, 1);
+        return new ProtoWriter().message(1, header).text(2, version).toGrpcMessage();
+    }
+
     /** One key was written at each of the revisions. */
     public static byte[] puts(long id, String key, int valueLength, List<Long> revisions) {
         ProtoWriter response = response(id, revisions.get(revisions.size() - 1));

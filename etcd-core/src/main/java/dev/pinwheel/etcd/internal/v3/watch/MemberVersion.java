@@ -1,0 +1,72 @@
+package dev.pinwheel.etcd.internal.v3.watch;
+
+import dev.pinwheel.etcd.EtcdException;
+import dev.pinwheel.etcd.internal.engine.ApiCall;
+import dev.pinwheel.etcd.internal.engine.CallResult;
+import dev.pinwheel.etcd.internal.engine.Probes;
+import dev.pinwheel.etcd.internal.engine.Response;
+import dev.pinwheel.etcd.internal.engine.UnreadableResponseException;
+import dev.pinwheel.etcd.internal.failover.CallKind;
+import dev.pinwheel.etcd.internal.v3.GrpcCalls;
+import dev.pinwheel.etcd.internal.v3.wire.MaintenanceMessages;
+import java.net.URI;
+import java.util.Arrays;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * The faults of a member's version that its watches have to allow for.
+ *
+ * @param losesDeletions whether a compaction removes the deletions of its own revision, which a watch may still start
+ *     at
+ * @param defersReports whether the member may compute a progress report while it creates a watch
+ */
+record MemberVersion(boolean losesDeletions, boolean defersReports) {
+    static final MemberVersion UNKNOWN = new MemberVersion(true, true);
+    static final MemberVersion RECENT = new MemberVersion(false, false);
+
+    private static final Pattern NUMBERS = Pattern.compile("([0-9]{1,9})\\.([0-9]{1,9})\\.([0-9]{1,9})");
+    private static final ApiCall<MemberVersion> STATUS = GrpcCalls.of(
+            "Maintenance/Status",
+            MaintenanceMessages.empty(),
+            CallKind.LOCAL_READ,
+            "the status",
+            message -> of(MaintenanceMessages.status(message).version()));
+
+    /** Reads a version such as "3.5.17". */
+    static MemberVersion of(String text) {
+        Matcher numbers = NUMBERS.matcher(text);
+        if (!numbers.lookingAt()) {
+            return UNKNOWN;
+        }
+        int[] version = new int[3];
+        Arrays.setAll(version, i -> Integer.parseInt(numbers.group(i + 1)));
+        return new MemberVersion(isBefore(version, 36, 18), isBefore(version, 31, 13));
+    }
+
+    private static boolean isBefore(int[] version, int patchOf34, int patchOf35) {
+        int[] fixed = version[1] == 5 ? new int[] {3, 5, patchOf35} : new int[] {3, 4, patchOf34};
+        return Arrays.compare(version, fixed) < 0;
+    }
+
+    /** Asks an endpoint for its version, without credentials. Passes on {@link #UNKNOWN} if it does not say. */
+    static void ask(Probes probes, URI endpoint, Consumer<MemberVersion> then) {
+        probes.ask(endpoint, STATUS.request(), Optional.empty(), result -> then.accept(read(result)));
+    }
+
+    private static MemberVersion read(CallResult result) {
+        if (!(result instanceof Response response)) {
+            return UNKNOWN;
+        }
+        if (GrpcCalls.isRefusal(response, "user name is empty") || GrpcCalls.isRefusal(response, "permission denied")) {
+            return RECENT; // The versions with these faults tell their status to anyone.
+        }
+        try {
+            return STATUS.reader().read(STATUS.request(), response);
+        } catch (EtcdException | UnreadableResponseException notTold) {
+            return UNKNOWN;
+        }
+    }
+}

@@ -1,0 +1,148 @@
+package dev.pinwheel.etcd.internal.v3.watch;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Decides for which watches of a stream a progress report counts. Has no I/O or clock. Thread-safe.
+ *
+ * <p>A report holds for the watches that the member had when it handled the request. etcd queues reports behind
+ * changes, and {@code created} in another queue, so either can overtake the other. Reports name no request, and etcd
+ * drops some. Two facts still show that a report was computed after a watch was created:
+ *
+ * <ul>
+ *   <li>Its revision is higher than that of the watch's {@code created}.
+ *   <li>Each request gets at most one report, in order. So the requests that were sent before the watch's are used up
+ *       at some point.
+ * </ul>
+ *
+ * @param <W> names a watch
+ */
+final class ProgressReports<W> {
+    private static final long NOT_CREATED = Long.MAX_VALUE;
+
+    private final Map<W, Known> watches = new HashMap<>();
+    private long requests;
+
+    /** The member had handled at least so many requests when it computed the last report. */
+    private long handled;
+
+    private long highestRevision;
+    private boolean hasCreated;
+    private boolean isTrusted = true;
+
+    private static final class Known {
+        private final long requestsBefore;
+        private final long start;
+        private long createdAt = NOT_CREATED;
+        private long reported;
+
+        private Known(long requestsBefore, long start) {
+            this.requestsBefore = requestsBefore;
+            this.start = start;
+            this.reported = start - 1;
+        }
+    }
+
+    /** The client sends the request that creates a watch at this revision. */
+    synchronized void creating(W watch, long start) {
+        watches.put(watch, new Known(requests, start));
+    }
+
+    /** The member has created a watch, and its store has this revision. */
+    synchronized void created(W watch, long revision) {
+        hasCreated = true;
+        storeReached(revision);
+        Known known = watches.get(watch);
+        if (known != null) {
+            known.createdAt = revision;
+        }
+    }
+
+    synchronized void remove(W watch) {
+        watches.remove(watch);
+    }
+
+    /** A response shows that the member's store has come so far. */
+    synchronized void storeReached(long revision) {
+        highestRevision = Math.max(highestRevision, revision);
+    }
+
+    /** Returns whether reports can count at all. */
+    synchronized boolean isTrusted() {
+        return isTrusted;
+    }
+
+    /** Lets no report count from now on. */
+    synchronized void distrust() {
+        isTrusted = false;
+    }
+
+    /**
+     * Returns whether the client should send a request for a report now, and counts that request. Before the first
+     * {@code created}, a report would be mistaken for that of an old member.
+     */
+    synchronized boolean request() {
+        boolean isUseful = isTrusted && hasCreated;
+        if (isUseful) {
+            requests++;
+        }
+        return isUseful;
+    }
+
+    /** Returns how many requests were counted. */
+    synchronized long requests() {
+        return requests;
+    }
+
+    /**
+     * A report has arrived. Returns the watches that have received all changes up to its revision, if that is news.
+     *
+     * <p>Old versions of etcd report progress before changes that came earlier. They also do so while there is no
+     * watch, and others do not. So each stream begins with a request that is not counted, and a response is a warning.
+     */
+    synchronized List<W> received(long revision, MemberVersion version) {
+        isTrusted &= hasCreated;
+        if (!isTrusted) {
+            return List.of();
+        }
+        storeReached(revision);
+        handled++;
+        if (!version.defersReports()) {
+            for (Known known : watches.values()) {
+                if (revision > known.createdAt) {
+                    handled = Math.max(handled, known.requestsBefore + 1);
+                }
+            }
+        }
+        List<W> confirmed = new ArrayList<>();
+        watches.forEach((watch, known) -> {
+            // Until its created has arrived, the member holds back the changes of a watch.
+            if (known.createdAt != NOT_CREATED && handled > known.requestsBefore && revision > known.reported) {
+                known.reported = revision;
+                confirmed.add(watch);
+            }
+        });
+        return confirmed;
+    }
+
+    /**
+     * Returns the watches because of which others get no report. etcd sends none while a watch starts after the
+     * revision of the store, which in a quiet cluster can last for ever.
+     *
+     * @param request the number of a request that has had time for its report
+     */
+    synchronized List<W> obstacles(long request) {
+        List<W> obstacles = new ArrayList<>();
+        if (isTrusted && watches.values().stream().anyMatch(known -> known.reported < highestRevision)) {
+            watches.forEach((watch, known) -> {
+                if (known.start == highestRevision + 1 && known.requestsBefore < request) {
+                    obstacles.add(watch);
+                }
+            });
+        }
+        return obstacles;
+    }
+}
