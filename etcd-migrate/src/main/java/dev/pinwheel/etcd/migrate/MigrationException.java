@@ -50,7 +50,7 @@ public final class MigrationException extends RuntimeException {
                 : new MigrationException(cause.toString(), cause);
     }
 
-    static boolean isOutOfMemory(@Nullable Throwable failure) {
+    private static boolean isOutOfMemory(@Nullable Throwable failure) {
         return failure != null && (failure instanceof OutOfMemoryError || isOutOfMemory(failure.getCause()));
     }
 }

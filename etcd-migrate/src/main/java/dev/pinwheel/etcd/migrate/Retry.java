@@ -53,7 +53,6 @@ record Retry(Duration timeout, Consumer<Optional<String>> problems) {
     static boolean isFinal(EtcdException failed) {
         // A compaction ends a scan, but the next scan reads a newer revision.
         return failed instanceof CallCancelledException
-                || MigrationException.isOutOfMemory(failed)
                 || (failed instanceof RefusedException refused
                         && refused.reason() != RefusedException.Reason.COMPACTED);
     }

@@ -2,6 +2,7 @@ package dev.pinwheel.etcd.migrate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pinwheel.etcd.CallCancelledException;
 import dev.pinwheel.etcd.DeadlineExceededException;
 import dev.pinwheel.etcd.EtcdException;
 import dev.pinwheel.etcd.Outcome;
@@ -138,7 +139,7 @@ class FaultsTest extends WithCluster {
         set("a=1");
         MigrationPlan tooLarge = withKeys(replace(KeysApi.class, keys, "get", arguments -> {
             if (arguments[1].equals(GetOptions.recursive().withQuorum())) {
-                throw new OutOfMemoryError("Java heap space");
+                throw new CallCancelledException("cancelled", Outcome.NOT_APPLIED, new OutOfMemoryError());
             }
             return keys.get((String) arguments[0], (GetOptions) arguments[1]);
         }));
