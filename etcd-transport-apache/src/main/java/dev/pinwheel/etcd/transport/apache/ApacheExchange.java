@@ -2,6 +2,7 @@ package dev.pinwheel.etcd.transport.apache;
 
 import dev.pinwheel.etcd.spi.HttpRequest;
 import dev.pinwheel.etcd.spi.TransportException;
+import dev.pinwheel.etcd.spi.support.RoutePools;
 import dev.pinwheel.etcd.spi.support.SerialExchange;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -14,7 +15,6 @@ import org.apache.hc.client5.http.impl.async.CloseableHttpAsyncClient;
 import org.apache.hc.client5.http.protocol.HttpClientContext;
 import org.apache.hc.core5.concurrent.Cancellable;
 import org.apache.hc.core5.concurrent.FutureCallback;
-import org.apache.hc.core5.http.ConnectionClosedException;
 import org.apache.hc.core5.http.EntityDetails;
 import org.apache.hc.core5.http.Header;
 import org.apache.hc.core5.http.HttpResponse;
@@ -45,7 +45,8 @@ final class ApacheExchange implements SerialExchange.Stack, AsyncResponseConsume
     private final AtomicReference<Phase> phase = new AtomicReference<>(Phase.PREPARED);
     private volatile @Nullable AsyncExecRuntime runtime;
     private volatile boolean hasConnected;
-    private volatile boolean isOverHttp2;
+    private volatile @Nullable Http2Stream stream; // Null for HTTP/1.1.
+    private volatile boolean hasHead;
     private volatile boolean complete;
 
     private ApacheExchange(SerialExchange exchange, Failures failures, RequestBody request) {
@@ -56,12 +57,17 @@ final class ApacheExchange implements SerialExchange.Stack, AsyncResponseConsume
     }
 
     /** Sends the request of an exchange that has started, and reports every failure to the exchange (T2.2). */
-    static void send(CloseableHttpAsyncClient client, HttpRequest wanted, SerialExchange exchange) {
+    static void send(
+            CloseableHttpAsyncClient client,
+            RoutePools<RoutePool> routes,
+            HttpRequest wanted,
+            SerialExchange exchange) {
         Failures failures = new Failures(wanted.uri());
         boolean interrupted = Thread.interrupted(); // HttpClient cancels the exchanges of interrupted threads.
         try {
             RequestBody body = RequestBody.of(wanted);
-            new ApacheExchange(exchange, failures, body).send(client, NativeRequest.of(wanted, body));
+            new ApacheExchange(exchange, failures, body)
+                    .send(client, routes.use(wanted, exchange), NativeRequest.of(wanted, body));
         } catch (RuntimeException | Error refused) {
             exchange.fail(failures.unsendable(refused));
         } finally {
@@ -72,9 +78,10 @@ final class ApacheExchange implements SerialExchange.Stack, AsyncResponseConsume
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // The callback gets the result.
-    private void send(CloseableHttpAsyncClient client, AsyncRequestProducer producer) {
+    private void send(CloseableHttpAsyncClient client, RoutePool pool, AsyncRequestProducer producer) {
         HttpClientContext context = HttpClientContext.create();
         context.setAttribute(IN_CONTEXT, this);
+        context.setUserToken(pool);
         exchange.attach(this);
         client.execute(producer, this, context, new FutureCallback<ApacheExchange>() {
             @Override
@@ -144,10 +151,10 @@ final class ApacheExchange implements SerialExchange.Stack, AsyncResponseConsume
     }
 
     /** As {@link #sending}, for a request that may still wait in the queue of an HTTP/2 connection. */
-    static void sendingOverHttp2(HttpContext context) throws IOException {
+    static void sendingOverHttp2(HttpContext context, Http2Stream stream) throws IOException {
         ApacheExchange exchange = of(context);
         if (exchange != null) {
-            exchange.isOverHttp2 = true;
+            exchange.stream = stream;
         }
         sending(context);
     }
@@ -189,6 +196,7 @@ final class ApacheExchange implements SerialExchange.Stack, AsyncResponseConsume
             HttpContext context,
             FutureCallback<ApacheExchange> result)
             throws ProtocolException {
+        hasHead = true;
         exchange.headers(ResponseHeads.of(response));
         if (entity == null) {
             responseEnded();
@@ -233,19 +241,23 @@ final class ApacheExchange implements SerialExchange.Stack, AsyncResponseConsume
     @Override
     public void failed(Exception failure) {
         if (!complete) {
-            exchange.fail(failures.classify(corrected(failure), maybeSent()));
+            exchange.fail(describe(failure));
         }
     }
 
-    /**
-     * HttpCore queues a request, and calls it "not executed" if it then finds the connection closed. Over HTTP/1.1, its
-     * I/O thread may have sent the request in between (T5.3). Over HTTP/2, the lock of {@link Http2Session} prevents
-     * that.
-     */
-    private Exception corrected(Exception failure) {
-        return failure instanceof RequestNotExecutedException && maybeSent() && !isOverHttp2
-                ? new ConnectionClosedException("the connection ended after the request was sent", failure)
-                : failure;
+    private TransportException describe(Exception failure) {
+        Http2Stream http2 = stream;
+        if (http2 == null || hasHead || !maybeSent()) {
+            return failures.classify(failure, maybeSent());
+        }
+        if (http2.isBeyondGoAway()) {
+            return failures.afterGoAway(failure);
+        }
+        // The lock of Http2Session keeps a request from being sent after HttpCore has called it "not executed".
+        boolean isUnopened = failure instanceof RequestNotExecutedException && http2.id() == 0;
+        return Failures.isRefusal(failure)
+                ? failures.refused(failure, !isUnopened && request.mayHaveLeft())
+                : failures.classify(failure, true);
     }
 
     private boolean maybeSent() {

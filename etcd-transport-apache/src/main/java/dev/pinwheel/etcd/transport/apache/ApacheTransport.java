@@ -9,6 +9,7 @@ import dev.pinwheel.etcd.spi.Transport;
 import dev.pinwheel.etcd.spi.TransportConfig;
 import dev.pinwheel.etcd.spi.support.ExchangeThread;
 import dev.pinwheel.etcd.spi.support.OpenExchanges;
+import dev.pinwheel.etcd.spi.support.RoutePools;
 import dev.pinwheel.etcd.spi.support.Timeouts;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -19,8 +20,6 @@ import java.util.concurrent.TimeUnit;
 import org.apache.hc.client5.http.DnsResolver;
 import org.apache.hc.client5.http.impl.async.CloseableHttpAsyncClient;
 import org.apache.hc.client5.http.impl.classic.CloseableHttpClient;
-import org.apache.hc.client5.http.impl.io.PoolingHttpClientConnectionManager;
-import org.apache.hc.client5.http.impl.nio.PoolingAsyncClientConnectionManager;
 import org.apache.hc.core5.io.CloseMode;
 import org.apache.hc.core5.util.TimeValue;
 
@@ -32,7 +31,7 @@ final class ApacheTransport implements Transport {
 
     private final ExecutorService lookups;
     private final ScheduledExecutorService timer;
-    private final PoolingAsyncClientConnectionManager connections;
+    private final RoutePools<RoutePool> routes;
     private final CloseableHttpAsyncClient client;
     private final OpenExchanges open = new OpenExchanges();
     private final CloseableHttpClient callersClient;
@@ -42,20 +41,22 @@ final class ApacheTransport implements Transport {
     ApacheTransport(TransportConfig config, DnsResolver resolver, Customizers customizers) {
         lookups = lookups(config.threads());
         timer = Timeouts.timer(config.threads());
-        connections = NativeClient.connections(config, resolver, lookups, timer);
-        client = NativeClient.start(config, connections, customizers.asynchronous(), () -> closed);
-        PoolingHttpClientConnectionManager callersConnections =
-                ClassicClient.connections(config, resolver, lookups, timer);
-        callersClient = ClassicClient.create(callersConnections, customizers.classic());
+        ServerTls tls = new ServerTls(config);
+        routes = new RoutePools<>(
+                config.connectionIdleTimeout(),
+                timer,
+                target -> new RoutePool(config, tls, new Addresses(target, resolver), lookups, timer));
+        client = NativeClient.start(config, customizers.asynchronous(), () -> closed);
+        callersClient = ClassicClient.create(customizers.classic());
         isAsynchronous = config.http2() != Http2.OFF || config.maxConnectionsPerEndpoint() < Integer.MAX_VALUE;
-        IdleConnections.closeAfter(config.connectionIdleTimeout(), timer, connections::closeIdle);
-        IdleConnections.closeAfter(config.connectionIdleTimeout(), timer, callersConnections::closeIdle);
+        IdleConnections.closeAfter(
+                config.connectionIdleTimeout(), timer, limit -> routes.all().forEach(pool -> pool.closeIdle(limit)));
     }
 
     @Override
     public void execute(HttpRequest request, ResponseListener listener) {
         requireNonNull(request, "request");
-        open.start(listener).ifPresent(exchange -> ApacheExchange.send(client, request, exchange));
+        open.start(listener).ifPresent(exchange -> ApacheExchange.send(client, routes, request, exchange));
     }
 
     @Override
@@ -64,10 +65,10 @@ final class ApacheTransport implements Transport {
         ExchangeThread caller = new ExchangeThread();
         open.start(listener, caller).ifPresent(exchange -> {
             if (isAsynchronous) {
-                ApacheExchange.send(client, request, exchange);
+                ApacheExchange.send(client, routes, request, exchange);
                 caller.run(exchange);
             } else {
-                CallerExchange.run(callersClient, request, exchange, caller);
+                CallerExchange.run(callersClient, routes, request, exchange, caller);
             }
         });
     }
@@ -86,7 +87,7 @@ final class ApacheTransport implements Transport {
         open.close(); // Before the clients, whose own close completes nothing.
         timer.shutdownNow();
         lookups.shutdownNow();
-        connections.close(CloseMode.IMMEDIATE);
+        routes.close();
         client.initiateShutdown();
         awaitShutdown();
         client.close(CloseMode.IMMEDIATE);

@@ -86,7 +86,7 @@ public final class ApacheTransportFactory implements TransportFactory {
     /** Exchanges can run on the caller's thread. All others need no thread while they wait. */
     @Override
     public Set<Capability> capabilities() {
-        return Set.of(Capability.CALLER_RUNS, Capability.GRPC);
+        return Set.of(Capability.CALLER_RUNS, Capability.GRPC, Capability.ROUTES, Capability.SERVER_NAME);
     }
 
     /**

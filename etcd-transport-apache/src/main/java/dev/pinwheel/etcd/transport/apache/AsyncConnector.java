@@ -1,6 +1,5 @@
 package dev.pinwheel.etcd.transport.apache;
 
-import dev.pinwheel.etcd.spi.support.HttpUris;
 import dev.pinwheel.etcd.spi.support.Timeouts;
 import java.net.InetAddress;
 import java.net.SocketAddress;
@@ -13,7 +12,6 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import org.apache.hc.client5.http.DnsResolver;
 import org.apache.hc.client5.http.nio.AsyncClientConnectionOperator;
 import org.apache.hc.client5.http.nio.ManagedAsyncClientConnection;
 import org.apache.hc.client5.http.protocol.HttpClientContext;
@@ -39,7 +37,7 @@ final class AsyncConnector implements AsyncClientConnectionOperator {
     private final AsyncClientConnectionOperator nativeOperator;
     private final Function<ProtocolIOSession, IOEventHandler> protocol;
     private final BiConsumer<HttpContext, Cancellable> onEnd;
-    private final DnsResolver resolver;
+    private final Addresses resolver;
     private final Executor lookups;
     private final ScheduledExecutorService timer;
     private final Duration connectTimeout;
@@ -57,7 +55,7 @@ final class AsyncConnector implements AsyncClientConnectionOperator {
             AsyncClientConnectionOperator nativeOperator,
             Function<ProtocolIOSession, IOEventHandler> protocol,
             BiConsumer<HttpContext, Cancellable> onEnd,
-            DnsResolver resolver,
+            Addresses resolver,
             Executor lookups,
             ScheduledExecutorService timer,
             Duration connectTimeout) {
@@ -128,7 +126,7 @@ final class AsyncConnector implements AsyncClientConnectionOperator {
                 ready);
         Runnable connect = () -> connect(host, opener, context, connection);
         try {
-            if (HttpUris.isAddress(host.getHostName())) {
+            if (!resolver.needsLookup(host)) {
                 connect.run();
             } else {
                 lookups.execute(connect);
@@ -156,7 +154,7 @@ final class AsyncConnector implements AsyncClientConnectionOperator {
             HttpContext context,
             BasicFuture<ManagedAsyncClientConnection> connection) {
         try {
-            InetAddress[] addresses = resolver.resolve(host.getHostName());
+            InetAddress[] addresses = resolver.of(host);
             new ConnectAttempts(
                             addresses, opener, step -> onEnd.accept(context, step), connection, timer, connectTimeout)
                     .next();

@@ -5,6 +5,7 @@ import dev.pinwheel.etcd.spi.ResponseHead;
 import dev.pinwheel.etcd.spi.TransportException;
 import dev.pinwheel.etcd.spi.TransportException.Kind;
 import dev.pinwheel.etcd.spi.support.ExchangeThread;
+import dev.pinwheel.etcd.spi.support.RoutePools;
 import dev.pinwheel.etcd.spi.support.SerialExchange;
 import java.io.IOException;
 import java.io.InputStream;
@@ -42,9 +43,14 @@ final class CallerExchange implements SerialExchange.Stack {
     }
 
     /** Runs an exchange that has started, and returns after its end. */
-    static void run(CloseableHttpClient client, HttpRequest wanted, SerialExchange exchange, ExchangeThread caller) {
+    static void run(
+            CloseableHttpClient client,
+            RoutePools<RoutePool> routes,
+            HttpRequest wanted,
+            SerialExchange exchange,
+            ExchangeThread caller) {
         CallerExchange running = new CallerExchange(exchange, caller, wanted);
-        caller.execute(() -> running.send(client));
+        caller.execute(() -> running.send(client, routes));
         exchange.attach(running);
         caller.run(exchange);
     }
@@ -62,7 +68,7 @@ final class CallerExchange implements SerialExchange.Stack {
         }
     }
 
-    private void send(CloseableHttpClient client) {
+    private void send(CloseableHttpClient client, RoutePools<RoutePool> routes) {
         if (over) {
             return;
         }
@@ -71,6 +77,7 @@ final class CallerExchange implements SerialExchange.Stack {
             ClassicRequest request = ClassicRequest.of(wanted, steps);
             HttpClientContext context = HttpClientContext.create();
             context.setAttribute(IN_CONTEXT, this);
+            context.setUserToken(routes.use(wanted, exchange));
             response = client.executeOpen(request.target(), request, context);
             head = ResponseHeads.of(response);
             HttpEntity entity = response.getEntity();

@@ -29,10 +29,9 @@ final class ClassicClient {
 
     private ClassicClient() {}
 
-    static CloseableHttpClient create(
-            PoolingHttpClientConnectionManager connections, Consumer<HttpClientBuilder> customizer) {
+    static CloseableHttpClient create(Consumer<HttpClientBuilder> customizer) {
         HttpClientBuilder builder = HttpClientBuilder.create()
-                .setConnectionManager(connections)
+                .setConnectionManager(new ClassicLeases())
                 .setDefaultRequestConfig(RequestConfig.copy(NativeClient.requests())
                         .setConnectionRequestTimeout(FOREVER)
                         .build())
@@ -54,19 +53,20 @@ final class ClassicClient {
     }
 
     static PoolingHttpClientConnectionManager connections(
-            TransportConfig config, DnsResolver resolver, ExecutorService lookups, ScheduledExecutorService timer) {
-        LazyValue<TlsSocketStrategy> tls = new LazyValue<>(
-                () -> NativeClient.tls(config.tls().orElse(null)).buildClassic());
+            TransportConfig config,
+            TlsSocketStrategy tls,
+            Addresses addresses,
+            ExecutorService lookups,
+            ScheduledExecutorService timer) {
         return new PoolingHttpClientConnectionManagerBuilder() {
             @Override
             protected HttpClientConnectionOperator createConnectionOperator(
                     SchemePortResolver ports, DnsResolver unused, TlsSocketStrategy strategy) {
-                return new ClassicConnector(strategy, resolver, lookups, timer, config.connectTimeout());
+                return new ClassicConnector(strategy, addresses, lookups, timer, config.connectTimeout());
             }
         }.setMaxConnTotal(Integer.MAX_VALUE)
                 .setMaxConnPerRoute(config.maxConnectionsPerEndpoint())
-                .setTlsSocketStrategy((socket, host, port, attachment, context) ->
-                        tls.get().upgrade(socket, host, port, attachment, context))
+                .setTlsSocketStrategy(tls)
                 .setConnectionFactory(unconnected -> new ClassicConnection(NativeClient.http1()))
                 .setDefaultSocketConfig(
                         SocketConfig.custom().setSoTimeout(Timeout.DISABLED).build())

@@ -1,6 +1,5 @@
 package dev.pinwheel.etcd.transport.apache;
 
-import dev.pinwheel.etcd.spi.support.HttpUris;
 import dev.pinwheel.etcd.spi.support.Timeouts;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -14,7 +13,6 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import org.apache.hc.client5.http.DnsResolver;
 import org.apache.hc.client5.http.impl.io.DefaultHttpClientConnectionOperator;
 import org.apache.hc.client5.http.io.HttpClientConnectionOperator;
 import org.apache.hc.client5.http.io.ManagedHttpClientConnection;
@@ -33,14 +31,14 @@ import org.jspecify.annotations.Nullable;
  */
 final class ClassicConnector implements HttpClientConnectionOperator {
     private final TlsSocketStrategy tls;
-    private final DnsResolver resolver;
+    private final Addresses resolver;
     private final ExecutorService lookups;
     private final ScheduledExecutorService timer;
     private final Duration connectTimeout;
 
     ClassicConnector(
             TlsSocketStrategy tls,
-            DnsResolver resolver,
+            Addresses resolver,
             ExecutorService lookups,
             ScheduledExecutorService timer,
             Duration connectTimeout) {
@@ -89,7 +87,8 @@ final class ClassicConnector implements HttpClientConnectionOperator {
                 : timer.schedule(opening::late, nanos, TimeUnit.NANOSECONDS);
         TlsSocketStrategy handshake = "https".equals(there.getSchemeName()) ? opening.noting(tls) : null;
         try {
-            new DefaultHttpClientConnectionOperator(proxy -> opening.socket(), null, resolver, scheme -> handshake)
+            new DefaultHttpClientConnectionOperator(
+                            proxy -> opening.socket(), null, resolver.resolver(), scheme -> handshake)
                     .connect(connection, there, null, Timeout.DISABLED, sockets, context);
             opening.ready();
         } catch (IOException failure) {
@@ -100,10 +99,10 @@ final class ClassicConnector implements HttpClientConnectionOperator {
     }
 
     private InetAddress[] addressesOf(HttpHost host, HttpContext context) throws IOException {
-        if (HttpUris.isAddress(host.getHostName())) {
-            return resolver.resolve(host.getHostName());
+        if (!resolver.needsLookup(host)) {
+            return resolver.of(host);
         }
-        Future<InetAddress[]> lookup = lookups.submit(() -> resolver.resolve(host.getHostName()));
+        Future<InetAddress[]> lookup = lookups.submit(() -> resolver.of(host));
         CallerExchange.onEarlyEnd(context, () -> lookup.cancel(true));
         try {
             return lookup.get();

@@ -29,10 +29,26 @@ record Failures(URI asked) {
         return TransportFailures.notAccepted(asked, refused);
     }
 
-    /** Describes why an exchange failed that HttpClient had accepted. */
+    /**
+     * Describes why an exchange failed that HttpClient had accepted.
+     *
+     * <p>HttpCore queues a request, and calls it "not executed" if it then finds the connection closed. Over HTTP/1.1,
+     * its I/O thread may have sent the request in between, so only {@code maybeSent} counts (T5.3).
+     */
     TransportException classify(Throwable failure, boolean maybeSent) {
+        if (!maybeSent && failure instanceof RequestNotExecutedException) {
+            return refused(failure, false); // A pooled connection had ended before it could take the request.
+        }
         Kind kind = maybeSent ? afterSending(failure) : beforeSending(failure);
         return TransportFailures.failed(asked, kind, maybeSent, failure);
+    }
+
+    TransportException afterGoAway(Throwable failure) {
+        return TransportFailures.afterGoAway(asked, failure);
+    }
+
+    TransportException refused(Throwable failure, boolean maybeSent) {
+        return TransportFailures.refused(asked, maybeSent, failure);
     }
 
     private static Kind beforeSending(Throwable failure) {
@@ -42,9 +58,6 @@ record Failures(URI asked) {
         if (failure instanceof SSLException) {
             return Kind.TLS;
         }
-        if (failure instanceof RequestNotExecutedException) {
-            return Kind.UNPROCESSED; // A pooled connection had ended before it could take the request.
-        }
         return failure instanceof IOException ? Kind.CONNECT_FAILED : Kind.OTHER;
     }
 
@@ -52,17 +65,17 @@ record Failures(URI asked) {
         if (failure instanceof SSLHandshakeException) {
             return Kind.TLS; // A client certificate refused late, in TLS 1.3 (T5.6).
         }
-        if (failure instanceof RequestNotExecutedException || isRefused(failure)) {
-            return Kind.UNPROCESSED;
-        }
         if (isMalformed(failure)) {
             return Kind.PROTOCOL;
         }
         return failure instanceof IOException ? Kind.CONNECTION_LOST : Kind.OTHER;
     }
 
-    private static boolean isRefused(Throwable failure) {
-        return failure instanceof H2StreamResetException reset && reset.getCode() == H2Error.REFUSED_STREAM.getCode();
+    /** Returns whether an HTTP/2 stream was refused, by the server or by a connection that has ended. */
+    static boolean isRefusal(Throwable failure) {
+        return failure instanceof RequestNotExecutedException
+                || (failure instanceof H2StreamResetException reset
+                        && reset.getCode() == H2Error.REFUSED_STREAM.getCode());
     }
 
     private static boolean isMalformed(Throwable failure) {

@@ -95,6 +95,11 @@ final class Http2Connection extends ClientH2IOEventHandler {
         return frames.maxStreams();
     }
 
+    /** Returns the last id of the server's GOAWAY, if it has sent one. */
+    OptionalInt lastStream() {
+        return frames.lastStream();
+    }
+
     /** Returns whether new exchanges can use the connection. */
     boolean isUsable() {
         return !hasEnded && isOpen() && session.isOpen();
@@ -169,7 +174,7 @@ final class Http2Connection extends ClientH2IOEventHandler {
     }
 
     private void endStreams(IOSession ready) throws IOException {
-        if (frames.isGoingAway()) {
+        if (lastStream().isPresent()) {
             CommandSupport.failCommands(session, new RequestNotExecutedException());
         }
         while (frames.isBetweenFrames(getEndpointDetails().getReceivedBytesCount())) {

@@ -172,7 +172,7 @@ final class Http2Connections {
         synchronized (this) {
             long now = System.nanoTime();
             open.removeIf(shared -> {
-                boolean isIdle = shared.streams == 0 && now - shared.idleSince > nanos;
+                boolean isIdle = shared.streams == 0 && now - shared.idleSince >= nanos;
                 return isIdle && idle.add(shared.connection);
             });
         }

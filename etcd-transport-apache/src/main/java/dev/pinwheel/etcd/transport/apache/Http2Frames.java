@@ -20,7 +20,7 @@ import org.apache.hc.core5.http2.impl.nio.H2StreamListener;
 /**
  * Reads the frames of one connection, and corrects those that HttpCore would misunderstand. HttpCore shows each frame
  * to its listener before it acts on it, and both share the bytes. Used only by the connection's I/O thread, except
- * {@link #maxStreams}.
+ * {@link #maxStreams} and {@link #lastStream}.
  */
 final class Http2Frames implements H2StreamListener {
     static final int MAX_FRAME = 16 * 1024;
@@ -33,16 +33,16 @@ final class Http2Frames implements H2StreamListener {
     private boolean isWithinHeaders;
     private int opened;
     private volatile int maxStreams;
-    private boolean isGoingAway;
+    private volatile OptionalInt lastStream = OptionalInt.empty();
 
     /** Returns how many streams the server allows at a time, or 0 as long as that is unknown. */
     int maxStreams() {
         return maxStreams;
     }
 
-    /** Returns whether the server accepts no more streams. */
-    boolean isGoingAway() {
-        return isGoingAway;
+    /** Returns the last id of the server's GOAWAY, if it has sent one. Then it accepts no more streams. */
+    OptionalInt lastStream() {
+        return lastStream;
     }
 
     /** Returns the stream that was opened since the last call, or 0 if there is none. */
@@ -119,8 +119,8 @@ final class Http2Frames implements H2StreamListener {
      * wait for all of them, or end all if there is an error code.
      */
     private void readGoAway(ByteBuffer payload) {
-        isGoingAway = true;
-        int lastProcessed = payload.getInt(payload.position());
+        int lastProcessed = payload.getInt(payload.position()) & Integer.MAX_VALUE;
+        lastStream = OptionalInt.of(lastProcessed);
         unanswered.stream().filter(stream -> stream > lastProcessed).forEach(refused::add);
         payload.putInt(payload.position() + 4, H2Error.NO_ERROR.getCode());
     }

@@ -2,6 +2,7 @@ package dev.pinwheel.etcd.transport.apache;
 
 import java.io.IOException;
 import java.net.SocketAddress;
+import java.util.OptionalInt;
 import java.util.concurrent.atomic.AtomicBoolean;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSession;
@@ -41,12 +42,18 @@ final class Http2Stream implements ManagedAsyncClientConnection, CancellableDepe
         return id;
     }
 
+    /** Returns whether a GOAWAY has kept the request from the server. After one, HttpCore opens no more streams. */
+    boolean isBeyondGoAway() {
+        OptionalInt last = connection.lastStream(); // Before the id, which is final once there is a GOAWAY.
+        return last.isPresent() && (id == 0 || id > last.getAsInt());
+    }
+
     @Override
     public void submitCommand(Command command, Command.Priority priority) {
         isUsed = true;
         RequestExecutionCommand request = (RequestExecutionCommand) command;
         try {
-            ApacheExchange.sendingOverHttp2(request.getContext());
+            ApacheExchange.sendingOverHttp2(request.getContext(), this);
         } catch (IOException ended) {
             request.failed(ended);
             return;

@@ -1,13 +1,11 @@
 package dev.pinwheel.etcd.transport.apache;
 
 import dev.pinwheel.etcd.spi.Http2;
-import dev.pinwheel.etcd.spi.TlsConfig;
 import dev.pinwheel.etcd.spi.TransportConfig;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import javax.net.ssl.SSLContext;
 import org.apache.hc.client5.http.DnsResolver;
 import org.apache.hc.client5.http.SchemePortResolver;
 import org.apache.hc.client5.http.config.ConnectionConfig;
@@ -17,18 +15,12 @@ import org.apache.hc.client5.http.impl.async.HttpAsyncClientBuilder;
 import org.apache.hc.client5.http.impl.nio.PoolingAsyncClientConnectionManager;
 import org.apache.hc.client5.http.impl.nio.PoolingAsyncClientConnectionManagerBuilder;
 import org.apache.hc.client5.http.nio.AsyncClientConnectionOperator;
-import org.apache.hc.client5.http.ssl.ClientTlsStrategyBuilder;
-import org.apache.hc.client5.http.ssl.HostnameVerificationPolicy;
-import org.apache.hc.client5.http.ssl.NoopHostnameVerifier;
 import org.apache.hc.core5.http.config.Http1Config;
 import org.apache.hc.core5.http.nio.ssl.TlsStrategy;
 import org.apache.hc.core5.http2.HttpVersionPolicy;
 import org.apache.hc.core5.reactor.IOReactorConfig;
-import org.apache.hc.core5.reactor.ssl.SSLBufferMode;
-import org.apache.hc.core5.ssl.SSLContexts;
 import org.apache.hc.core5.util.TimeValue;
 import org.apache.hc.core5.util.Timeout;
-import org.jspecify.annotations.Nullable;
 
 /** Configures HttpClient's asynchronous client to send each request once and unchanged, without its own decisions. */
 final class NativeClient {
@@ -41,12 +33,9 @@ final class NativeClient {
     private NativeClient() {}
 
     static CloseableHttpAsyncClient start(
-            TransportConfig config,
-            PoolingAsyncClientConnectionManager connections,
-            Consumer<HttpAsyncClientBuilder> customizer,
-            BooleanSupplier isClosed) {
+            TransportConfig config, Consumer<HttpAsyncClientBuilder> customizer, BooleanSupplier isClosed) {
         HttpAsyncClientBuilder builder = HttpAsyncClientBuilder.create()
-                .setConnectionManager(new UninterruptedLeases(connections))
+                .setConnectionManager(new AsyncLeases())
                 .setThreadFactory(config.threads())
                 .setIOReactorConfig(IOReactorConfig.custom()
                         .setIoThreadCount(IO_THREADS)
@@ -86,18 +75,24 @@ final class NativeClient {
         }
     }
 
+    /** Creates the pool of one route. With HTTP/2, passes its connector to {@code created}. */
     static PoolingAsyncClientConnectionManager connections(
-            TransportConfig config, DnsResolver resolver, Executor lookups, ScheduledExecutorService timer) {
+            TransportConfig config,
+            TlsStrategy tls,
+            Addresses addresses,
+            Executor lookups,
+            ScheduledExecutorService timer,
+            Consumer<Http2Connector> created) {
         return new PoolingAsyncClientConnectionManagerBuilder() {
             @Override
             protected AsyncClientConnectionOperator createConnectionOperator(
-                    TlsStrategy tls, SchemePortResolver ports, DnsResolver unused) {
-                AsyncClientConnectionOperator nativeOperator = super.createConnectionOperator(tls, ports, unused);
+                    TlsStrategy strategy, SchemePortResolver ports, DnsResolver unused) {
+                AsyncClientConnectionOperator nativeOperator = super.createConnectionOperator(strategy, ports, unused);
                 AsyncConnector connector = new AsyncConnector(
                         nativeOperator,
                         AsyncConnection::on,
                         ApacheExchange::onEndBeforeSending,
-                        resolver,
+                        addresses,
                         lookups,
                         timer,
                         config.connectTimeout());
@@ -105,14 +100,13 @@ final class NativeClient {
                     return connector;
                 }
                 Http2Connector sharing = new Http2Connector(connector, config.maxConnectionsPerEndpoint());
-                IdleConnections.closeAfter(config.connectionIdleTimeout(), timer, sharing::closeIdle);
+                created.accept(sharing);
                 return sharing;
             }
         }.setMaxConnTotal(Integer.MAX_VALUE)
                 .setMaxConnPerRoute(
                         config.http2() != Http2.OFF ? Integer.MAX_VALUE : config.maxConnectionsPerEndpoint())
-                .setTlsStrategy(
-                        new LazyTlsStrategy(() -> tls(config.tls().orElse(null)).buildAsync()))
+                .setTlsStrategy(tls)
                 .setDefaultConnectionConfig(ConnectionConfig.custom()
                         .setConnectTimeout(Timeout.DISABLED) // The connector applies it.
                         .setSocketTimeout(Timeout.DISABLED) // A watch may be silent for hours (T6.5).
@@ -126,18 +120,6 @@ final class NativeClient {
                         .setHandshakeTimeout(Timeout.DISABLED)
                         .build())
                 .build();
-    }
-
-    static ClientTlsStrategyBuilder tls(@Nullable TlsConfig tls) {
-        SSLContext context = tls == null ? SSLContexts.createDefault() : tls.context();
-        return ClientTlsStrategyBuilder.create()
-                .setSslContext(context)
-                .setSslBufferMode(SSLBufferMode.DYNAMIC)
-                .setHostVerificationPolicy(HostnameVerificationPolicy.CLIENT)
-                .setHostnameVerifier(
-                        tls == null || tls.verifyHostname()
-                                ? new CertificateHostVerifier()
-                                : NoopHostnameVerifier.INSTANCE);
     }
 
     static Http1Config http1() {

@@ -16,6 +16,7 @@ final class RequestBody implements AsyncEntityProducer {
     private final long length;
     private volatile boolean hasLastPart;
     private volatile boolean isSent;
+    private volatile boolean isIncomplete = true;
     private volatile @Nullable DataStreamChannel channel;
 
     private RequestBody(long length) {
@@ -56,6 +57,13 @@ final class RequestBody implements AsyncEntityProducer {
         return isSent || length == 0;
     }
 
+    /**
+     * Returns whether a server may act on the request: its known body has left wholly, or it has none or an open one.
+     */
+    boolean mayHaveLeft() {
+        return length <= 0 || !isIncomplete;
+    }
+
     @Override
     public int available() {
         return unsent.isEmpty() && !hasLastPart ? 0 : 1;
@@ -66,8 +74,10 @@ final class RequestBody implements AsyncEntityProducer {
         channel = to; // Before it takes parts, because send() adds its part before it reads this field.
         boolean isLast = hasLastPart;
         for (ByteBuffer part = unsent.peek(); part != null; part = unsent.peek()) {
+            isIncomplete = false; // In case the write throws.
             to.write(part);
             if (part.hasRemaining()) {
+                isIncomplete = true;
                 return;
             }
             unsent.poll(); // Not remove(): a cancellation may have cleared the queue.

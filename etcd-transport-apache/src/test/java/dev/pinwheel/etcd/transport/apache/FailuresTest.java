@@ -63,7 +63,7 @@ class FailuresTest {
         assertKind(new ParseException(), SENT, Kind.PROTOCOL, false);
         assertKind(new ProtocolException(), SENT, Kind.PROTOCOL, false);
         assertKind(new ClientProtocolException(), SENT, Kind.PROTOCOL, false);
-        assertKind(new RequestNotExecutedException(), SENT, Kind.UNPROCESSED, true);
+        assertKind(new RequestNotExecutedException(), SENT, Kind.CONNECTION_LOST, false);
         assertKind(new IllegalStateException(), SENT, Kind.OTHER, false);
     }
 

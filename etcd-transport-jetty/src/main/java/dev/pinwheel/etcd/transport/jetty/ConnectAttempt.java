@@ -38,6 +38,7 @@ final class ConnectAttempt extends Transport.TCPIP implements Promise<Connection
     private volatile @Nullable Closeable socket;
     private volatile boolean isOpened;
     private volatile @Nullable Connection result;
+    private volatile @Nullable Http2Streams streams;
     private volatile boolean isInPool; // Until then the connection must not expire: an exchange waits for it.
 
     ConnectAttempt(JettyDestination destination, Promise<Connection> pool, long idleMillis) {
@@ -49,6 +50,35 @@ final class ConnectAttempt extends Transport.TCPIP implements Promise<Connection
     /** How long connecting has taken so far. */
     long elapsedMillis() {
         return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - started);
+    }
+
+    /** Called if the connection speaks HTTP/2, before it is opened. */
+    void speaksHttp2(Http2Streams following) {
+        streams = following;
+    }
+
+    /** Returns null for HTTP/1.1. */
+    @Nullable
+    Http2Streams streams() {
+        return streams;
+    }
+
+    /** Closes the connection, unless an exchange uses it or waits for it. */
+    void closeIfIdle() {
+        if (socket instanceof SocketEndPoint endPoint && endPoint.expire()) {
+            close();
+        }
+    }
+
+    /** Closes the socket. Over HTTP/2, Jetty's own close would wait for the server without a limit. */
+    void close() {
+        Connection connection = result;
+        if (connection != null && streams == null) {
+            connection.close();
+        } else if (connection != null) {
+            destination.remove(connection);
+            IO.close(socket);
+        }
     }
 
     @Override
@@ -81,11 +111,15 @@ final class ConnectAttempt extends Transport.TCPIP implements Promise<Connection
             connection.close();
         } else {
             result = connection;
+            destination.opened(connection, this);
             if (socket instanceof EndPoint endPoint) {
                 endPoint.setIdleTimeout(idleMillis);
             }
             waiting.succeeded(connection);
             isInPool = true;
+            if (socket instanceof EndPoint endPoint && !endPoint.isOpen()) {
+                destination.closed(connection); // It was closed before it had a result.
+            }
         }
     }
 
@@ -147,9 +181,22 @@ final class ConnectAttempt extends Transport.TCPIP implements Promise<Connection
          */
         @Override
         protected void onIdleExpired(TimeoutException timeout) {
-            Connection connection = result;
-            if (connection == null || (isInPool && !hasOpenStreams() && destination.expire(connection))) {
+            if (result == null || expire()) {
                 super.onIdleExpired(timeout);
+            }
+        }
+
+        private boolean expire() {
+            Connection connection = result;
+            return connection != null && isInPool && !hasOpenStreams() && destination.expire(connection);
+        }
+
+        @Override
+        public void onClose(@Nullable Throwable cause) {
+            super.onClose(cause);
+            Connection connection = result;
+            if (connection != null) {
+                destination.closed(connection);
             }
         }
 

@@ -45,6 +45,20 @@ record Failures(URI asked) {
         return TransportFailures.failed(asked, kind, begun, readable(failure, connectionEnded));
     }
 
+    TransportException afterGoAway(Throwable failure) {
+        return TransportFailures.afterGoAway(asked, readable(failure, false));
+    }
+
+    /** Describes a failure for which {@link #isRefusal} holds. */
+    TransportException refused(Throwable failure, boolean maybeSent) {
+        return TransportFailures.refused(asked, maybeSent && !isTooLate(failure), readable(failure, false));
+    }
+
+    /** Returns whether an HTTP/2 stream was refused, by the server or by a connection that is ending. */
+    static boolean isRefusal(Throwable failure) {
+        return isRefusedStream(failure) || isTooLate(failure);
+    }
+
     private static Kind beforeBegin(Throwable failure) {
         if (failure instanceof SocketTimeoutException || failure instanceof TimeoutException) {
             return Kind.CONNECT_TIMEOUT; // Of TCP and TLS, or of HTTP/2, whose first frames have not arrived.
@@ -66,10 +80,7 @@ record Failures(URI asked) {
         if (isMalformed(failure)) {
             return connectionEnded ? Kind.CONNECTION_LOST : Kind.PROTOCOL; // Half a head is malformed, too (T5.7).
         }
-        if (isRefusedStream(failure) || isTooLate(failure)) {
-            return Kind.UNPROCESSED;
-        }
-        return failure instanceof IOException || failure instanceof TimeoutException
+        return failure instanceof IOException || failure instanceof TimeoutException || isRefusal(failure)
                 ? Kind.CONNECTION_LOST
                 : Kind.OTHER;
     }

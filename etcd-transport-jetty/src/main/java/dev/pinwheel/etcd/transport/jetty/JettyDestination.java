@@ -3,9 +3,11 @@ package dev.pinwheel.etcd.transport.jetty;
 import java.nio.channels.ClosedChannelException;
 import java.util.Collections;
 import java.util.Deque;
+import java.util.Map;
 import java.util.Set;
 import java.util.WeakHashMap;
 import java.util.concurrent.CancellationException;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import org.eclipse.jetty.client.AbstractConnectionPool;
 import org.eclipse.jetty.client.Connection;
@@ -17,13 +19,15 @@ import org.eclipse.jetty.client.transport.IConnection;
 import org.eclipse.jetty.client.transport.SendFailure;
 
 /**
- * The exchanges that wait for a connection to one endpoint, and the connections that are being opened for them.
+ * The exchanges that wait for a connection of one route, the connections that are being opened for them, and the open
+ * ones.
  *
  * <p>Jetty ends all waiting exchanges when one connection cannot be opened, and goes on opening a connection when its
  * exchange was cancelled.
  */
 final class JettyDestination extends HttpDestination {
     private final Deque<ConnectAttempt> attempts = new ConcurrentLinkedDeque<>();
+    private final Map<Connection, ConnectAttempt> open = new ConcurrentHashMap<>();
     private final Set<Connection> expired = Collections.newSetFromMap(new WeakHashMap<>()); // Guarded by itself.
     private final int exchangesPerAttempt;
 
@@ -47,6 +51,27 @@ final class JettyDestination extends HttpDestination {
 
     void finished(ConnectAttempt attempt) {
         attempts.remove(attempt);
+    }
+
+    void opened(Connection connection, ConnectAttempt attempt) {
+        open.put(connection, attempt);
+    }
+
+    void closed(Connection connection) {
+        open.remove(connection);
+    }
+
+    void closeIdle() {
+        open.values().forEach(ConnectAttempt::closeIfIdle);
+    }
+
+    /** Closes all connections and leaves the client, because no exchange needs this destination any more. */
+    void discard() {
+        if (getHttpClient().isRunning()) { // Otherwise the client does all this.
+            attempts.forEach(ConnectAttempt::abandon);
+            open.values().forEach(ConnectAttempt::close);
+            getHttpClient().removeDestination(this);
+        }
     }
 
     /**
@@ -108,15 +133,19 @@ final class JettyDestination extends HttpDestination {
     }
 
     /**
-     * Sends on another connection if this one has expired (T6.5), or if the server has sent something on it since the
-     * last response (T4.5).
+     * Sends on another connection if this one is closed or has expired (T6.5), or if the server has sent something on
+     * it since the last response (T4.5).
      */
     @Override
     protected SendFailure send(IConnection connection, HttpExchange exchange) {
         ConnectionInput input = ConnectionInput.of(connection);
-        if (hasExpired(connection)) {
+        ConnectAttempt attempt = open.get(connection);
+        boolean isClosed = attempt == null && getProxy() == null; // A tunnel through a proxy has no attempt.
+        if (isClosed || hasExpired(connection)) {
             remove(connection); // The timer closes it. Over HTTP/2, close() would wait for the server without a limit.
         } else if (input == null || input.resume()) {
+            Http2Streams streams = attempt == null ? null : attempt.streams();
+            exchange.getRequest().trailersSupplier(streams == null ? null : new Http2Stream(streams));
             return super.send(connection, exchange);
         } else {
             connection.close();

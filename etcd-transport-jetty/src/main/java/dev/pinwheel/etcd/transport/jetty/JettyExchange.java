@@ -8,6 +8,7 @@ import dev.pinwheel.etcd.spi.HttpRequest;
 import dev.pinwheel.etcd.spi.ResponseHead;
 import dev.pinwheel.etcd.spi.TransportException;
 import dev.pinwheel.etcd.spi.TransportException.Kind;
+import dev.pinwheel.etcd.spi.support.RoutePools;
 import dev.pinwheel.etcd.spi.support.SerialExchange;
 import java.io.EOFException;
 import java.io.IOException;
@@ -57,10 +58,17 @@ final class JettyExchange
     }
 
     /** Sends the request of an exchange that has started, and reports every failure to the exchange (T2.2). */
-    static void send(HttpClient client, HttpRequest wanted, SerialExchange exchange, WaitingExchanges waiting) {
+    static void send(
+            HttpClient client,
+            RoutePools<JettyRoute> routes,
+            HttpRequest wanted,
+            SerialExchange exchange,
+            WaitingExchanges waiting) {
         Failures failures = new Failures(wanted.uri());
         try {
-            new JettyExchange(exchange, NativeRequest.of(client, wanted), failures, waiting).send();
+            new JettyExchange(
+                            exchange, NativeRequest.of(client, wanted, routes.use(wanted, exchange)), failures, waiting)
+                    .send();
         } catch (RuntimeException | Error refused) {
             exchange.fail(failures.unsendable(refused));
         }
@@ -74,6 +82,11 @@ final class JettyExchange
                     if (input == null) {
                         waiting.add(this); // Only HTTP/2 needs it.
                     }
+                    if (request.getTrailersSupplier() instanceof Http2Stream stream) {
+                        stream.begin(
+                                exchange.takesWholeResponse(),
+                                request.getBody() instanceof KnownBody known ? known : null);
+                    }
                 })
                 .send(this);
         exchange.attach(this);
@@ -83,7 +96,26 @@ final class JettyExchange
     void failIfOn(Connection ended) {
         if (ended.isClosed() && ended.equals(request.getConnection())) {
             waiting.remove(this);
-            exchange.fail(failures.classify(new EOFException("the connection ended"), begun, true));
+            fail(new EOFException("the connection ended"), true);
+        }
+    }
+
+    private void fail(Throwable failure, boolean hasConnectionEnded) {
+        endStream();
+        boolean isUnanswered = begun && body == null && !(failure instanceof TransportException);
+        if (isUnanswered && request.getTrailersSupplier() instanceof Http2Stream stream && stream.isBeyondGoAway()) {
+            exchange.fail(failures.afterGoAway(failure));
+        } else if (isUnanswered && Failures.isRefusal(failure)) {
+            boolean isCut = request.getBody() instanceof KnownBody known && known.withholdEnd();
+            exchange.fail(failures.refused(failure, !isCut));
+        } else {
+            exchange.fail(failures.classify(failure, begun, hasConnectionEnded));
+        }
+    }
+
+    private void endStream() {
+        if (request.getTrailersSupplier() instanceof Http2Stream stream) {
+            stream.end();
         }
     }
 
@@ -105,7 +137,7 @@ final class JettyExchange
         request.abort(reason).thenAccept(isAborted -> {
             if (!isAborted) { // Jetty may have lost the end of a stream whose connection was closed.
                 waiting.remove(this);
-                exchange.fail(failures.classify(reason, begun, connectionEnded));
+                fail(reason, connectionEnded);
             }
         });
     }
@@ -202,6 +234,7 @@ final class JettyExchange
     }
 
     private void complete(Response response) {
+        endStream();
         HttpFields trailers = response.getTrailers();
         try {
             if (trailers != null) {
@@ -227,7 +260,7 @@ final class JettyExchange
             failure = new EOFException("unexpected end of the stream");
         }
         if (failure != null) {
-            exchange.fail(failures.classify(failure, begun, connectionEnded));
+            fail(failure, connectionEnded);
         } else {
             complete(result.getResponse());
         }

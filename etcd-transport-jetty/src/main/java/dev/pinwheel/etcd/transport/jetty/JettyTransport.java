@@ -6,10 +6,13 @@ import dev.pinwheel.etcd.spi.HttpRequest;
 import dev.pinwheel.etcd.spi.ResponseListener;
 import dev.pinwheel.etcd.spi.Transport;
 import dev.pinwheel.etcd.spi.support.OpenExchanges;
+import dev.pinwheel.etcd.spi.support.RoutePools;
+import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.eclipse.jetty.client.HttpClient;
+import org.eclipse.jetty.util.SocketAddressResolver;
 import org.eclipse.jetty.util.component.LifeCycle;
 
 /** One started HttpClient and its open exchanges. */
@@ -19,11 +22,18 @@ final class JettyTransport implements Transport {
     private final HttpClient client;
     private final TransportThreads threads;
     private final WaitingExchanges waiting;
+    private final RoutePools<JettyRoute> routes;
     private final OpenExchanges open = new OpenExchanges();
     private final AtomicBoolean closed = new AtomicBoolean();
     private final CountDownLatch released = new CountDownLatch(1);
 
-    JettyTransport(HttpClient client, TransportThreads threads) {
+    JettyTransport(HttpClient client, TransportThreads threads, Duration idleTimeout) {
+        // A customizer's own resolver knows better where a name leads.
+        boolean takesAddresses = client.getSocketAddressResolver() instanceof SocketAddressResolver.Async;
+        this.routes = new RoutePools<>(
+                idleTimeout,
+                client.getExecutor(),
+                target -> new JettyRoute(target.route().address().filter(any -> takesAddresses), target.port()));
         this.client = client;
         this.threads = threads;
         this.waiting = client.getBean(WaitingExchanges.class);
@@ -32,7 +42,7 @@ final class JettyTransport implements Transport {
     @Override
     public void execute(HttpRequest request, ResponseListener listener) {
         requireNonNull(request, "request");
-        open.start(listener).ifPresent(exchange -> JettyExchange.send(client, request, exchange, waiting));
+        open.start(listener).ifPresent(exchange -> JettyExchange.send(client, routes, request, exchange, waiting));
     }
 
     @Override

@@ -43,7 +43,8 @@ public final class JettyTransportFactory implements TransportFactory {
      * {@link TransportConfig} does not have.
      *
      * <p>The client already has the settings of this library, and has not been started. The contract of transports does
-     * not cover what the customizer changes. Several customizers run in the order in which they were added.
+     * not cover what the customizer changes. With its own resolver or proxy, the transport ignores the addresses that
+     * the client has chosen. Several customizers run in the order in which they were added.
      *
      * @param customizer changes the client; called once for each transport, on the thread that calls {@link #create}
      */
@@ -60,7 +61,7 @@ public final class JettyTransportFactory implements TransportFactory {
     /** HTTP/2 and gRPC. Exchanges need no thread while they wait, and never run on the caller's thread. */
     @Override
     public Set<Capability> capabilities() {
-        return Set.of(Capability.HTTP2, Capability.GRPC);
+        return Set.of(Capability.HTTP2, Capability.GRPC, Capability.ROUTES, Capability.SERVER_NAME);
     }
 
     /**
@@ -73,6 +74,7 @@ public final class JettyTransportFactory implements TransportFactory {
     public Transport create(TransportConfig config) {
         JettyVersion.check(config.http2(), HttpClient.class.getClassLoader());
         TransportThreads threads = new TransportThreads(config.threads());
-        return new JettyTransport(NativeClient.start(config, threads, customizer), threads);
+        return new JettyTransport(
+                NativeClient.start(config, threads, customizer), threads, config.connectionIdleTimeout());
     }
 }

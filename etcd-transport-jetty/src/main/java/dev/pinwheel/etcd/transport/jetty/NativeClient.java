@@ -32,7 +32,7 @@ final class NativeClient {
     static HttpClient start(TransportConfig config, TransportThreads threads, Consumer<HttpClient> customizer) {
         ScheduledThreadPoolExecutor timer = Timeouts.timer(threads);
         ClientConnector connector = connector(config, threads, timer);
-        NegotiatingTransport transport = new NegotiatingTransport(connector, config.http2());
+        NegotiatingTransport transport = new NegotiatingTransport(connector, config.http2(), config.bodyLimit());
         // Listeners do not block (TC1), so the thread that reads a response can call them.
         transport.setInvocationType(Invocable.InvocationType.NON_BLOCKING);
         HttpClient client = new HttpClient(transport);
@@ -67,7 +67,7 @@ final class NativeClient {
 
     private static ClientConnector connector(
             TransportConfig config, TransportThreads threads, ScheduledThreadPoolExecutor timer) {
-        ClientConnector connector = new SocketTrackingConnector();
+        ClientConnector connector = new SocketTrackingConnector(config.serverName());
         connector.setSelectors(SELECTORS);
         connector.setExecutor(pool(threads));
         connector.setScheduler(new ScheduledExecutorScheduler(timer));

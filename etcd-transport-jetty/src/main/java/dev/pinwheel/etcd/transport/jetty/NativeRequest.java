@@ -7,7 +7,6 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import org.eclipse.jetty.client.AsyncRequestContent;
-import org.eclipse.jetty.client.BytesRequestContent;
 import org.eclipse.jetty.client.HttpClient;
 import org.eclipse.jetty.client.Request;
 import org.jspecify.annotations.Nullable;
@@ -19,14 +18,10 @@ final class NativeRequest {
 
     private NativeRequest() {}
 
-    /**
-     * Creates the native request.
-     *
-     * @throws IllegalArgumentException if the URI is not absolute, with http or https and a host
-     */
-    static Request of(HttpClient client, HttpRequest wanted) {
-        HttpUris.requireHttp(wanted.uri());
+    /** Creates the native request. */
+    static Request of(HttpClient client, HttpRequest wanted, JettyRoute route) {
         Request request = requestTo(client, wanted.uri())
+                .tag(route)
                 .method(wanted.method())
                 .idleTimeout(0, TimeUnit.MILLISECONDS) // A watch may be silent for hours (T6.5).
                 .headers(headers ->
@@ -35,7 +30,7 @@ final class NativeRequest {
             return request.body(new AsyncRequestContent((String) null));
         }
         byte[] body = bodyOf(wanted);
-        return body == null ? request : request.body(new BytesRequestContent((String) null, body));
+        return body == null ? request : request.body(new KnownBody(body));
     }
 
     /** Jetty accepts a host for which {@link URI#getHost()} returns null, but only on its own. */

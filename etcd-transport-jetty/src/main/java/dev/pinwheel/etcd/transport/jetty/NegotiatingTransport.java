@@ -18,6 +18,7 @@ import org.eclipse.jetty.client.Destination;
 import org.eclipse.jetty.client.Origin;
 import org.eclipse.jetty.client.Request;
 import org.eclipse.jetty.client.transport.HttpClientConnectionFactory;
+import org.eclipse.jetty.http2.HTTP2Connection;
 import org.eclipse.jetty.http2.client.HTTP2Client;
 import org.eclipse.jetty.http2.client.transport.ClientConnectionFactoryOverHTTP2;
 import org.eclipse.jetty.io.ClientConnectionFactory;
@@ -45,10 +46,12 @@ final class NegotiatingTransport extends AbstractConnectorHttpClientTransport {
     private final Origin.Protocol secure;
     private final ClientConnectionFactory http1 = new HttpClientConnectionFactory();
     private final ClientConnectionFactoryOverHTTP2 http2;
+    private final int bodyLimit;
     private volatile long idleMillis;
 
-    NegotiatingTransport(ClientConnector connector, Http2 mode) {
+    NegotiatingTransport(ClientConnector connector, Http2 mode, int bodyLimit) {
         super(connector);
+        this.bodyLimit = bodyLimit;
         plain = protocol(mode == Http2.PRIOR_KNOWLEDGE ? List.of(HTTP_2) : List.of(HTTP_1_1));
         secure = protocol(
                 switch (mode) {
@@ -101,13 +104,18 @@ final class NegotiatingTransport extends AbstractConnectorHttpClientTransport {
     @Override
     public Origin newOrigin(Request request) {
         boolean https = "https".equalsIgnoreCase(request.getScheme());
-        request.transport(Transport.TCP_IP); // Jetty leaves the choice to its HttpClientTransport.
+        // Jetty leaves the choice to its HttpClientTransport.
+        request.transport(request.getTag() instanceof JettyRoute route ? route.transport() : Transport.TCP_IP);
         return getHttpClient().createOrigin(request, https ? secure : plain);
     }
 
     @Override
     public Destination newDestination(Origin origin) {
-        return new JettyDestination(getHttpClient(), origin, exchangesPerAttempt(origin));
+        JettyDestination destination = new JettyDestination(getHttpClient(), origin, exchangesPerAttempt(origin));
+        if (origin.getTag() instanceof JettyRoute route) {
+            route.servedBy(destination);
+        }
+        return destination;
     }
 
     @Override
@@ -136,7 +144,7 @@ final class NegotiatingTransport extends AbstractConnectorHttpClientTransport {
                 new HandshakeConnection(encrypted, getClientConnector(), handshakeMillis(context), new Outcome() {
                     @Override
                     public Connection succeeded() throws IOException {
-                        verifyHost(engine, context);
+                        verifyHost(engine);
                         if (HTTP_2.equals(engine.getApplicationProtocol())) {
                             return newHttp2Connection(endPoint, context);
                         }
@@ -157,7 +165,11 @@ final class NegotiatingTransport extends AbstractConnectorHttpClientTransport {
 
     private Connection newHttp2Connection(EndPoint endPoint, Map<String, Object> context) throws IOException {
         endPoint.setIdleTimeout(getHttpClient().getConnectTimeout()); // Until the server's preface.
-        return http2.newConnection(endPoint, context);
+        Connection connection = http2.newConnection(endPoint, context);
+        if (connection instanceof HTTP2Connection opening && context.get(PROMISE) instanceof ConnectAttempt attempt) {
+            attempt.speaksHttp2(Http2Streams.following(opening.getSession(), bodyLimit));
+        }
+        return connection;
     }
 
     private static void offer(SSLEngine engine, List<String> protocols) {
@@ -167,10 +179,9 @@ final class NegotiatingTransport extends AbstractConnectorHttpClientTransport {
     }
 
     /** The JDK accepts a common name, and checks no host if the trust manager checks only the chain (T1.5). */
-    private void verifyHost(SSLEngine engine, Map<String, Object> context) throws IOException {
+    private void verifyHost(SSLEngine engine) throws IOException {
         if (getClientConnector().getSslContextFactory().getEndpointIdentificationAlgorithm() != null) {
-            Origin origin = ((Destination) get(Destination.CONTEXT_KEY, context)).getOrigin();
-            CertificateNames.verify(origin.getAddress().getHost(), engine.getSession());
+            CertificateNames.verify(engine.getPeerHost(), engine.getSession());
         }
     }
 

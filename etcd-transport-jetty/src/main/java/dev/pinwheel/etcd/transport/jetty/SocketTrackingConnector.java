@@ -7,6 +7,7 @@ import java.nio.channels.SelectableChannel;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.WeakHashMap;
 import org.eclipse.jetty.io.ClientConnectionFactory;
@@ -18,6 +19,11 @@ import org.eclipse.jetty.util.ssl.SslContextFactory;
 /** Closes every socket when it stops. Jetty would leave one open that is being connected at that time (T4.6). */
 final class SocketTrackingConnector extends ClientConnector {
     private final Set<Channel> channels = Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
+    private final Optional<String> serverName;
+
+    SocketTrackingConnector(Optional<String> serverName) {
+        this.serverName = serverName;
+    }
 
     @Override
     protected void configure(SelectableChannel channel) throws IOException {
@@ -48,6 +54,6 @@ final class SocketTrackingConnector extends ClientConnector {
             SslContextFactory.Client tls, ClientConnectionFactory encrypted) {
         // Not earlier: loading the JDK's trusted certificates takes longer than everything else at the start.
         LifeCycle.start(tls);
-        return new TlsConnectionFactory(tls, getByteBufferPool(), getExecutor(), encrypted);
+        return new TlsConnectionFactory(tls, getByteBufferPool(), getExecutor(), encrypted, serverName);
     }
 }

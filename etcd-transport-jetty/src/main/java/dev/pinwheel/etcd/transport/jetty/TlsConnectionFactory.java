@@ -1,11 +1,20 @@
 package dev.pinwheel.etcd.transport.jetty;
 
+import dev.pinwheel.etcd.spi.support.ServerNames;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Executor;
 import javax.net.ssl.SSLEngine;
+import org.eclipse.jetty.client.Destination;
+import org.eclipse.jetty.client.Origin;
+import org.eclipse.jetty.client.ProxyConfiguration;
 import org.eclipse.jetty.io.ByteBufferPool;
 import org.eclipse.jetty.io.ClientConnectionFactory;
+import org.eclipse.jetty.io.ClientConnector;
+import org.eclipse.jetty.io.Connection;
 import org.eclipse.jetty.io.EndPoint;
 import org.eclipse.jetty.io.EofException;
 import org.eclipse.jetty.io.SocketChannelEndPoint;
@@ -14,19 +23,47 @@ import org.eclipse.jetty.io.ssl.SslConnection;
 import org.eclipse.jetty.util.BufferUtil;
 import org.eclipse.jetty.util.ssl.SslContextFactory;
 
-/** Makes TLS connections that read through a {@link ConnectionInput}. */
+/**
+ * Makes TLS connections that read through a {@link ConnectionInput}, for the configured server name or else for their
+ * host.
+ */
 final class TlsConnectionFactory extends SslClientConnectionFactory {
+    private static final String REMOTE = ClientConnector.REMOTE_SOCKET_ADDRESS_CONTEXT_KEY;
+
+    private final Optional<String> serverName;
 
     TlsConnectionFactory(
             SslContextFactory.Client tls,
             ByteBufferPool buffers,
             Executor executor,
-            ClientConnectionFactory encrypted) {
+            ClientConnectionFactory encrypted,
+            Optional<String> serverName) {
         super(tls, buffers, executor, encrypted);
+        this.serverName = serverName;
+    }
+
+    /** Jetty takes the name for TLS from the socket's address, which has none if the route has chosen it. */
+    @Override
+    public Connection newConnection(EndPoint endPoint, Map<String, Object> context) throws IOException {
+        if (context.get(Destination.CONTEXT_KEY) instanceof Destination destination
+                && !isToProxy(destination, context)) {
+            Origin.Address host = destination.getOrigin().getAddress();
+            context.put(REMOTE, InetSocketAddress.createUnresolved(serverName.orElse(host.getHost()), host.getPort()));
+        }
+        return super.newConnection(endPoint, context);
+    }
+
+    private static boolean isToProxy(Destination destination, Map<String, Object> context) {
+        ProxyConfiguration.Proxy proxy = destination.getProxy();
+        return proxy != null
+                && proxy.isSecure()
+                && context.get(REMOTE) instanceof InetSocketAddress remote
+                && remote.getHostString().equals(proxy.getAddress().getHost());
     }
 
     @Override
     protected SslConnection newSslConnection(EndPoint endPoint, SSLEngine engine) {
+        engine.setSSLParameters(ServerNames.indicating(engine.getPeerHost(), engine.getSSLParameters()));
         return new TlsConnection(endPoint, engine);
     }
 

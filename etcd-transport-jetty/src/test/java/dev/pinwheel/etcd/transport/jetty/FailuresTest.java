@@ -64,9 +64,6 @@ class FailuresTest {
         assertKind(new SocketTimeoutException(), true, Kind.CONNECTION_LOST, false);
         assertKind(new HttpException.RuntimeException(400), true, Kind.PROTOCOL, false);
         assertKind(new AssertionError(), true, Kind.PROTOCOL, false);
-        assertKind(new RetryableRequestException("x"), true, Kind.UNPROCESSED, true);
-        assertKind(new IOException("refused_stream_error"), true, Kind.UNPROCESSED, true);
-        assertKind(new IllegalStateException("session closed"), true, Kind.UNPROCESSED, true);
         assertKind(new IllegalStateException(), true, Kind.OTHER, false);
     }
 
@@ -89,6 +86,20 @@ class FailuresTest {
             assertThat(failure).cause().message().doesNotContain("oejct").hasSizeLessThan(50);
             assertThat(failure).hasRootCause(cause);
         }
+    }
+
+    @Test
+    void refusal_provesSomethingOnlyIfUnsent() {
+        // T5.2
+        for (Throwable sent :
+                new Throwable[] {new RetryableRequestException("x"), new IOException("refused_stream_error")}) {
+            assertThat(Failures.isRefusal(sent)).isTrue();
+            assertThat(FAILURES.refused(sent, true).provesUnprocessed()).isFalse();
+            assertThat(FAILURES.refused(sent, false).provesUnprocessed()).isTrue();
+        }
+        assertThat(FAILURES.refused(new IllegalStateException("session closed"), true)
+                        .provesUnprocessed())
+                .isTrue();
     }
 
     private static void assertKind(Throwable cause, boolean begun, Kind kind, boolean notSent) {

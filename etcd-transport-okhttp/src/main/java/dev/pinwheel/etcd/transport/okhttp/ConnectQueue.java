@@ -1,30 +1,30 @@
 package dev.pinwheel.etcd.transport.okhttp;
 
 import java.io.IOException;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import okhttp3.Call;
 import okhttp3.Connection;
 import okhttp3.EventListener;
 import okhttp3.HttpUrl;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Lets exchanges wait for a connection that another one is making, so that they share it. OkHttp would make a
- * connection for each of them. Only for HTTP/2. Thread-safe.
+ * connection for each of them. Only for HTTP/2, and for one origin and route. Thread-safe.
  */
 final class ConnectQueue extends EventListener {
     private static final int CANCEL_CHECK_MILLIS = 100;
 
     private record Connecting(Call call, CountDownLatch end) {}
 
-    private final Map<String, Connecting> connecting = new ConcurrentHashMap<>(); // By endpoint.
+    private final AtomicReference<@Nullable Connecting> connecting = new AtomicReference<>();
 
     /** The last event before OkHttp looks for a pooled connection again. The first time it has found none. */
     @Override
     public void proxySelectStart(Call call, HttpUrl url) {
-        Connecting other = connecting.putIfAbsent(endpoint(call), new Connecting(call, new CountDownLatch(1)));
+        Connecting other = connecting.compareAndExchange(null, new Connecting(call, new CountDownLatch(1)));
         try {
             while (other != null && other.call() != call && !call.isCanceled()) {
                 if (other.end().await(CANCEL_CHECK_MILLIS, TimeUnit.MILLISECONDS)) {
@@ -53,15 +53,10 @@ final class ConnectQueue extends EventListener {
     }
 
     private void end(Call call) {
-        Connecting current = connecting.get(endpoint(call));
+        Connecting current = connecting.get();
         if (current != null && current.call() == call) {
-            connecting.remove(endpoint(call));
+            connecting.set(null);
             current.end().countDown();
         }
-    }
-
-    private static String endpoint(Call call) {
-        HttpUrl url = call.request().url();
-        return url.host() + ":" + url.port();
     }
 }

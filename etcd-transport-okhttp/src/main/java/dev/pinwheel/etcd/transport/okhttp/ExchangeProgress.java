@@ -26,6 +26,8 @@ final class ExchangeProgress extends EventListener {
     private volatile boolean handshaking;
     private volatile boolean sent;
     private volatile @Nullable ResponseHead head;
+    private volatile @Nullable Http2Input http2;
+    private volatile boolean isCut;
     private boolean settled; // Guarded by this, like the next two. Once it is true, no timeout ends the exchange.
     private boolean timedOut;
     private @Nullable Future<?> deadline;
@@ -48,6 +50,31 @@ final class ExchangeProgress extends EventListener {
     /** Whether a byte of the request may have been written (T5.3). */
     boolean isSent() {
         return sent;
+    }
+
+    /** Whether a reset has stopped the request before the last byte of its body. */
+    boolean isCut() {
+        return isCut;
+    }
+
+    /** Returns the input of the HTTP/2 connection that carries the request; null if the adapter cannot see it. */
+    @Nullable
+    Http2Input http2() {
+        return http2;
+    }
+
+    /** Notes that the exchange counts in the limit of a connection, until {@link #end}. */
+    void tookStream(Http2Input input) {
+        http2 = input;
+    }
+
+    /** Called once, when OkHttp is done with the exchange. */
+    void end() {
+        settle();
+        Http2Input input = http2;
+        if (input != null) {
+            input.limit().release();
+        }
     }
 
     synchronized boolean isTimedOut() {
@@ -114,6 +141,14 @@ final class ExchangeProgress extends EventListener {
     @Override
     public void requestHeadersStart(Call call) {
         sent = true;
+    }
+
+    /** OkHttp throws a reset at the writer only if it has bytes left to write. */
+    @Override
+    public void requestFailed(Call call, IOException failure) {
+        if (Http2Input.REFUSED.equals(failure.getMessage()) && !(call.request().body() instanceof OpenRequestBody)) {
+            isCut = true;
+        }
     }
 
     /** Ends the connect timeout. */

@@ -9,9 +9,11 @@ import java.net.ProtocolException;
 import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLHandshakeException;
 import javax.net.ssl.SSLPeerUnverifiedException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Translates OkHttp's exceptions, by their type and by how far the exchange had come (T5).
@@ -21,7 +23,7 @@ import javax.net.ssl.SSLPeerUnverifiedException;
 record Failures(URI asked) {
     private static final String TRUNCATED = "unexpected end of stream";
     private static final String REFUSED = "stream was reset: REFUSED_STREAM";
-    private static final String GONE_AWAY = "okhttp3.internal.http2.ConnectionShutdownException";
+    private static final String NO_NEW_STREAMS = "okhttp3.internal.http2.ConnectionShutdownException";
 
     /** Describes why OkHttp cannot send a request without changes. */
     TransportException unsendable(Throwable refused) {
@@ -41,8 +43,14 @@ record Failures(URI asked) {
 
     /** Describes why an exchange failed that OkHttp had accepted. */
     TransportException classify(Throwable failure, ExchangeProgress progress) {
-        Kind kind = progress.isSent() ? afterSend(failure, progress) : beforeSend(failure, progress);
-        return TransportFailures.failed(asked, kind, progress.isSent(), failure);
+        if (progress.isSent() && progress.head() == null) {
+            TransportException refusal = refusal(failure, progress);
+            if (refusal != null) {
+                return refusal;
+            }
+        }
+        Kind kind = progress.isSent() ? afterSend(failure) : beforeSend(failure, progress);
+        return TransportFailures.failed(asked, kind, progress.isSent(), readable(failure));
     }
 
     private static Kind beforeSend(Throwable failure, ExchangeProgress progress) {
@@ -58,12 +66,9 @@ record Failures(URI asked) {
         return failure instanceof IOException ? Kind.CONNECT_FAILED : Kind.OTHER;
     }
 
-    private static Kind afterSend(Throwable failure, ExchangeProgress progress) {
+    private static Kind afterSend(Throwable failure) {
         if (failure instanceof SSLHandshakeException || failure instanceof SSLPeerUnverifiedException) {
             return Kind.TLS; // A client certificate refused late, in TLS 1.3 (T5.6).
-        }
-        if (progress.head() == null && isRefusedUnread(failure)) {
-            return Kind.UNPROCESSED;
         }
         if (isMalformed(failure) || failure instanceof IllegalArgumentException) {
             return Kind.PROTOCOL;
@@ -71,10 +76,34 @@ record Failures(URI asked) {
         return failure instanceof IOException ? Kind.CONNECTION_LOST : Kind.OTHER;
     }
 
-    /** After GOAWAY or RST_STREAM. OkHttp has types for these, but its module does not export them. */
-    private static boolean isRefusedUnread(Throwable failure) {
-        return REFUSED.equals(failure.getMessage())
-                || failure.getClass().getName().equals(GONE_AWAY);
+    /** Describes a GOAWAY or REFUSED_STREAM; null for other failures. OkHttp's module does not export their types. */
+    private @Nullable TransportException refusal(Throwable failure, ExchangeProgress progress) {
+        Http2Input input = progress.http2();
+        boolean isGoingAway = input != null && input.isGoingAway();
+        if (failure.getClass().getName().equals(NO_NEW_STREAMS)) {
+            return isGoingAway
+                    ? TransportFailures.afterGoAway(asked, failure)
+                    : TransportFailures.refused(asked, false, failure);
+        }
+        if (says(REFUSED, failure)) {
+            return isGoingAway
+                    ? TransportFailures.afterGoAway(asked, failure)
+                    : TransportFailures.refused(asked, true, failure);
+        }
+        return input != null && says(Http2Input.REFUSED, failure)
+                ? TransportFailures.refused(asked, !progress.isCut(), readable(failure))
+                : null;
+    }
+
+    /** If writing fails, OkHttp still waits for the response, and adds its failure as a suppressed one. */
+    private static boolean says(String message, Throwable failure) {
+        return Stream.concat(Stream.of(failure), Stream.of(failure.getSuppressed()))
+                .anyMatch(one -> message.equals(one.getMessage()));
+    }
+
+    /** Names the code that the server has really sent. */
+    private static Throwable readable(Throwable failure) {
+        return Http2Input.REFUSED.equals(failure.getMessage()) ? new IOException(REFUSED) : failure;
     }
 
     /** A cut body is not malformed, although OkHttp also throws a ProtocolException for it. */

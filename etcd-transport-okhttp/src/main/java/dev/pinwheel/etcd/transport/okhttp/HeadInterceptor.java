@@ -37,7 +37,7 @@ final class HeadInterceptor implements Interceptor {
                 requireNonNull(chain.request().tag(ExchangeProgress.class), "a request that is not ours");
         Connection connection = requireNonNull(chain.connection(), "not a network interceptor");
         Response response = isHttp2(connection.protocol())
-                ? chain.proceed(chain.request())
+                ? proceedOnHttp2(chain, connection.socket(), progress)
                 : proceedOnHttp1(chain, connection.socket(), progress.hasConnected());
         if (response.code() < 200) {
             connection.socket().close(); // OkHttp would leave an upgraded connection to us.
@@ -48,6 +48,19 @@ final class HeadInterceptor implements Interceptor {
         return response.code() == NOT_ACTED_UPON
                 ? response
                 : response.newBuilder().code(NOT_ACTED_UPON).build();
+    }
+
+    /** Sends the request over HTTP/2, unless the connection has as many streams as the server allows. */
+    private static Response proceedOnHttp2(Chain chain, Socket socket, ExchangeProgress progress) throws IOException {
+        // Ours return their input even after the end. Those of a customizer would throw.
+        boolean isOurs = socket instanceof TcpSocket || socket instanceof TlsSocket;
+        if (isOurs && socket.getInputStream() instanceof Http2Input input) {
+            if (!input.limit().acquire(chain.call())) {
+                throw new StaleConnectionException();
+            }
+            progress.tookStream(input);
+        }
+        return chain.proceed(chain.request());
     }
 
     /** Sends the request over HTTP/1.1, unless a pooled connection cannot carry another exchange. */

@@ -5,22 +5,34 @@ import java.io.IOException;
 import java.io.InputStream;
 
 /**
- * Reads an HTTP/2 connection, and corrects what OkHttp would misread: the limit of concurrent streams, and the end of
- * the connection.
+ * Reads an HTTP/2 connection, and corrects what OkHttp would misread: the limit of concurrent streams, refused streams,
+ * and the end of the connection.
  *
  * <p>The limit is an unsigned number of 32 bits, and etcd sends the largest one. OkHttp reads that as -1, and then
  * opens a new connection for nearly every request. This class clears the highest bit of the limit in SETTINGS frames.
+ *
+ * <p>OkHttp reports REFUSED_STREAM both for that code and for a stream above the last id of a GOAWAY, but only the
+ * latter proves anything. So this class replaces the code of the reset with SETTINGS_TIMEOUT, which is not for streams.
  *
  * <p>If a connection ends within a HEADERS frame, OkHttp takes the headers so far for all of them, and the response may
  * seem complete. If it ends between two frames, OkHttp reports that the server has cancelled each stream. So this class
  * throws an exception, which OkHttp reports instead.
  *
- * <p>Not safe for use by many threads.
+ * <p>Only one thread may read.
  */
 final class Http2Input extends FilterInputStream {
+    /** OkHttp's message for a stream that the server has reset with REFUSED_STREAM. */
+    static final String REFUSED = "stream was reset: SETTINGS_TIMEOUT";
+
     private static final int HEADER_LENGTH = 9;
     private static final int TYPE_AT = 3;
+    private static final int RST_STREAM = 3;
     private static final int SETTINGS = 4;
+    private static final int GOAWAY = 7;
+    private static final int LAST_BYTE_OF_CODE = HEADER_LENGTH + 3;
+    private static final int INTERNAL_ERROR = 2;
+    private static final int SETTINGS_TIMEOUT = 4;
+    private static final int REFUSED_STREAM = 7;
     private static final int SETTING_LENGTH = 6;
     private static final int MAX_CONCURRENT_STREAMS = 3;
     private static final int HIGHEST_BIT = 0x80;
@@ -29,18 +41,27 @@ final class Http2Input extends FilterInputStream {
     private int payloadLength;
     private int type;
     private int setting;
+    private int maxStreams = Integer.MAX_VALUE;
+    private final StreamLimit limit = new StreamLimit();
+    private volatile boolean isGoingAway;
 
     Http2Input(InputStream received) {
         super(received);
     }
 
+    StreamLimit limit() {
+        return limit;
+    }
+
+    /** Returns whether the server has sent GOAWAY. */
+    boolean isGoingAway() {
+        return isGoingAway;
+    }
+
     /** Reads in the only way that OkHttp uses. */
     @Override
     public int read(byte[] bytes, int offset, int length) throws IOException {
-        int count = in.read(bytes, offset, length);
-        if (count < 0) {
-            throw new IOException("the connection ended"); // OkHttp would ignore an EOFException.
-        }
+        int count = receive(bytes, offset, length);
         int end = offset + count;
         int at = offset;
         while (at < end) {
@@ -48,6 +69,8 @@ final class Http2Input extends FilterInputStream {
                 readHeader(bytes[at] & 0xff);
             } else if (type == SETTINGS) {
                 bytes[at] = (byte) corrected(bytes[at] & 0xff);
+            } else if (type == RST_STREAM) {
+                bytes[at] = position == LAST_BYTE_OF_CODE ? replacedCode(bytes[at]) : bytes[at];
             } else {
                 int skipped = Math.min(end - at, HEADER_LENGTH + payloadLength - position) - 1;
                 at += skipped;
@@ -57,9 +80,38 @@ final class Http2Input extends FilterInputStream {
             position++;
             if (position == HEADER_LENGTH + payloadLength) {
                 position = 0;
+                frameEnded();
             }
         }
         return count;
+    }
+
+    private int receive(byte[] bytes, int offset, int length) throws IOException {
+        try {
+            int count = in.read(bytes, offset, length);
+            if (count < 0) {
+                throw new IOException("the connection ended"); // OkHttp would ignore an EOFException.
+            }
+            return count;
+        } catch (IOException ended) {
+            limit.set(Integer.MAX_VALUE); // Lets the waiting exchanges fail.
+            throw ended;
+        }
+    }
+
+    private void frameEnded() {
+        if (type == GOAWAY) {
+            isGoingAway = true;
+        }
+        limit.set(maxStreams); // The first frame has the settings. If not, OkHttp ends the connection.
+    }
+
+    private static byte replacedCode(byte code) {
+        return switch (code) {
+            case REFUSED_STREAM -> SETTINGS_TIMEOUT;
+            case SETTINGS_TIMEOUT -> INTERNAL_ERROR;
+            default -> code;
+        };
     }
 
     private void readHeader(int next) {
@@ -76,6 +128,11 @@ final class Http2Input extends FilterInputStream {
         if (place < 2) {
             setting = place == 0 ? next : setting << 8 | next;
         }
-        return place == 2 && setting == MAX_CONCURRENT_STREAMS ? next & ~HIGHEST_BIT : next;
+        if (place < 2 || setting != MAX_CONCURRENT_STREAMS) {
+            return next;
+        }
+        int part = place == 2 ? next & ~HIGHEST_BIT : next;
+        maxStreams = place == 2 ? part : maxStreams << 8 | part;
+        return part;
     }
 }

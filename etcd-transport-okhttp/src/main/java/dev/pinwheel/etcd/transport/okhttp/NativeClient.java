@@ -3,34 +3,37 @@ package dev.pinwheel.etcd.transport.okhttp;
 import dev.pinwheel.etcd.spi.Http2;
 import dev.pinwheel.etcd.spi.TlsConfig;
 import dev.pinwheel.etcd.spi.TransportConfig;
+import dev.pinwheel.etcd.spi.support.RoutePools.Target;
 import dev.pinwheel.etcd.spi.support.Timeouts;
+import java.net.InetAddress;
 import java.net.Proxy;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import javax.net.ssl.HostnameVerifier;
 import javax.net.ssl.X509TrustManager;
 import okhttp3.Authenticator;
-import okhttp3.Call;
 import okhttp3.ConnectionPool;
 import okhttp3.ConnectionSpec;
 import okhttp3.CookieJar;
 import okhttp3.Dispatcher;
+import okhttp3.Dns;
 import okhttp3.EventListener;
 import okhttp3.OkHttpClient;
 import okhttp3.Protocol;
-import okhttp3.Request;
 import org.jspecify.annotations.Nullable;
 
 /**
  * OkHttp's client without its own decisions: no second attempts, redirects, cookies, system proxy or timeouts.
  *
- * <p>There are two native clients, which share connections and threads. If the user has not configured TLS, the first
- * one carries only http, and the other one is built for the first https request: loading the JDK's trusted certificates
- * takes longer than everything else at the start. The same holds with prior knowledge of HTTP/2, which OkHttp supports
- * only on http. Safe for use by many threads.
+ * <p>Each route has a client of its own, which is a copy of one of two others. All share their threads. If the user has
+ * not configured TLS, the first one carries only http, and the other one is built for the first https request: loading
+ * the JDK's trusted certificates takes longer than everything else at the start. The same holds with prior knowledge of
+ * HTTP/2, which OkHttp supports only on http. Safe for use by many threads.
  */
 final class NativeClient {
     /** Leaves versions and ciphers to the SSLContext. */
@@ -43,7 +46,10 @@ final class NativeClient {
     private static final List<ConnectionSpec> ALL = List.of(ANY_TLS, ConnectionSpec.CLEARTEXT);
     private static final List<Protocol> NEGOTIATED = List.of(Protocol.HTTP_2, Protocol.HTTP_1_1);
 
-    private final ExecutorService threads;
+    private final TransportConfig config;
+    private final TcpSocketFactory sockets;
+    private final ConnectionPool ownPool;
+    private final CancellableDns dns;
     private final boolean isHttp2Known;
     private final OkHttpClient.Builder builder;
     private final OkHttpClient first;
@@ -54,12 +60,14 @@ final class NativeClient {
             ExecutorService threads,
             TcpSocketFactory sockets,
             Consumer<OkHttpClient.Builder> customizer) {
-        this.threads = threads;
+        this.config = config;
+        this.sockets = sockets;
+        ownPool = pool(config.connectionIdleTimeout());
         isHttp2Known = config.http2() == Http2.PRIOR_KNOWLEDGE;
         builder = new OkHttpClient.Builder()
                 .dispatcher(new Dispatcher(threads))
                 .socketFactory(sockets)
-                .connectionPool(pool(config.connectionIdleTimeout()))
+                .connectionPool(ownPool)
                 .connectionSpecs(config.tls().isEmpty() || isHttp2Known ? WITHOUT_TLS : ALL)
                 .protocols(protocols(config.http2()))
                 .connectTimeout(Timeouts.millis(config.connectTimeout()), TimeUnit.MILLISECONDS)
@@ -77,7 +85,8 @@ final class NativeClient {
         OkHttpVersion.disableFastFallback(builder);
         trust(builder, config.tls().orElse(null));
         customizer.accept(builder);
-        first = observed(builder.build());
+        first = withOwnTls(builder.build());
+        dns = new CancellableDns(first.dns(), threads);
         if (first.connectionSpecs().equals(WITHOUT_TLS)) {
             builder.connectionSpecs(ALL);
             if (isHttp2Known) {
@@ -88,22 +97,40 @@ final class NativeClient {
         }
     }
 
-    Call newCall(Request request) {
-        return (request.isHttps() ? secure() : first).newCall(request);
+    /** Adds what the adapter relies on, even if a customizer has replaced name resolution or the event listener. */
+    RouteClient clientFor(Target target) {
+        OkHttpClient shared = target.isSecure() ? secure() : first;
+        // A customizer's own resolver or proxy knows better where a name leads.
+        boolean isDirect = shared.dns().equals(Dns.SYSTEM) && Proxy.NO_PROXY.equals(shared.proxy());
+        Optional<InetAddress> address = target.route().address().filter(any -> isDirect);
+        EventListener lookups = address.isEmpty() ? dns : EventListener.NONE;
+        EventListener connects = isHttp2Known ? new ConnectQueue() : EventListener.NONE;
+        EventListener.Factory theirs = shared.eventListenerFactory();
+        OkHttpClient.Builder own = shared.newBuilder()
+                .dns(new RouteDns(address, dns))
+                .eventListenerFactory(call -> new EventListeners(
+                        Objects.requireNonNull(
+                                call.request().tag(ExchangeProgress.class), "a request that is not ours"),
+                        connects,
+                        theirs.create(call),
+                        lookups));
+        if (shared.connectionPool().equals(ownPool)) {
+            own.connectionPool(pool(config.connectionIdleTimeout()));
+        }
+        if (address.isPresent() && shared.socketFactory().equals(sockets)) {
+            own.socketFactory(
+                    sockets.connectingTo(address.get())); // OkHttp does not look up a host that is an address.
+        }
+        return new RouteClient(own.build(), new ConnectionPermits(config.maxConnectionsPerEndpoint()));
     }
 
     private OkHttpClient secure() {
         OkHttpClient known = secure;
         if (known == null) {
-            known = observed(builder.build());
+            known = withOwnTls(builder.build());
             secure = known;
         }
         return known;
-    }
-
-    /** Closes the idle connections. */
-    void closeIdle() {
-        first.connectionPool().evictAll();
     }
 
     private static List<Protocol> protocols(Http2 mode) {
@@ -128,23 +155,16 @@ final class NativeClient {
         }
     }
 
-    /** Adds what the adapter relies on, even if a customizer has replaced name resolution, event listener or TLS. */
-    private OkHttpClient observed(OkHttpClient client) {
-        CancellableDns dns = new CancellableDns(client.dns(), threads);
-        EventListener connects = isHttp2Known ? new ConnectQueue() : EventListener.NONE;
-        EventListener.Factory theirs = client.eventListenerFactory();
-        OkHttpClient.Builder ours = client.newBuilder()
-                .dns(dns)
-                .eventListenerFactory(call -> new EventListeners(
-                        Objects.requireNonNull(
-                                call.request().tag(ExchangeProgress.class), "a request that is not ours"),
-                        connects,
-                        theirs.create(call),
-                        dns));
+    /** Adds the adapter's sockets and the server name, even if a customizer has replaced TLS. */
+    private OkHttpClient withOwnTls(OkHttpClient client) {
         X509TrustManager trust = client.x509TrustManager();
-        if (trust != null) {
-            ours.sslSocketFactory(new TlsSocketFactory(client.sslSocketFactory()), trust);
+        if (trust == null) {
+            return client;
         }
+        HostnameVerifier verifier = client.hostnameVerifier();
+        OkHttpClient.Builder ours = client.newBuilder()
+                .sslSocketFactory(new TlsSocketFactory(client.sslSocketFactory(), config.serverName()), trust);
+        config.serverName().ifPresent(name -> ours.hostnameVerifier((host, session) -> verifier.verify(name, session)));
         return ours.build();
     }
 }

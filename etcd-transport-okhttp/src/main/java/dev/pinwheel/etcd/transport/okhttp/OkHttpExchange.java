@@ -167,7 +167,7 @@ final class OkHttpExchange implements SerialExchange.Stack {
     /** Releases connection and permit before the listener is told, so that it can start another exchange at once. */
     private void finish() {
         over = true;
-        progress.settle();
+        progress.end();
         if (response != null) {
             response.close();
         }

@@ -9,11 +9,10 @@ import dev.pinwheel.etcd.spi.Transport;
 import dev.pinwheel.etcd.spi.TransportConfig;
 import dev.pinwheel.etcd.spi.support.ExchangeThread;
 import dev.pinwheel.etcd.spi.support.OpenExchanges;
+import dev.pinwheel.etcd.spi.support.RoutePools;
 import dev.pinwheel.etcd.spi.support.SerialExchange;
 import dev.pinwheel.etcd.spi.support.Timeouts;
 import dev.pinwheel.etcd.spi.support.VirtualThreads;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
@@ -21,7 +20,6 @@ import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import okhttp3.HttpUrl;
 import okhttp3.OkHttpClient;
 import okhttp3.Request;
 
@@ -33,12 +31,9 @@ final class OkHttpTransport implements Transport {
     private final ExecutorService threads;
     private final ScheduledThreadPoolExecutor timer;
     private final TcpSocketFactory sockets;
-    private final NativeClient client;
+    private final RoutePools<RouteClient> routes;
     private final NativeUrls urls;
     private final OpenExchanges open = new OpenExchanges();
-    private final Map<String, ConnectionPermits> permits = new ConcurrentHashMap<>(); // By endpoint.
-    private final ConnectionPermits unlimited = new ConnectionPermits(Integer.MAX_VALUE);
-    private volatile boolean closed;
 
     OkHttpTransport(TransportConfig config, Consumer<OkHttpClient.Builder> customizer) {
         this.config = config;
@@ -52,7 +47,8 @@ final class OkHttpTransport implements Transport {
         timer = Timeouts.timer(config.threads());
         timer.setRejectedExecutionHandler(new ThreadPoolExecutor.DiscardPolicy()); // Tasks that come after close.
         sockets = new TcpSocketFactory(config.http2() == Http2.PRIOR_KNOWLEDGE, threads);
-        client = new NativeClient(config, threads, sockets, customizer);
+        NativeClient client = new NativeClient(config, threads, sockets, customizer);
+        routes = new RoutePools<>(config.connectionIdleTimeout(), threads, client::clientFor);
         urls = new NativeUrls(config.http2() != Http2.OFF);
     }
 
@@ -62,7 +58,7 @@ final class OkHttpTransport implements Transport {
         ExchangeThread thread = new ExchangeThread();
         open.start(listener, thread).ifPresent(exchange -> {
             if (!beginOnOwnThread(request, exchange, thread)) {
-                run(exchange, thread);
+                thread.run(exchange);
             }
         });
     }
@@ -75,11 +71,11 @@ final class OkHttpTransport implements Transport {
             if (needsOwnThread(request)) {
                 ExchangeThread network = new ExchangeThread();
                 beginOnOwnThread(request, exchange, network);
-                run(exchange, caller);
+                caller.run(exchange);
                 network.execute(() -> {}); // Wakes the thread, which then sees that the exchange has ended.
             } else {
                 begin(request, exchange, caller);
-                run(exchange, caller);
+                caller.run(exchange);
             }
         });
     }
@@ -97,7 +93,7 @@ final class OkHttpTransport implements Transport {
     /** Returns false if there is no thread. Then the exchange has failed, but its listener has not been told. */
     private boolean beginOnOwnThread(HttpRequest request, SerialExchange exchange, ExchangeThread thread) {
         try {
-            threads.execute(() -> run(exchange, thread));
+            threads.execute(() -> thread.run(exchange));
         } catch (RejectedExecutionException | OutOfMemoryError noThread) {
             exchange.fail(new Failures(request.uri()).withoutThread(noThread));
             return false;
@@ -111,8 +107,9 @@ final class OkHttpTransport implements Transport {
         ExchangeProgress progress = new ExchangeProgress(config.connectTimeout(), timer);
         try {
             Request wanted = NativeRequest.of(request, urls, progress, threads);
+            RouteClient route = routes.use(request, exchange);
             OkHttpExchange sending = new OkHttpExchange(
-                    exchange, thread, client.newCall(wanted), progress, failures, permitsFor(wanted.url()));
+                    exchange, thread, route.client().newCall(wanted), progress, failures, route.permits());
             exchange.attach(sending);
             sending.begin();
         } catch (RuntimeException | Error refused) {
@@ -120,29 +117,12 @@ final class OkHttpTransport implements Transport {
         }
     }
 
-    private ConnectionPermits permitsFor(HttpUrl url) {
-        if (config.maxConnectionsPerEndpoint() == Integer.MAX_VALUE) {
-            return unlimited;
-        }
-        return permits.computeIfAbsent(
-                url.scheme() + "://" + url.host() + ":" + url.port(),
-                endpoint -> new ConnectionPermits(config.maxConnectionsPerEndpoint()));
-    }
-
-    private void run(SerialExchange exchange, ExchangeThread thread) {
-        thread.run(exchange);
-        if (closed) {
-            client.closeIdle(); // The exchange may have returned its connection to the pool after close.
-        }
-    }
-
     @Override
     public void close() {
-        closed = true;
         open.close();
         threads.shutdown();
         timer.shutdownNow();
         sockets.close();
-        client.closeIdle();
+        routes.close();
     }
 }

@@ -55,8 +55,9 @@ public final class OkHttpTransportFactory implements TransportFactory {
      * {@link TransportConfig} does not have.
      *
      * <p>The builder already has the settings of this library. The contract of transports does not cover what the
-     * customizer changes. Its event listener, {@code Dns} and TLS settings work together with ours. Application
-     * interceptors see every status as 200. Several customizers run in the order in which they were added.
+     * customizer changes. Its event listener, {@code Dns} and TLS settings work together with ours. With its own
+     * {@code Dns} or proxy, the transport ignores the addresses that the client has chosen. Application interceptors
+     * see every status as 200. Several customizers run in the order in which they were added.
      *
      * @param customizer changes the builder; called once for each transport, on the thread that calls {@link #create}
      */
@@ -75,7 +76,13 @@ public final class OkHttpTransportFactory implements TransportFactory {
     /** HTTP/2 and gRPC, and exchanges that each need a thread, which may be the caller's. */
     @Override
     public Set<Capability> capabilities() {
-        return Set.of(Capability.HTTP2, Capability.GRPC, Capability.THREAD_PER_EXCHANGE, Capability.CALLER_RUNS);
+        return Set.of(
+                Capability.HTTP2,
+                Capability.GRPC,
+                Capability.THREAD_PER_EXCHANGE,
+                Capability.CALLER_RUNS,
+                Capability.ROUTES,
+                Capability.SERVER_NAME);
     }
 
     /**

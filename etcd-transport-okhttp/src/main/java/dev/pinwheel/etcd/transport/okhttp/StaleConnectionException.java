@@ -3,12 +3,14 @@ package dev.pinwheel.etcd.transport.okhttp;
 import java.io.IOException;
 import java.io.Serial;
 
-/** Thrown if a pooled connection cannot be reused. Nothing has been sent, so the request can use another connection. */
+/**
+ * Thrown if a pooled connection has ended or is full. Nothing has been sent, so the request can use another connection.
+ */
 final class StaleConnectionException extends IOException {
     @Serial
     private static final long serialVersionUID = 1L;
 
     StaleConnectionException() {
-        super("the server had ended the pooled connection");
+        super("the pooled connection cannot take the request");
     }
 }

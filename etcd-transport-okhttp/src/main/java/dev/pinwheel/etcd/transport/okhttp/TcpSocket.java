@@ -5,6 +5,7 @@ import java.io.InputStream;
 import java.io.InterruptedIOException;
 import java.io.OutputStream;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketAddress;
 import java.net.SocketException;
@@ -21,6 +22,7 @@ final class TcpSocket extends Socket {
     private final Socket socket;
     private final boolean isHttp2;
     private final Executor threads;
+    private final @Nullable InetAddress address; // Replaces the one that OkHttp asks for.
     private @Nullable InputStream input;
 
     /** A step towards a connection, which may block. */
@@ -29,7 +31,8 @@ final class TcpSocket extends Socket {
         void run() throws IOException;
     }
 
-    TcpSocket(Socket socket, boolean isHttp2, Executor threads) {
+    TcpSocket(Socket socket, boolean isHttp2, Executor threads, @Nullable InetAddress address) {
+        this.address = address;
         this.socket = socket;
         this.isHttp2 = isHttp2;
         this.threads = threads;
@@ -78,7 +81,10 @@ final class TcpSocket extends Socket {
 
     @Override
     public void connect(SocketAddress endpoint, int millis) throws IOException {
-        interruptibly(() -> socket.connect(endpoint, millis));
+        SocketAddress chosen = address != null && endpoint instanceof InetSocketAddress asked
+                ? new InetSocketAddress(address, asked.getPort())
+                : endpoint;
+        interruptibly(() -> socket.connect(chosen, millis));
     }
 
     @Override

@@ -11,7 +11,9 @@ import java.util.List;
 import java.util.Set;
 import java.util.WeakHashMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
 import javax.net.SocketFactory;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Makes the sockets of one transport. For HTTP/1.1 they are those of channels: an interrupt ends a blocked read or
@@ -26,24 +28,46 @@ final class TcpSocketFactory extends SocketFactory implements AutoCloseable {
 
     private final boolean isHttp2;
     private final Executor threads;
-    private final Set<Socket> sockets = Collections.newSetFromMap(new WeakHashMap<>()); // Guarded by this.
-    private boolean closed;
+    private final Set<Socket> sockets; // Guarded by itself, and shared with the factories of routes.
+    private final AtomicBoolean closed;
+    private final @Nullable InetAddress address;
 
     /** Creates a factory whose sockets speak HTTP/2, or else HTTP/1.1 if they are used without TLS. */
     TcpSocketFactory(boolean isHttp2, Executor threads) {
+        this(isHttp2, threads, Collections.newSetFromMap(new WeakHashMap<>()), new AtomicBoolean(), null);
+    }
+
+    private TcpSocketFactory(
+            boolean isHttp2,
+            Executor threads,
+            Set<Socket> sockets,
+            AtomicBoolean closed,
+            @Nullable InetAddress address) {
+        this.sockets = sockets;
+        this.closed = closed;
+        this.address = address;
         this.isHttp2 = isHttp2;
         this.threads = threads;
     }
 
+    /**
+     * Returns a factory whose sockets connect to this address, whatever OkHttp asks for. It is closed with this one.
+     */
+    TcpSocketFactory connectingTo(InetAddress only) {
+        return new TcpSocketFactory(isHttp2, threads, sockets, closed, only);
+    }
+
     @Override
-    public synchronized Socket createSocket() throws IOException {
-        if (closed) {
-            throw new SocketException("the transport was closed");
+    public Socket createSocket() throws IOException {
+        synchronized (sockets) {
+            if (closed.get()) {
+                throw new SocketException("the transport was closed");
+            }
+            Socket socket = isHttp2 ? new Socket() : SocketChannel.open().socket();
+            sockets.add(socket);
+            socket.setTcpNoDelay(true);
+            return new TcpSocket(socket, isHttp2, threads, address);
         }
-        Socket socket = isHttp2 ? new Socket() : SocketChannel.open().socket();
-        sockets.add(socket);
-        socket.setTcpNoDelay(true);
-        return new TcpSocket(socket, isHttp2, threads);
     }
 
     @Override
@@ -77,8 +101,10 @@ final class TcpSocketFactory extends SocketFactory implements AutoCloseable {
         }
     }
 
-    private synchronized List<Socket> allOfThem() {
-        closed = true;
-        return new ArrayList<>(sockets);
+    private List<Socket> allOfThem() {
+        synchronized (sockets) {
+            closed.set(true);
+            return new ArrayList<>(sockets);
+        }
     }
 }

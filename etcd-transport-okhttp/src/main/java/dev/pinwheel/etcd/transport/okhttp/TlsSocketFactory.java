@@ -1,8 +1,10 @@
 package dev.pinwheel.etcd.transport.okhttp;
 
+import dev.pinwheel.etcd.spi.support.ServerNames;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.util.Optional;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
 
@@ -11,19 +13,22 @@ final class TlsSocketFactory extends SSLSocketFactory {
     private static final String UNUSED = "OkHttp connects its sockets itself";
 
     private final SSLSocketFactory factory;
+    private final Optional<String> serverName;
 
-    TlsSocketFactory(SSLSocketFactory factory) {
+    TlsSocketFactory(SSLSocketFactory factory, Optional<String> serverName) {
+        this.serverName = serverName;
         this.factory = factory;
     }
 
     @Override
     public Socket createSocket(Socket connected, String host, int port, boolean autoClose) throws IOException {
         TcpSocket tcp = connected instanceof TcpSocket ours ? ours : null; // Not if a customizer replaces the sockets.
-        Socket secured = factory.createSocket(tcp == null ? connected : tcp.unwrapped(), host, port, autoClose);
+        String name = serverName.orElse(host);
+        SSLSocket secured =
+                (SSLSocket) factory.createSocket(tcp == null ? connected : tcp.unwrapped(), name, port, autoClose);
+        secured.setSSLParameters(ServerNames.indicating(name, secured.getSSLParameters()));
         // OkHttp asks the sockets of other providers for methods that only their own classes have.
-        return secured.getClass().getName().startsWith("sun.security.ssl.")
-                ? new TlsSocket((SSLSocket) secured, tcp)
-                : secured;
+        return secured.getClass().getName().startsWith("sun.security.ssl.") ? new TlsSocket(secured, tcp) : secured;
     }
 
     @Override

@@ -44,7 +44,9 @@ class OkHttpTransportFactoryTest {
                                 Capability.HTTP2,
                                 Capability.GRPC,
                                 Capability.THREAD_PER_EXCHANGE,
-                                Capability.CALLER_RUNS));
+                                Capability.CALLER_RUNS,
+                                Capability.ROUTES,
+                                Capability.SERVER_NAME));
     }
 
     @Test

@@ -1,8 +1,10 @@
 package dev.pinwheel.etcd.transport.apache;
 
-import java.io.IOException;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
 import org.apache.hc.client5.http.HttpRoute;
+import org.apache.hc.client5.http.impl.ConnectionShutdownException;
 import org.apache.hc.client5.http.nio.AsyncClientConnectionManager;
 import org.apache.hc.client5.http.nio.AsyncConnectionEndpoint;
 import org.apache.hc.core5.concurrent.FutureCallback;
@@ -14,15 +16,13 @@ import org.apache.hc.core5.util.Timeout;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Leases connections also to threads that are interrupted meanwhile (T2.2). HttpClient's pool waits for its lock, and
- * takes an interrupt of that wait for a cancellation of the exchange.
+ * Leases the connections of the asynchronous client from the {@link RoutePool} of each exchange.
+ *
+ * <p>Leases them also to threads that are interrupted meanwhile (T2.2). HttpClient's pool waits for its lock, and takes
+ * an interrupt of that wait for a cancellation of the exchange.
  */
-final class UninterruptedLeases implements AsyncClientConnectionManager {
-    private final AsyncClientConnectionManager pool;
-
-    UninterruptedLeases(AsyncClientConnectionManager pool) {
-        this.pool = pool;
-    }
+final class AsyncLeases implements AsyncClientConnectionManager {
+    private final Map<AsyncConnectionEndpoint, AsyncClientConnectionManager> leased = new ConcurrentHashMap<>();
 
     @Override
     public Future<AsyncConnectionEndpoint> lease(
@@ -31,13 +31,14 @@ final class UninterruptedLeases implements AsyncClientConnectionManager {
             @Nullable Object state,
             Timeout timeout,
             FutureCallback<AsyncConnectionEndpoint> callback) {
+        AsyncClientConnectionManager pool = RoutePool.of(state).asynchronous();
         boolean wasInterrupted = false;
         try {
             while (true) {
-                Lease lease = new Lease(callback);
-                Future<AsyncConnectionEndpoint> leased = pool.lease(id, route, state, timeout, lease);
+                Lease lease = new Lease(pool, callback);
+                Future<AsyncConnectionEndpoint> result = pool.lease(id, route, null, timeout, lease);
                 if (!lease.endsWait()) {
-                    return leased;
+                    return result;
                 }
                 wasInterrupted = Thread.interrupted();
             }
@@ -49,12 +50,14 @@ final class UninterruptedLeases implements AsyncClientConnectionManager {
     }
 
     /** Passes everything on but the cancellation by an interrupt, which comes while the pool is asked. */
-    private static final class Lease implements FutureCallback<AsyncConnectionEndpoint> {
+    private final class Lease implements FutureCallback<AsyncConnectionEndpoint> {
+        private final AsyncClientConnectionManager pool;
         private final FutureCallback<AsyncConnectionEndpoint> exchange;
         private volatile @Nullable Thread asking = Thread.currentThread();
         private boolean isInterrupted; // Used only by the thread that asks.
 
-        private Lease(FutureCallback<AsyncConnectionEndpoint> exchange) {
+        private Lease(AsyncClientConnectionManager pool, FutureCallback<AsyncConnectionEndpoint> exchange) {
+            this.pool = pool;
             this.exchange = exchange;
         }
 
@@ -65,6 +68,7 @@ final class UninterruptedLeases implements AsyncClientConnectionManager {
 
         @Override
         public void completed(AsyncConnectionEndpoint endpoint) {
+            leased.put(endpoint, pool);
             exchange.completed(endpoint);
         }
 
@@ -86,7 +90,10 @@ final class UninterruptedLeases implements AsyncClientConnectionManager {
 
     @Override
     public void release(AsyncConnectionEndpoint endpoint, @Nullable Object state, TimeValue keepAlive) {
-        pool.release(endpoint, state, keepAlive);
+        AsyncClientConnectionManager pool = leased.remove(endpoint);
+        if (pool != null) {
+            pool.release(endpoint, null, keepAlive);
+        }
     }
 
     @Override
@@ -97,12 +104,12 @@ final class UninterruptedLeases implements AsyncClientConnectionManager {
             @Nullable Object attachment,
             @Nullable HttpContext context,
             FutureCallback<AsyncConnectionEndpoint> callback) {
-        return pool.connect(endpoint, initiator, timeout, attachment, context, callback);
+        return poolOf(endpoint).connect(endpoint, initiator, timeout, attachment, context, callback);
     }
 
     @Override
     public void upgrade(AsyncConnectionEndpoint endpoint, @Nullable Object attachment, @Nullable HttpContext context) {
-        pool.upgrade(endpoint, attachment, context);
+        poolOf(endpoint).upgrade(endpoint, attachment, context);
     }
 
     @Override
@@ -111,16 +118,22 @@ final class UninterruptedLeases implements AsyncClientConnectionManager {
             @Nullable Object attachment,
             @Nullable HttpContext context,
             FutureCallback<AsyncConnectionEndpoint> callback) {
-        pool.upgrade(endpoint, attachment, context, callback);
+        poolOf(endpoint).upgrade(endpoint, attachment, context, callback);
+    }
+
+    private AsyncClientConnectionManager poolOf(AsyncConnectionEndpoint endpoint) {
+        AsyncClientConnectionManager pool = leased.get(endpoint);
+        if (pool == null) {
+            throw new ConnectionShutdownException(); // As HttpClient's pool, after the exchange has given it back.
+        }
+        return pool;
     }
 
     @Override
     public void close(CloseMode mode) {
-        pool.close(mode);
+        // The transport closes the pools.
     }
 
     @Override
-    public void close() throws IOException {
-        pool.close();
-    }
+    public void close() {}
 }

@@ -1,0 +1,73 @@
+package dev.pinwheel.etcd.spi;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+
+import dev.pinwheel.etcd.Tls;
+import dev.pinwheel.etcd.spi.TransportException.Kind;
+import dev.pinwheel.etcd.spi.support.ServerNames;
+import java.net.URI;
+import java.util.Optional;
+import javax.net.ssl.SNIHostName;
+import javax.net.ssl.SSLContext;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class ProofsAndNamesTest {
+
+    @Test
+    void unprocessed_provesSomethingOnlyFromAFactory() {
+        // T5.2
+        assertThat(new TransportException(Kind.UNPROCESSED, true, "x", null).provesUnprocessed())
+                .isFalse();
+        assertThat(TransportException.afterGoAway("x", null))
+                .matches(TransportException::provesUnprocessed)
+                .matches(TransportException::followsGoAway);
+        assertThat(TransportException.refusedWhileSending("x", null))
+                .matches(TransportException::provesUnprocessed)
+                .matches(failure -> !failure.followsGoAway());
+        assertThat(new TransportException(Kind.CANCELLED, true, "x", null).provesUnprocessed())
+                .isTrue();
+        assertThat(new TransportException(Kind.CANCELLED, false, "x", null).provesUnprocessed())
+                .isFalse();
+    }
+
+    @Test
+    void copies_keepRouteAndServerName() throws Exception {
+        Route route = new Route(Optional.empty(), 7);
+        assertThat(HttpRequest.builder("GET", URI.create("http://h/")).route(route).build().toBuilder()
+                        .build()
+                        .route())
+                .isEqualTo(route);
+        assertThat(TransportConfig.builder().serverName("etcd").build().toBuilder()
+                        .build()
+                        .serverName())
+                .contains("etcd");
+        assertThat(Tls.of(SSLContext.getDefault())
+                        .withServerName("etcd")
+                        .withoutHostnameVerification()
+                        .serverName())
+                .contains("etcd");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", " etcd", "etcd:2379", "https://etcd", "*.example.com", "a..b", "[::1]"})
+    void invalidServerName_isRefusedWithTheFix(String name) throws Exception {
+        Tls tls = Tls.of(SSLContext.getDefault());
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> tls.withServerName(name))
+                .withMessageContaining("without scheme, port or *");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"10.0.0.1", "::1", "fd00::a:1", "etcd_1"})
+    void nameThatTlsCannotIndicate_isValidButNotSent(String name) {
+        assertThat(ServerNames.indication(ServerNames.requireValid(name))).isEmpty();
+    }
+
+    @Test
+    void absoluteName_isIndicatedWithoutItsLastDot() {
+        assertThat(ServerNames.indication("etcd.")).containsExactly(new SNIHostName("etcd"));
+    }
+}
