@@ -13,7 +13,10 @@ import dev.pinwheel.etcd.tck.chapter.Http2Chapter;
 import dev.pinwheel.etcd.tck.chapter.Http2SecurityChapter;
 import dev.pinwheel.etcd.tck.chapter.PriorKnowledgeChapter;
 import dev.pinwheel.etcd.tck.chapter.PriorKnowledgeSecurityChapter;
+import dev.pinwheel.etcd.tck.chapter.RefusalChapter;
+import dev.pinwheel.etcd.tck.chapter.RouteChapter;
 import dev.pinwheel.etcd.tck.chapter.ScaleChapter;
+import dev.pinwheel.etcd.tck.chapter.ServerNameChapter;
 import dev.pinwheel.etcd.tck.chapter.SignalsChapter;
 import dev.pinwheel.etcd.tck.chapter.SilenceChapter;
 import dev.pinwheel.etcd.tck.exchange.ExchangeCheck;
@@ -41,7 +44,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * Certifies your transport: tests each rule that the contract has for transports (T1.1 to T8.12). Extend this class and
+ * Certifies your transport: tests each rule that the contract has for transports (T1.1 to T9.3). Extend this class and
  * return your factory:
  *
  * <pre>{@code
@@ -165,6 +168,17 @@ public abstract class TransportTck extends CommonChapters {
     @Nested
     @RequiresCapability(Capability.GRPC)
     class PriorKnowledgeSecurity extends PriorKnowledgeSecurityChapter {}
+
+    @Nested
+    @RequiresCapability(Capability.GRPC)
+    class Refusal extends RefusalChapter {}
+
+    @Nested
+    class ServerName extends ServerNameChapter {}
+
+    @Nested
+    @RequiresCapability(Capability.ROUTES)
+    class Routes extends RouteChapter {}
 
     @Nested
     @RequiresCapability(Capability.CALLER_RUNS)

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import dev.pinwheel.etcd.spi.Capability;
 import dev.pinwheel.etcd.tck.fixture.Fixture;
+import dev.pinwheel.etcd.tck.rule.BrokenRuleError;
 import dev.pinwheel.etcd.tck.rule.Certifies;
 import dev.pinwheel.etcd.tck.rule.Rule;
 import java.lang.reflect.AnnotatedElement;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
 import org.junit.jupiter.api.extension.ReflectiveInvocationContext;
 import org.junit.platform.commons.support.AnnotationSupport;
+import org.opentest4j.TestAbortedException;
 
 /** Runs the chapters as a JUnit extension: selects the tests, creates their fixtures and collects the results. */
 public final class Certification
@@ -130,6 +132,12 @@ public final class Certification
                 results().settings().timeouts());
         try (Fixture fixture = fixtureOf(call)) {
             testRun.run(invocation, fixture);
+        } catch (BrokenRuleError broken) {
+            boolean isOlder = !results().settings().factory().capabilities().contains(Capability.ROUTES);
+            if (isOlder && broken.rules().stream().allMatch(Rule::isAddedWithRoutes)) {
+                throw new TestAbortedException(broken.getMessage(), broken);
+            }
+            throw broken;
         } finally {
             results().add(testRun);
         }

@@ -35,6 +35,14 @@ public enum Rule {
             REQUIRED,
             "authorization headers and bodies never appear in the stack's logs",
             "which of the stack's loggers show headers, buffers or requests at DEBUG or below?"),
+    T1_7(
+            RECOMMENDED,
+            "the handshake names the host (SNI), also one without a dot",
+            "the JDK sends no name without a dot: set it, for example with ServerNames"),
+    T1_8(
+            REQUIRED,
+            "serverName replaces the host in SNI and in the check of the certificate, and nowhere else",
+            "does the stack take the name for TLS from the URI, or from the socket's address?"),
 
     T2_1(
             REQUIRED,
@@ -149,8 +157,8 @@ public enum Rule {
     T5_1(REQUIRED, "a failure carries the stack's exception as cause", "pass the cause on"),
     T5_2(
             REQUIRED,
-            "failures are of the right kind",
-            "compare the type of the exception, and the phase in which it came, with the list of kinds"),
+            "failures are of the right kind; REFUSED_STREAM after a whole request proves nothing",
+            "compare the type of the exception, and the phase in which it came, with the list of kinds; does the stack report GOAWAY and REFUSED_STREAM alike?"),
     T5_3(
             REQUIRED,
             "requestNotSent only when certain",
@@ -172,6 +180,14 @@ public enum Rule {
             REQUIRED,
             "a timeout or failure of one connection fails no exchange on others",
             "does the stack fail all that wait for the same endpoint when a connect fails?"),
+    T5_9(
+            RECOMMENDED,
+            "a request that a GOAWAY has kept from the server fails with afterGoAway",
+            "compare the id of the stream with the last id, also if the connection has ended right after the GOAWAY"),
+    T5_10(
+            RECOMMENDED,
+            "a request that is refused before its last byte has left fails with refusedWhileSending",
+            "note when the last byte of the body is handed to the stack"),
 
     T6_1(
             REQUIRED,
@@ -256,7 +272,24 @@ public enum Rule {
     T8_12(
             REQUIRED,
             "a reset of the stream, a clean end without trailers, and a lost connection can be told apart",
-            "is a clean end reported as a failure? does the failure say that the server reset the stream?");
+            "is a clean end reported as a failure? does the failure say that the server reset the stream?"),
+    T8_13(
+            RECOMMENDED,
+            "no more streams than the server allows, also on a new connection",
+            "does the stack open streams before it has the server's SETTINGS?"),
+
+    T9_1(
+            REQUIRED,
+            "only equal routes share a connection, and the limit of connections counts for each",
+            "is the route a part of the key of every pool, also of the one for executeOnCaller?"),
+    T9_2(
+            REQUIRED,
+            "a route's address replaces the look-up, and nothing else",
+            "does the stack resolve the host anyway? do Host, SNI or the check of the certificate get the address?"),
+    T9_3(
+            REQUIRED,
+            "exchanges of older generations go on, and their connections close as soon as they are idle",
+            "count the exchanges of each route, for example with RoutePools");
 
     private final Level level;
     private final String sentence;
@@ -274,7 +307,7 @@ public enum Rule {
                 .filter(rule -> rule.id().equals(id))
                 .findAny()
                 .orElseThrow(() -> new IllegalArgumentException(
-                        "there is no rule \"" + id + "\"; give one from T1.1 to T8.12, as in contract.md"));
+                        "there is no rule \"" + id + "\"; give one from T1.1 to T9.3, as in contract.md"));
     }
 
     /** Returns the number in the contract, such as "T3.4". */
@@ -287,7 +320,23 @@ public enum Rule {
         if (this == T2_8) {
             return Optional.of(Capability.CALLER_RUNS);
         }
-        return id().startsWith("T8.") ? Optional.of(Capability.GRPC) : Optional.empty();
+        if (this == T1_8) {
+            return Optional.of(Capability.SERVER_NAME);
+        }
+        if (id().startsWith("T9.")) {
+            return Optional.of(Capability.ROUTES);
+        }
+        return id().startsWith("T8.") || this == T5_9 || this == T5_10
+                ? Optional.of(Capability.GRPC)
+                : Optional.empty();
+    }
+
+    /**
+     * Returns whether the rule is as new as {@link Capability#ROUTES}, but needs no new capability. A transport without
+     * ROUTES may have been certified before, so only its report shows that it breaks such a rule, and no test fails.
+     */
+    public boolean isAddedWithRoutes() {
+        return this == T1_7 || this == T5_9 || this == T5_10 || this == T8_13;
     }
 
     public Level level() {

@@ -97,8 +97,13 @@ public final class Http2Peer {
 
     /** Returns the path and query of a request that has arrived. */
     public String path(int stream) {
+        return header(stream, ":path");
+    }
+
+    /** Returns a header of a request that has arrived, or an empty text. */
+    public String header(int stream, String name) {
         return requests.getOrDefault(stream, List.of()).stream()
-                .filter(field -> field.name().equals(":path"))
+                .filter(field -> field.name().equals(name))
                 .map(Header::value)
                 .findFirst()
                 .orElse("");

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.net.Socket;
 import java.util.function.Consumer;
+import javax.net.ssl.ExtendedSSLSession;
 import javax.net.ssl.SSLSocket;
 
 /**
@@ -107,6 +108,17 @@ public final class ServerConnection {
     /** Lets the connection end with RST when the script returns. */
     public void reset() throws IOException {
         socket.setSoLinger(true, 0);
+    }
+
+    /** Returns the name that the client has indicated (SNI), or an empty text. */
+    public String serverName() throws IOException {
+        SSLSocket encrypted = (SSLSocket) socket;
+        encrypted.startHandshake();
+        return ((ExtendedSSLSession) encrypted.getSession())
+                .getRequestedServerNames().stream()
+                        .map(name -> new String(name.getEncoded(), ISO_8859_1))
+                        .findFirst()
+                        .orElse("");
     }
 
     /** Returns the protocol that ALPN selected, or an empty text. */

@@ -3,6 +3,7 @@ package dev.pinwheel.etcd.tck.reference;
 import dev.pinwheel.etcd.spi.TlsConfig;
 import dev.pinwheel.etcd.spi.TransportConfig;
 import dev.pinwheel.etcd.spi.support.CertificateNames;
+import dev.pinwheel.etcd.spi.support.ServerNames;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -40,7 +41,9 @@ final class Connector {
     /** Resolves a host on another thread, because a lookup cannot be interrupted. */
     CompletableFuture<List<InetAddress>> resolve(Origin origin) {
         CompletableFuture<List<InetAddress>> found = new CompletableFuture<>();
-        if (origin.isLiteral()) {
+        if (origin.address(flaws).isPresent()) {
+            found.complete(List.of(origin.address(flaws).get()));
+        } else if (origin.isLiteral()) {
             lookUp(origin, found);
         } else {
             config.threads().newThread(() -> lookUp(origin, found)).start();
@@ -128,10 +131,10 @@ final class Connector {
 
     private SSLSocket shakeHands(Origin origin, Socket bare) throws IOException {
         TlsConfig tls = config.tls().orElse(null);
+        String name = origin.tlsName(config, flaws);
         SSLSocket socket = (SSLSocket) (tls == null ? platformDefault() : tls.context())
                 .getSocketFactory()
-                .createSocket(
-                        bare, origin.host(), origin.port(), !flaws.has(Flaw.LEAVES_THE_HANDSHAKE_OPEN_AFTER_CANCEL));
+                .createSocket(bare, name, origin.port(), !flaws.has(Flaw.LEAVES_THE_HANDSHAKE_OPEN_AFTER_CANCEL));
         boolean verifies = (tls == null || tls.verifyHostname()) && !flaws.has(Flaw.ACCEPTS_ANY_HOST_NAME);
         SSLParameters parameters = socket.getSSLParameters();
         if (verifies) {
@@ -140,10 +143,13 @@ final class Connector {
         if (flaws.has(Flaw.OFFERS_HTTP2)) {
             parameters.setApplicationProtocols(new String[] {"h2", "http/1.1"});
         }
-        socket.setSSLParameters(parameters);
+        socket.setSSLParameters(
+                flaws.has(Flaw.INDICATES_ONLY_NAMES_WITH_A_DOT)
+                        ? parameters
+                        : ServerNames.indicating(name, parameters));
         socket.startHandshake();
         if (verifies) {
-            verify(origin.host(), socket.getSession());
+            verify(name, socket.getSession());
         }
         return socket;
     }

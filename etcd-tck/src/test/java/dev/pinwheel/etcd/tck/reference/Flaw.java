@@ -136,7 +136,17 @@ enum Flaw {
     ENDS_SILENT_STREAMS(T6_5, T8_8, T8_10),
     FAILS_IF_THE_REQUEST_IS_OPEN(T8_11),
     FAILS_WITHOUT_TRAILERS(T8_12),
-    CALLS_A_RESET_A_LOST_CONNECTION(T8_12);
+    CALLS_A_RESET_A_LOST_CONNECTION(T8_12),
+    OPENS_STREAMS_BEFORE_THE_SETTINGS(T8_13),
+    TRUSTS_EVERY_REFUSAL(T5_2),
+    DOUBTS_GOAWAY(T5_9),
+    DOUBTS_EVERY_REFUSAL(T5_10),
+
+    INDICATES_ONLY_NAMES_WITH_A_DOT(T1_7, T1_8),
+    IGNORES_THE_SERVER_NAME(T1_8),
+    IGNORES_GENERATIONS(T9_1, T9_3),
+    IGNORES_ADDRESSES(T9_2),
+    KEEPS_OLD_GENERATIONS(T9_3);
 
     @SuppressWarnings("ImmutableEnumChecker") // It is unmodifiable.
     private final Set<Rule> breaks;
@@ -154,10 +164,18 @@ enum Flaw {
     /** Whether only the tests of gRPC can find the flaw. */
     boolean isAboutGrpc() {
         return this == IGNORES_HOST_NAMES_OVER_HTTP2
+                || this == TRUSTS_EVERY_REFUSAL
                 || this == LOGS_HEADERS_OF_HTTP2
                 || this == IGNORES_THE_LIMIT_OVER_HTTP2
                 || this == ENDS_ALL_STREAMS_AFTER_A_REFUSED_CONNECT
                 || breaks.stream().anyMatch(rule -> rule.capability().equals(Optional.of(Capability.GRPC)));
+    }
+
+    /** Whether only a transport with routes and a server name fails a test for the flaw. */
+    boolean needsRoutes() {
+        return breaks.stream()
+                .anyMatch(rule ->
+                        rule.isAddedWithRoutes() || rule == T1_8 || rule.id().startsWith("T9."));
     }
 
     boolean isAboutCalls() {

@@ -42,7 +42,7 @@ final class FlawedTransport implements Transport {
             return;
         }
         if (flaws.has(Flaw.THROWS_FOR_AN_UNUSUAL_URI)) {
-            Origin.of(request.uri());
+            Origin.of(request, flaws);
         }
         if (flaws.has(Flaw.STARTS_ON_ITS_OWN_THREAD)) {
             Thread late = new Thread(() -> transport.execute(request, flawed));

@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
@@ -43,6 +44,8 @@ final class Http2Connection {
     private @Nullable Deadline eviction;
     private long maxStreams = Long.MAX_VALUE;
     private int nextStream = 1;
+    private final long started = System.nanoTime();
+    private boolean hasSettings;
     private boolean isLeaving;
 
     Http2Connection(Origin origin, TransportConfig config, Loop loop, Flaws flaws) {
@@ -70,6 +73,23 @@ final class Http2Connection {
 
     boolean accepts(Origin wanted) {
         return origin.equals(wanted) && !isLeaving && streams.size() < maxStreams;
+    }
+
+    void leaveIfReplacedBy(Http2Connection other) {
+        if (other.origin.replaces(origin, flaws)) {
+            isLeaving = true;
+            if (streams.isEmpty()) {
+                close();
+            }
+        }
+    }
+
+    /**
+     * Returns whether further streams must wait. They do so only shortly, because they cannot be cancelled meanwhile.
+     */
+    boolean awaitsSettings(Origin wanted) {
+        boolean isNew = System.nanoTime() - started < TimeUnit.MILLISECONDS.toNanos(800);
+        return accepts(wanted) && !hasSettings && isNew && !flaws.has(Flaw.OPENS_STREAMS_BEFORE_THE_SETTINGS);
     }
 
     boolean isEnded() {
@@ -132,6 +152,7 @@ final class Http2Connection {
 
     private void settingsReceived(Frame frame) {
         if (!frame.hasFlag(Frame.ACK)) {
+            hasSettings = true;
             long limit = frame.settings().getOrDefault(Frame.MAX_CONCURRENT_STREAMS, maxStreams);
             maxStreams = flaws.has(Flaw.READS_THE_STREAM_LIMIT_AS_SIGNED) ? (int) limit : limit;
             send(new Frame(Frame.SETTINGS, Frame.ACK, Frame.CONNECTION, new byte[0]));
@@ -153,7 +174,7 @@ final class Http2Connection {
             streams.values().stream()
                     .filter(stream -> stream.id() > last)
                     .toList()
-                    .forEach(stream -> stream.fail(Kind.UNPROCESSED, new IOException("the server is shutting down")));
+                    .forEach(stream -> stream.failAfterGoAway(new IOException("the server is shutting down")));
         }
     }
 

@@ -3,6 +3,7 @@ package dev.pinwheel.etcd.tck.reference;
 import dev.pinwheel.etcd.spi.TlsConfig;
 import dev.pinwheel.etcd.spi.TransportConfig;
 import dev.pinwheel.etcd.spi.support.CertificateNames;
+import dev.pinwheel.etcd.spi.support.ServerNames;
 import dev.pinwheel.etcd.spi.support.Timeouts;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -23,21 +24,25 @@ final class Http2Socket {
     static Socket connect(Socket bare, Origin origin, TransportConfig config, Flaws flaws) throws IOException {
         int timeout = (int) Timeouts.millis(config.connectTimeout());
         bare.setTcpNoDelay(!flaws.has(Flaw.DELAYS_PARTS));
-        bare.connect(new InetSocketAddress(origin.host(), origin.port()), timeout);
+        bare.connect(
+                origin.address(flaws)
+                        .map(chosen -> new InetSocketAddress(chosen, origin.port()))
+                        .orElseGet(() -> new InetSocketAddress(origin.host(), origin.port())),
+                timeout);
+        String name = origin.tlsName(config, flaws);
         if (!origin.secure()) {
             return bare;
         }
         TlsConfig tls = config.tls().orElseThrow(() -> new SSLException("the option tls is not set"));
-        SSLSocket socket =
-                (SSLSocket) tls.context().getSocketFactory().createSocket(bare, origin.host(), origin.port(), true);
+        SSLSocket socket = (SSLSocket) tls.context().getSocketFactory().createSocket(bare, name, origin.port(), true);
         SSLParameters parameters = socket.getSSLParameters();
         parameters.setApplicationProtocols(new String[] {"h2"});
-        socket.setSSLParameters(parameters);
+        socket.setSSLParameters(ServerNames.indicating(name, parameters));
         bare.setSoTimeout(timeout);
         socket.startHandshake();
         bare.setSoTimeout(0);
         if (tls.verifyHostname() && !flaws.has(Flaw.IGNORES_HOST_NAMES_OVER_HTTP2)) {
-            CertificateNames.verify(origin.host(), socket.getSession());
+            CertificateNames.verify(name, socket.getSession());
         }
         if (!socket.getApplicationProtocol().equals("h2") && !flaws.has(Flaw.IGNORES_ALPN)) {
             throw new SSLException("the server does not agree to HTTP/2");

@@ -152,9 +152,24 @@ final class Http2Stream implements SerialExchange.Stack {
     }
 
     void fail(Kind kind, IOException why) {
+        boolean isCut = !request.hasOpenBody() && !isRequestComplete && !flaws.has(Flaw.DOUBTS_EVERY_REFUSAL);
+        fail(
+                kind == Kind.UNPROCESSED
+                        ? TransportFailures.refused(request.uri(), !isCut && !flaws.has(Flaw.TRUSTS_EVERY_REFUSAL), why)
+                        : TransportFailures.failed(request.uri(), kind, connection.isConnected(), why));
+    }
+
+    void failAfterGoAway(IOException why) {
+        fail(
+                flaws.has(Flaw.DOUBTS_GOAWAY)
+                        ? TransportFailures.refused(request.uri(), true, why)
+                        : TransportFailures.afterGoAway(request.uri(), why));
+    }
+
+    private void fail(TransportException failure) {
         isRequestComplete = true;
         connection.ended(id);
-        exchange.fail(TransportFailures.failed(request.uri(), kind, connection.isConnected(), why));
+        exchange.fail(failure);
     }
 
     private void deliver() {

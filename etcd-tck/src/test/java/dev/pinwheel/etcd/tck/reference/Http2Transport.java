@@ -6,11 +6,15 @@ import dev.pinwheel.etcd.spi.HttpRequest;
 import dev.pinwheel.etcd.spi.ResponseListener;
 import dev.pinwheel.etcd.spi.Transport;
 import dev.pinwheel.etcd.spi.TransportConfig;
+import dev.pinwheel.etcd.spi.TransportException;
+import dev.pinwheel.etcd.spi.TransportException.Kind;
 import dev.pinwheel.etcd.spi.support.OpenExchanges;
 import dev.pinwheel.etcd.spi.support.SerialExchange;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 
 /** Sends requests over HTTP/2, by prior knowledge. */
 final class Http2Transport implements Transport {
@@ -19,6 +23,7 @@ final class Http2Transport implements Transport {
     private final Loop loop;
     private final OpenExchanges exchanges = new OpenExchanges();
     private final List<Http2Connection> connections = new ArrayList<>(); // Used only by the loop.
+    private final Set<SerialExchange> waiting = new HashSet<>(); // For a server's settings. Used only by the loop.
 
     Http2Transport(TransportConfig config, Flaws flaws) {
         this.config = config;
@@ -33,13 +38,23 @@ final class Http2Transport implements Transport {
     }
 
     private void open(HttpRequest request, SerialExchange exchange) {
-        Origin origin = Origin.of(request.uri());
+        Origin origin = Origin.of(request, flaws);
         connections.removeIf(Http2Connection::isEnded);
+        if (connections.stream().anyMatch(known -> known.awaitsSettings(origin))) {
+            waiting.add(exchange);
+            loop.schedule(() -> open(request, exchange), Duration.ofMillis(20));
+            return;
+        }
+        waiting.remove(exchange);
         Http2Connection connection = connections.stream()
                 .filter(known -> known.accepts(origin))
                 .findFirst()
                 .orElseGet(() -> connect(origin));
         connection.open(request, exchange);
+        for (Http2Connection other : connections) {
+            other.leaveIfReplacedBy(connection);
+            connection.leaveIfReplacedBy(other);
+        }
     }
 
     private Http2Connection connect(Origin origin) {
@@ -61,6 +76,7 @@ final class Http2Transport implements Transport {
     public void close() {
         exchanges.close();
         loop.execute(() -> connections.forEach(Http2Connection::close));
+        loop.execute(() -> waiting.forEach(one -> one.fail(new TransportException(Kind.CLOSED, true, "closed", null))));
         loop.end();
     }
 }

@@ -32,6 +32,7 @@ final class Pool {
         final Deque<Idle> newestFirst = new ArrayDeque<>();
         final Deque<CompletableFuture<Place>> waiting = new ArrayDeque<>();
         int connections;
+        boolean isOutdated;
     }
 
     private final TransportConfig config;
@@ -49,6 +50,13 @@ final class Pool {
     /** Returns a place, now or later. Cancel the future, or give the place back, if it is no longer needed. */
     synchronized CompletableFuture<Place> take(Origin origin) {
         PerOrigin here = at(origin);
+        origins.forEach((other, there) -> {
+            here.isOutdated |= other.replaces(origin, flaws);
+            if (origin.replaces(other, flaws)) {
+                there.isOutdated = true;
+                closeIdle(there);
+            }
+        });
         while (!here.newestFirst.isEmpty()) {
             Idle idle = here.newestFirst.pop();
             idle.eviction().ifPresent(task -> task.cancel(false));
@@ -100,7 +108,7 @@ final class Pool {
     }
 
     private void keep(PerOrigin here, Connection connection) {
-        if (closed && !flaws.has(Flaw.KEEPS_CONNECTIONS_AFTER_CLOSE)) {
+        if (here.isOutdated || (closed && !flaws.has(Flaw.KEEPS_CONNECTIONS_AFTER_CLOSE))) {
             connection.close();
             here.connections--;
             return;
@@ -125,11 +133,13 @@ final class Pool {
         if (flaws.has(Flaw.KEEPS_CONNECTIONS_AFTER_CLOSE)) {
             return;
         }
-        for (PerOrigin here : origins.values()) {
-            here.newestFirst.forEach(idle -> idle.connection().close());
-            here.connections -= here.newestFirst.size();
-            here.newestFirst.clear();
-        }
+        origins.values().forEach(Pool::closeIdle);
+    }
+
+    private static void closeIdle(PerOrigin here) {
+        here.newestFirst.forEach(idle -> idle.connection().close());
+        here.connections -= here.newestFirst.size();
+        here.newestFirst.clear();
     }
 
     private PerOrigin at(Origin origin) {

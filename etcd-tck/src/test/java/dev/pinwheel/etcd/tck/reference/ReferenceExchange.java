@@ -136,7 +136,7 @@ final class ReferenceExchange implements Exchange {
     }
 
     private void sendAndReceive() throws Exception {
-        Origin origin = Origin.of(request.uri());
+        Origin origin = Origin.of(request, parts.flaws());
         Pool.Place place = place(origin);
         Connection connection = null;
         boolean canBeKept = false;

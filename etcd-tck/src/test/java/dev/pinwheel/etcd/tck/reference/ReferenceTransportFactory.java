@@ -6,6 +6,7 @@ import dev.pinwheel.etcd.spi.Transport;
 import dev.pinwheel.etcd.spi.TransportConfig;
 import dev.pinwheel.etcd.spi.TransportFactory;
 import dev.pinwheel.etcd.spi.UnsupportedOptionException;
+import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -25,6 +26,14 @@ final class ReferenceTransportFactory implements TransportFactory {
 
     @Override
     public Set<Capability> capabilities() {
+        Set<Capability> all = new HashSet<>(olderCapabilities());
+        if (flaws.one().map(Flaw::needsRoutes).orElse(true)) {
+            all.addAll(Set.of(Capability.ROUTES, Capability.SERVER_NAME));
+        }
+        return all;
+    }
+
+    private Set<Capability> olderCapabilities() {
         if (flaws.has(Flaw.HIDES_ITS_THREADS)) {
             return Set.of();
         }

@@ -1,0 +1,46 @@
+package dev.pinwheel.etcd.tck.chapter;
+
+import dev.pinwheel.etcd.spi.Capability;
+import dev.pinwheel.etcd.spi.Http2;
+import dev.pinwheel.etcd.spi.HttpRequest;
+import dev.pinwheel.etcd.spi.Transport;
+import dev.pinwheel.etcd.spi.TransportConfig;
+import dev.pinwheel.etcd.tck.fixture.Fixture;
+import dev.pinwheel.etcd.tck.fixture.RecordingListener;
+import java.util.Set;
+import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Assumptions;
+
+/** The ways to run an exchange, for which stacks have separate connections and separate code. */
+enum Mode {
+    HTTP_1,
+    HTTP_1_ON_CALLER,
+    HTTP_2,
+    HTTP_2_ON_CALLER;
+
+    boolean isHttp2() {
+        return this == HTTP_2 || this == HTTP_2_ON_CALLER;
+    }
+
+    private boolean isOnCaller() {
+        return this == HTTP_1_ON_CALLER || this == HTTP_2_ON_CALLER;
+    }
+
+    Transport transport(Fixture fixture) {
+        return transport(fixture, options -> options);
+    }
+
+    /** Creates a transport, or skips the test if the factory lacks this mode. */
+    Transport transport(Fixture fixture, UnaryOperator<TransportConfig.Builder> options) {
+        Set<Capability> declared = fixture.factory().capabilities();
+        boolean speaksIt = isHttp2() ? declared.contains(Capability.GRPC) : Fixture.speaksHttp1(fixture.factory());
+        Assumptions.assumeTrue(
+                speaksIt && (!isOnCaller() || declared.contains(Capability.CALLER_RUNS)),
+                "the transport has no mode " + this);
+        return fixture.transport(all -> options.apply(all.http2(isHttp2() ? Http2.PRIOR_KNOWLEDGE : Http2.OFF)));
+    }
+
+    RecordingListener execute(Fixture fixture, Transport transport, HttpRequest request) throws InterruptedException {
+        return isOnCaller() ? fixture.executeOnCaller(transport, request) : fixture.execute(transport, request);
+    }
+}

@@ -1,0 +1,133 @@
+package dev.pinwheel.etcd.tck.chapter;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import dev.pinwheel.etcd.spi.Route;
+import dev.pinwheel.etcd.spi.Transport;
+import dev.pinwheel.etcd.spi.TransportException.Kind;
+import dev.pinwheel.etcd.tck.fixture.Fixture;
+import dev.pinwheel.etcd.tck.fixture.RecordingListener;
+import dev.pinwheel.etcd.tck.rule.Certifies;
+import dev.pinwheel.etcd.tck.rule.Rule;
+import java.net.InetAddress;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** T9: the client chooses addresses, and replaces connections. */
+public abstract class RouteChapter {
+    private static final String HOST = "127.0.0.1";
+    private static final Optional<InetAddress> LOOPBACK = Optional.of(InetAddress.getLoopbackAddress());
+    private static final int GENERATIONS = 50;
+
+    private static Route generation(long number) {
+        return new Route(Optional.empty(), number);
+    }
+
+    private static String connectionOf(
+            Route route, TellingServer server, Mode mode, Transport transport, Fixture fixture)
+            throws InterruptedException {
+        return mode.execute(fixture, transport, server.get(HOST, "/", route)).awaitBody();
+    }
+
+    private static RecordingListener held(TellingServer server, Mode mode, Transport transport, Fixture fixture)
+            throws InterruptedException {
+        RecordingListener exchange =
+                mode.execute(fixture, transport, server.get(HOST, TellingServer.HELD, Route.DEFAULT));
+        server.awaitHeld();
+        return exchange;
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    @Certifies(Rule.T9_1)
+    void onlyEqualRoutes_shareConnection(Mode mode, Fixture fixture) throws Exception {
+        Transport transport = mode.transport(fixture);
+        TellingServer server = TellingServer.plain(mode, fixture);
+        List<String> used = new ArrayList<>();
+        // The last one shows that a generation with an address does not outdate one without.
+        for (Route route : List.of(
+                Route.DEFAULT,
+                generation(0),
+                generation(1),
+                generation(1),
+                new Route(LOOPBACK, 1),
+                new Route(LOOPBACK, 2),
+                generation(1))) {
+            used.add(connectionOf(route, server, mode, transport, fixture));
+        }
+        assertEquals(List.of("1", "1", "2", "2", "3", "4", "2"), used, "connections");
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    @Certifies(Rule.T9_1)
+    void silentConnectionAtTheLimit_blocksNoOtherRoute(Mode mode, Fixture fixture) throws Exception {
+        Transport transport = mode.transport(fixture, options -> options.maxConnectionsPerEndpoint(1));
+        TellingServer server = TellingServer.plain(mode, fixture);
+        held(server, mode, transport, fixture);
+        assertEquals("2", connectionOf(generation(1), server, mode, transport, fixture), "connection");
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    @Certifies(Rule.T9_2)
+    void address_replacesTheHostsOwn(Mode mode, Fixture fixture) throws Exception {
+        Transport transport = mode.transport(fixture);
+        TellingServer server = TellingServer.plain(mode, fixture);
+        for (String host : List.of("etcd.invalid", "127.0.0.2")) {
+            mode.execute(fixture, transport, server.get(host, "/", new Route(LOOPBACK, 0)))
+                    .awaitBody();
+        }
+        assertEquals(List.of(server.authority("etcd.invalid"), server.authority("127.0.0.2")), server.hosts(), "Host");
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    @Certifies(Rule.T9_2)
+    void address_isNotUsedForTls(Mode mode, Fixture fixture) throws Exception {
+        Transport transport = mode.transport(
+                fixture, options -> options.tls(fixture.certificates().client()));
+        Route route = new Route(LOOPBACK, 0);
+        TellingServer right = TellingServer.named("etcd.invalid", mode, fixture);
+        mode.execute(fixture, transport, right.get("etcd.invalid", "/", route)).awaitBody();
+        assertEquals(List.of("etcd.invalid"), right.serverNames(), "SNI");
+
+        TellingServer wrong = TellingServer.named(HOST, mode, fixture);
+        mode.execute(fixture, transport, wrong.get("etcd.invalid", "/", route)).awaitFailure(Kind.TLS);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    @Certifies(Rule.T9_3)
+    void olderGeneration_finishesAndThenCloses(Mode mode, Fixture fixture) throws Exception {
+        Transport transport = mode.transport(fixture);
+        TellingServer server = TellingServer.plain(mode, fixture);
+        RecordingListener old = held(server, mode, transport, fixture);
+        if (!mode.isHttp2()) {
+            connectionOf(Route.DEFAULT, server, mode, transport, fixture); // Leaves an idle connection.
+        }
+        String newest = connectionOf(generation(1), server, mode, transport, fixture);
+        server.awaitOpenConnections(2);
+        server.finish();
+        old.awaitBody("1");
+        server.awaitOpenConnections(1);
+        assertEquals(newest, connectionOf(generation(1), server, mode, transport, fixture), "connection");
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    @Certifies(Rule.T9_3)
+    void manyGenerationsAndLateRequests_leaveOneConnection(Mode mode, Fixture fixture) throws Exception {
+        Transport transport = mode.transport(fixture);
+        TellingServer server = TellingServer.plain(mode, fixture);
+        for (int i = 1; i <= GENERATIONS; i++) {
+            RecordingListener next = mode.execute(fixture, transport, server.get(HOST, "/", generation(i)));
+            connectionOf(generation(i - 1), server, mode, transport, fixture);
+            next.awaitBody();
+        }
+        server.awaitOpenConnections(1);
+    }
+}
