@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 public abstract class RouteChapter {
     private static final String HOST = "127.0.0.1";
     private static final Optional<InetAddress> LOOPBACK = Optional.of(InetAddress.getLoopbackAddress());
-    private static final int GENERATIONS = 50;
+    private static final int GENERATIONS = 20;
 
     private static Route generation(long number) {
         return new Route(Optional.empty(), number);

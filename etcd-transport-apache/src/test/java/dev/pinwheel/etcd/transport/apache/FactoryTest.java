@@ -31,7 +31,9 @@ class FactoryTest {
                 .singleElement()
                 .isInstanceOf(ApacheTransportFactory.class)
                 .extracting(TransportFactory::name, TransportFactory::capabilities)
-                .containsExactly("apache", Set.of(Capability.CALLER_RUNS, Capability.GRPC));
+                .containsExactly(
+                        "apache",
+                        Set.of(Capability.ROUTES, Capability.SERVER_NAME, Capability.CALLER_RUNS, Capability.GRPC));
     }
 
     @Test

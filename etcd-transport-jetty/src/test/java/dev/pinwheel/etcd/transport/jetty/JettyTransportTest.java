@@ -48,7 +48,8 @@ class JettyTransportTest {
                 .singleElement()
                 .isInstanceOf(JettyTransportFactory.class)
                 .extracting(TransportFactory::name, TransportFactory::capabilities)
-                .containsExactly("jetty", Set.of(Capability.HTTP2, Capability.GRPC));
+                .containsExactly(
+                        "jetty", Set.of(Capability.ROUTES, Capability.SERVER_NAME, Capability.HTTP2, Capability.GRPC));
     }
 
     @Test
