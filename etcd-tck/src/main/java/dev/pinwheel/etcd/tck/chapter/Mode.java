@@ -5,6 +5,7 @@ import dev.pinwheel.etcd.spi.Http2;
 import dev.pinwheel.etcd.spi.HttpRequest;
 import dev.pinwheel.etcd.spi.Transport;
 import dev.pinwheel.etcd.spi.TransportConfig;
+import dev.pinwheel.etcd.spi.TransportFactory;
 import dev.pinwheel.etcd.tck.fixture.Fixture;
 import dev.pinwheel.etcd.tck.fixture.RecordingListener;
 import java.util.Set;
@@ -32,12 +33,20 @@ enum Mode {
 
     /** Creates a transport, or skips the test if the factory lacks this mode. */
     Transport transport(Fixture fixture, UnaryOperator<TransportConfig.Builder> options) {
-        Set<Capability> declared = fixture.factory().capabilities();
-        boolean speaksIt = isHttp2() ? declared.contains(Capability.GRPC) : Fixture.speaksHttp1(fixture.factory());
-        Assumptions.assumeTrue(
-                speaksIt && (!isOnCaller() || declared.contains(Capability.CALLER_RUNS)),
-                "the transport has no mode " + this);
+        Assumptions.assumeTrue(isKnownTo(fixture.factory()), "the transport has no mode " + this);
         return fixture.transport(all -> options.apply(all.http2(isHttp2() ? Http2.PRIOR_KNOWLEDGE : Http2.OFF)));
+    }
+
+    private boolean isKnownTo(TransportFactory factory) {
+        Set<Capability> declared = factory.capabilities();
+        return switch (this) {
+            case HTTP_1 -> Fixture.speaksHttp1(factory);
+            case HTTP_1_ON_CALLER -> declared.contains(Capability.CALLER_RUNS) && Fixture.speaksHttp1(factory);
+            case HTTP_2 -> declared.contains(Capability.GRPC);
+            // Transports from before ROUTES were certified without this mode.
+            case HTTP_2_ON_CALLER ->
+                declared.containsAll(Set.of(Capability.GRPC, Capability.CALLER_RUNS, Capability.ROUTES));
+        };
     }
 
     RecordingListener execute(Fixture fixture, Transport transport, HttpRequest request) throws InterruptedException {

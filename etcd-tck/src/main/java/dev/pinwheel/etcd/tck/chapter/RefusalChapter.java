@@ -89,6 +89,23 @@ public abstract class RefusalChapter {
         assertFalse(exchange.awaitFailure().provesUnprocessed(), "provesUnprocessed");
     }
 
+    @Test
+    @Certifies(Rule.T5_2)
+    void goAwayBelowAnsweredStream_provesNothing(Fixture fixture) throws Exception {
+        Semaphore hasHead = new Semaphore(0);
+        RawServer server = Grpc.server(fixture, peer -> {
+            int stream = peer.awaitRequest();
+            peer.awaitBody(stream);
+            peer.head(stream, 0);
+            hasHead.acquire();
+            peer.goAway(0);
+        });
+        RecordingListener exchange = fixture.execute(Grpc.transport(fixture), Grpc.call(server.uri("/")));
+        exchange.awaitHead();
+        hasHead.release();
+        assertFalse(exchange.awaitFailure().provesUnprocessed(), "provesUnprocessed");
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     @Certifies(Rule.T5_9)

@@ -161,7 +161,7 @@ final class Http2Stream implements SerialExchange.Stack {
 
     void failAfterGoAway(IOException why) {
         fail(
-                flaws.has(Flaw.DOUBTS_GOAWAY)
+                hasHead || flaws.has(Flaw.DOUBTS_GOAWAY)
                         ? TransportFailures.refused(request.uri(), true, why)
                         : TransportFailures.afterGoAway(request.uri(), why));
     }

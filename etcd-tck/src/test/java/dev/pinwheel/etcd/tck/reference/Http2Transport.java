@@ -8,6 +8,7 @@ import dev.pinwheel.etcd.spi.Transport;
 import dev.pinwheel.etcd.spi.TransportConfig;
 import dev.pinwheel.etcd.spi.TransportException;
 import dev.pinwheel.etcd.spi.TransportException.Kind;
+import dev.pinwheel.etcd.spi.support.ExchangeThread;
 import dev.pinwheel.etcd.spi.support.OpenExchanges;
 import dev.pinwheel.etcd.spi.support.SerialExchange;
 import java.time.Duration;
@@ -35,6 +36,16 @@ final class Http2Transport implements Transport {
     public void execute(HttpRequest request, ResponseListener listener) {
         requireNonNull(request, "request");
         exchanges.start(listener).ifPresent(exchange -> loop.execute(() -> open(request, exchange)));
+    }
+
+    @Override
+    public void executeOnCaller(HttpRequest request, ResponseListener listener) {
+        requireNonNull(request, "request");
+        ExchangeThread caller = new ExchangeThread();
+        exchanges.start(listener, caller).ifPresent(exchange -> {
+            loop.execute(() -> open(request, exchange));
+            caller.run(exchange);
+        });
     }
 
     private void open(HttpRequest request, SerialExchange exchange) {
