@@ -43,6 +43,7 @@ record V3Parts(
                 CallOptions.of(engine.over(streamTransport)), config.settings().bodyLimit());
         UnclosedResources unclosed = new UnclosedResources(engine.timer(), calls.callbacks(), engine.events());
         KeptLeases kept = new KeptLeases(streams, calls, engine.timer(), random);
+        engine.onNewCluster(() -> kept.loseAll("the client uses another cluster now"));
         Watches watches = new Watches(streams, unclosed);
         LeaseServices leases =
                 new LeaseServices(kept, watches, engine.timer(), new LossNotices(engine.events()), unclosed, random);
