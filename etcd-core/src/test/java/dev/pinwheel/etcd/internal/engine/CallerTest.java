@@ -12,7 +12,7 @@ class CallerTest {
 
     @Test
     void taskThrows_cancelsTheWorkAndKeepsItsOtherTasks() {
-        Error broken = new OutOfMemoryError("scripted");
+        Error broken = new Error("scripted");
         List<String> ran = new ArrayList<>();
         CompletableFuture<String> work = new CompletableFuture<>();
         Caller caller = new Caller(Runnable::run);

@@ -10,7 +10,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A subscriber learns it if a step of its source throws, and the source is freed. */
 class BrokenSourceTest {
-    private final Error broken = new OutOfMemoryError("scripted");
+    private final Error broken = new Error("scripted");
     private final List<Object> seen = new ArrayList<>();
 
     @ParameterizedTest

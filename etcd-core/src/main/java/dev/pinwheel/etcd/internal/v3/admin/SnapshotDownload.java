@@ -11,6 +11,7 @@ import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.engine.Deadline;
 import dev.pinwheel.etcd.internal.engine.Request;
 import dev.pinwheel.etcd.internal.failover.CallKind;
+import dev.pinwheel.etcd.internal.failover.Targets;
 import dev.pinwheel.etcd.internal.v3.GrpcCalls;
 import dev.pinwheel.etcd.internal.v3.GrpcStream;
 import dev.pinwheel.etcd.internal.v3.GrpcStream.End.Kind;
@@ -63,13 +64,13 @@ final class SnapshotDownload {
     /** Writes the snapshot to the file. */
     void writeTo(PartialFile file) {
         List<EndpointFailure> failures = new ArrayList<>();
-        for (URI endpoint : streams.endpoints()) {
-            Optional<EndpointFailure> failure = receive(endpoint, file);
+        for (URI target : streams.endpoints()) {
+            Optional<EndpointFailure> failure = receive(target, file);
             if (failure.isPresent() && failure.get() instanceof EndpointFailure.NotProcessed) {
-                failure = receive(endpoint, file); // The client has logged in meanwhile.
+                failure = receive(target, file); // The client has logged in meanwhile.
             }
             if (failure.isEmpty()) {
-                streams.options().observeResponse(endpoint);
+                streams.options().observeResponse(target);
                 return;
             }
             streams.options().observeFailure(failure.get());
@@ -80,11 +81,12 @@ final class SnapshotDownload {
     }
 
     /** Receives the snapshot from one endpoint. Returns why that has failed; empty if it has not. */
-    private Optional<EndpointFailure> receive(URI endpoint, PartialFile file) {
+    private Optional<EndpointFailure> receive(URI target, PartialFile file) {
+        URI endpoint = Targets.endpointOf(target);
         requireTimeLeft();
         file.clear();
         SnapshotCheck check = new SnapshotCheck();
-        try (SnapshotMessages messages = new SnapshotMessages(streams, endpoint, REQUEST)) {
+        try (SnapshotMessages messages = new SnapshotMessages(streams, target, REQUEST)) {
             Event event = messages.next(allowedSilence());
             while (event instanceof Event.Message message) {
                 SnapshotPart part = MaintenanceMessages.snapshotPart(message.bytes());
