@@ -1,0 +1,143 @@
+package dev.pinwheel.etcd.internal.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
+import static org.awaitility.Awaitility.await;
+
+import dev.pinwheel.etcd.ClusterException;
+import dev.pinwheel.etcd.EndpointHealth;
+import dev.pinwheel.etcd.Outcome;
+import dev.pinwheel.etcd.v3.EtcdClient;
+import dev.pinwheel.etcd.v3.kv.Get;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+
+/** Endpoints that belong to another cluster, and clusters that were restored (C10, F16). */
+class ClusterIdentityTest {
+    private static final String[] ABC = {"http://a:1", "http://b:1", "http://c:1"};
+
+    private final FakeMember a = new FakeMember();
+    private final FakeMember b = new FakeMember();
+    private final FakeMember c = new FakeMember();
+    private final FakeNetwork network = new FakeNetwork(Map.of("a", a, "b", b, "c", c)::get);
+
+    private static String clusterOf(EtcdClient client) {
+        return client.kv().get(Get.key("k")).header().clusterId();
+    }
+
+    @Test
+    void memberThatStartsAnew_getsNoCallsUntilItReturns() {
+        try (EtcdClient client = network.client(ABC).build()) {
+            client.kv().get("k");
+            a.cluster = FakeMember.FOREIGN;
+            assertThat(clusterOf(client)).isEqualTo("a");
+            assertThat(client.health().endpoints())
+                    .filteredOn(one -> !one.isHealthy())
+                    .singleElement()
+                    .returns("belongs to the cluster f, and this client to a", EndpointHealth::description);
+
+            b.refusal = "etcdserver: no leader";
+            c.refusal = "etcdserver: no leader";
+            ClusterException failed = catchThrowableOfType(
+                    ClusterException.class, () -> client.kv().put("k", "v"));
+            assertThat(failed.outcome()).isEqualTo(Outcome.NOT_APPLIED);
+            assertThat(a.count("Put")).isZero();
+
+            a.cluster = FakeMember.OURS;
+            await().ignoreException(ClusterException.class)
+                    .until(() -> client.kv().put("k", "v").header().revision() > 0);
+        }
+    }
+
+    @Test
+    void write_thatReachesForeignMember_isInDoubt() {
+        try (EtcdClient client = network.client(ABC).build()) {
+            client.kv().get("k");
+            a.cluster = FakeMember.FOREIGN;
+            ClusterException failed = catchThrowableOfType(
+                    ClusterException.class, () -> client.kv().put("k", "v"));
+            assertThat(failed.outcome()).isEqualTo(Outcome.UNKNOWN);
+        }
+        assertThat(b.count("Put") + c.count("Put")).isZero();
+    }
+
+    @Test
+    void newClient_prefersClusterOfMostEndpoints() {
+        a.cluster = FakeMember.FOREIGN;
+        try (EtcdClient client = network.client(ABC).build()) {
+            await().until(() -> clusterOf(client).equals("a"));
+            client.kv().put("k", "v");
+        }
+        assertThat(a.count("Put")).isZero();
+    }
+
+    @Test
+    void newClient_doesNotWaitForMajority() {
+        b.hangs = true;
+        c.hangs = true;
+        try (EtcdClient client = network.client(ABC).build()) {
+            assertThat(clusterOf(client)).isEqualTo("a");
+        }
+    }
+
+    @Test
+    void allEndpointsRestored_clientFollows() {
+        try (EtcdClient client = network.client(ABC).build()) {
+            client.kv().get("k");
+            List.of(a, b, c).forEach(member -> member.cluster = FakeMember.FOREIGN);
+            await().atMost(ScriptedClients.LONG)
+                    .ignoreException(ClusterException.class)
+                    .until(() -> clusterOf(client).equals("f"));
+            assertThat(client.health().isWhole()).isTrue();
+        }
+    }
+
+    @Test
+    void foreignMemberBehindBalancer_isLeft() {
+        AtomicInteger chosen = new AtomicInteger();
+        FakeNetwork balanced = new FakeNetwork(at -> chosen.getAndIncrement() < 3 ? a : b);
+        try (EtcdClient client = balanced.client("http://etcd:1").build()) {
+            client.kv().get("k");
+            a.cluster = FakeMember.FOREIGN;
+            assertThat(await().ignoreException(ClusterException.class).until(() -> clusterOf(client), id -> true))
+                    .isEqualTo("a");
+        }
+    }
+
+    @Test
+    void setEndpoints_resetsIdentity() {
+        b.cluster = FakeMember.FOREIGN;
+        try (EtcdClient client = network.client("http://a:1").build()) {
+            client.kv().get("k");
+            client.setEndpoints("http://b:1");
+            assertThat(client.kv().put("k", "v").header().clusterId()).isEqualTo("f");
+        }
+    }
+
+    @Test
+    void idZero_saysNothing() {
+        try (EtcdClient client = network.client("http://a:1").build()) {
+            client.kv().get("k");
+            a.cluster = 0;
+            assertThat(client.kv().put("k", "v").header().clusterId()).isEqualTo("0");
+        }
+    }
+
+    @Test
+    void monotonicReads_afterRestore_readAgain() {
+        try (EtcdClient client = network.client("http://a:1").monotonicReads().build()) {
+            client.kv().get("k");
+            a.revision = 7;
+            assertThat(client.kv().get(Get.key("k")).header().revision()).isEqualTo(7);
+
+            a.revision = 5;
+            Get local = Get.key("k").serializable();
+            assertThatThrownBy(() -> client.kv().get(local)).hasMessageContaining("lags behind");
+            await().ignoreException(ClusterException.class)
+                    .until(() -> client.kv().get(local).header().revision() == 5);
+        }
+    }
+}

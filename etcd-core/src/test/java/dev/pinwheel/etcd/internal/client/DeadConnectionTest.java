@@ -1,0 +1,99 @@
+package dev.pinwheel.etcd.internal.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
+import static org.awaitility.Awaitility.await;
+
+import dev.pinwheel.etcd.ClusterException;
+import dev.pinwheel.etcd.DeadlineExceededException;
+import dev.pinwheel.etcd.Outcome;
+import dev.pinwheel.etcd.v3.EtcdClient;
+import dev.pinwheel.etcd.v3.kv.Get;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** One endpoint, whose connections die or lead to a member that is of no use (F19). */
+class DeadConnectionTest {
+    private final FakeMember member = new FakeMember();
+
+    @Test
+    void read_onForgottenConnection_goesOnWithNewOne() {
+        FakeNetwork network = new FakeNetwork(at -> member);
+        try (EtcdClient client = network.client("http://etcd:1").build()) {
+            client.kv().get("k");
+            network.forgetConnections();
+            assertThat(client.kv().get(Get.key("k")).header().revision()).isEqualTo(member.revision);
+        }
+    }
+
+    @Test
+    void write_onForgottenConnection_isNotRepeated() {
+        FakeNetwork network = new FakeNetwork(at -> member);
+        try (EtcdClient client = network.client("http://etcd:1").build()) {
+            client.kv().get("k");
+            network.forgetConnections();
+            ClusterException failed = catchThrowableOfType(
+                    ClusterException.class, () -> client.kv().put("k", "lost"));
+            assertThat(failed.outcome()).isEqualTo(Outcome.UNKNOWN);
+            client.kv().put("k", "next");
+        }
+        assertThat(member.count("Put")).isEqualTo(1);
+    }
+
+    @Test
+    void callsWithShortDeadlines_alsoGetNewConnection() {
+        FakeNetwork network = new FakeNetwork(at -> member);
+        try (EtcdClient client = network.client("http://etcd:1").build()) {
+            client.kv().get("k");
+            network.forgetConnections();
+            EtcdClient hasty = client.withDeadline(Duration.ofMillis(100));
+            await().ignoreException(DeadlineExceededException.class)
+                    .until(() -> hasty.kv().get("k").isEmpty());
+        }
+    }
+
+    @Test
+    void slowCall_whileProbesAreAnswered_keepsConnection() {
+        FakeNetwork network = new FakeNetwork(
+                at -> request -> FakeMember.is(request, "Range") ? ScriptedTransport.silence() : member.apply(request));
+        try (EtcdClient client = network.client("http://etcd:1")
+                .responseTimeout(Duration.ofSeconds(5))
+                .build()) {
+            CompletableFuture<?> slow = client.async().kv().get("k");
+            await().until(() -> member.count("MemberList") > 1);
+            client.kv().put("k", "v");
+            slow.cancel(true);
+        }
+        assertThat(network.connections()).isEqualTo(1);
+    }
+
+    @Test
+    void read_whileNewConnectionsAreSilentToo_keepsWaiting() {
+        FakeNetwork network = new FakeNetwork(at -> member);
+        try (EtcdClient client = network.client("http://etcd:1").build()) {
+            client.kv().get("k");
+            member.hangs = true;
+            assertThatThrownBy(() -> client.kv().get("k")).hasMessageContaining("no response head within 2 s");
+        }
+        assertThat(member.count("Range")).isEqualTo(2);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"etcdserver: no leader", "etcdserver: rpc not supported for learner"})
+    void memberThatRefusesAll_isLeftThroughBalancer(String refusal) {
+        FakeMember useless = new FakeMember();
+        useless.refusal = refusal;
+        AtomicInteger chosen = new AtomicInteger();
+        FakeNetwork network = new FakeNetwork(at -> chosen.getAndIncrement() == 0 ? useless : member);
+        try (EtcdClient client = network.client("http://etcd:1").build()) {
+            await().ignoreException(ClusterException.class)
+                    .until(() -> client.kv().put("k", "v").header().revision() > 0);
+        }
+        assertThat(member.count("Put")).isEqualTo(1);
+    }
+}

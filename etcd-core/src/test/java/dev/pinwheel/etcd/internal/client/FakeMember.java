@@ -1,0 +1,62 @@
+package dev.pinwheel.etcd.internal.client;
+
+import dev.pinwheel.etcd.internal.client.ScriptedTransport.Reaction;
+import dev.pinwheel.etcd.spi.Headers;
+import dev.pinwheel.etcd.spi.HttpRequest;
+import java.io.ByteArrayOutputStream;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Function;
+
+/** A member that answers every call of the v3 API with nothing but a header, for tests of the way to it. */
+final class FakeMember implements Function<HttpRequest, Reaction> {
+    static final long OURS = 0xa;
+    static final long FOREIGN = 0xf;
+
+    private final List<String> methods = new CopyOnWriteArrayList<>();
+    volatile long cluster = OURS;
+    volatile long term = 2;
+    volatile long revision = 100;
+    volatile boolean hangs;
+
+    /** The error of all requests that need a leader; empty for none. */
+    volatile String refusal = "";
+
+    static FakeMember of(long cluster) {
+        FakeMember member = new FakeMember();
+        member.cluster = cluster;
+        return member;
+    }
+
+    static boolean is(HttpRequest request, String method) {
+        return request.uri().getPath().endsWith("/" + method);
+    }
+
+    @Override
+    public Reaction apply(HttpRequest request) {
+        String path = request.uri().getPath();
+        methods.add(path.substring(path.lastIndexOf('/') + 1));
+        if (hangs) {
+            return ScriptedTransport.silence();
+        }
+        boolean isRefused =
+                !refusal.isEmpty() && request.headers().first("hasleader").isPresent();
+        return isRefused
+                ? ScriptedTransport.grpcError(14, refusal)
+                : new Reaction.Grpc(message(), Headers.of("grpc-status", "0"));
+    }
+
+    /** Returns how many requests of a method, such as "Put", the member got. */
+    long count(String method) {
+        return methods.stream().filter(method::equals).count();
+    }
+
+    /** Each number has one byte. */
+    byte[] message() {
+        byte[] header = {1 << 3, (byte) cluster, 3 << 3, (byte) revision, 4 << 3, (byte) term};
+        ByteArrayOutputStream message = new ByteArrayOutputStream();
+        message.writeBytes(new byte[] {0, 0, 0, 0, (byte) (header.length + 2), 1 << 3 | 2, (byte) header.length});
+        message.writeBytes(header);
+        return message.toByteArray();
+    }
+}
