@@ -46,12 +46,6 @@ public final class ClusterException extends EtcdException {
         this.failures = new ArrayList<>();
     }
 
-    /** Creates an exception for a call that ended because the client itself has failed, for example without memory. */
-    public ClusterException(String message, Outcome outcome, Throwable cause) {
-        super(message, outcome, cause);
-        this.failures = new ArrayList<>();
-    }
-
     /** Returns why each endpoint failed, in the order of the attempts. */
     public List<EndpointFailure> failures() {
         return List.copyOf(failures);

@@ -5,6 +5,9 @@ public enum Outcome {
     /** The cluster has not applied the write and will not apply it. It is safe to repeat it. */
     NOT_APPLIED,
 
-    /** The cluster may have applied the write, or may still apply it, even minutes later. Read before you repeat it. */
+    /**
+     * The cluster may have applied the write, or a part of a call with several writes. It may also still apply it, even
+     * minutes later, so a read does not prove that it is safe to repeat the write.
+     */
     UNKNOWN
 }

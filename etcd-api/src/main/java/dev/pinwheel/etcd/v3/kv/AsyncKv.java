@@ -62,7 +62,11 @@ public interface AsyncKv {
     @CheckReturnValue
     AsyncKv guardedBy(Lock lock);
 
-    /** See {@link Kv#exactlyOnce}. A write whose future is cancelled may have been applied, or not. */
+    /**
+     * See {@link Kv#exactlyOnce}. Any early end of a future, such as {@code cancel} or {@code orTimeout}, gives its
+     * write up. The write may have been applied, or not, but it never overwrites a later exactly-once write of this
+     * client.
+     */
     @CheckReturnValue
     AsyncKv exactlyOnce(OnceOption... options);
 

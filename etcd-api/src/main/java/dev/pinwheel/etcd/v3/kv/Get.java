@@ -195,7 +195,7 @@ public final class Get implements Operation {
         return with(changed -> changed.created = created);
     }
 
-    /** Leaves out the values. By default, entries have their values. */
+    /** Leaves out the values; etcd 3.7 can also leave out the ids of the leases. By default, entries have both. */
     @CheckReturnValue
     public Get keysOnly() {
         return with(changed -> changed.content = Content.KEYS);

@@ -54,7 +54,13 @@ public interface Kv {
     /** Writes a key, whether it exists or not. */
     Put.Result put(Put put);
 
-    /** Writes any number of keys, in batches. Not atomic: after a failure some are written; call it again. */
+    /**
+     * Writes any number of keys, in batches. Not atomic: after a failure some may be written; call it again.
+     *
+     * <p>The outcome of a failure is {@code NOT_APPLIED} only if no put was written. {@code wasApplied()} is true for
+     * all puts and false for none, and fails for a part. Puts are taken and checked batch by batch, so an
+     * {@link IllegalArgumentException}, or an exception of the iterator, can come after earlier batches were written.
+     */
     void putAll(Iterable<Put> puts);
 
     /** Writes a text only if the key does not exist. Returns whether it wrote. */
@@ -143,7 +149,7 @@ public interface Kv {
      * }
      * }</pre>
      *
-     * <p>Reads are not guarded.
+     * <p>If this view is guarded already, all its locks must be held. Reads are not guarded.
      *
      * @param lock a lock or a leadership of any client of the same cluster
      */
@@ -164,7 +170,8 @@ public interface Kv {
      *
      * <p>Each write also changes a small key below {@code pinwheel/}, so the user needs a role with read and write
      * access to that prefix; see {@code exactlyOncePrefix} of the builder. A transaction can have one operation less
-     * than etcd accepts, and up to three less if both of its branches write, or a lock guards it.
+     * than etcd accepts, and up to three less if both of its branches write, or a lock guards it. Each further lock
+     * takes one more.
      *
      * @param options such as {@link OnceOption#JOIN_PUTS}, which makes many writers faster
      */

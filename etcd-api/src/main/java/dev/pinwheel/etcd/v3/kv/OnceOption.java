@@ -13,8 +13,9 @@ public enum OnceOption {
      * for each put. By default, each put has its own.
      *
      * <p>Each put still succeeds or fails by itself. Those that were sent together have the same revision. Puts of one
-     * key are applied in the order in which they were made, one after the other. Other writes, and puts that return the
-     * previous entry, are sent by themselves.
+     * key are applied in the order in which they were made, one after the other. That includes puts with a time to
+     * live, and those that return the previous entry, which get a transaction of their own. Other writes are sent by
+     * themselves, and do not wait for puts.
      */
     JOIN_PUTS
 }

@@ -127,8 +127,8 @@ public final class Put implements Operation {
     /**
      * Lets etcd delete the key after this time, unless it is written again before. By default, the key does not expire.
      *
-     * <p>The client grants a lease for this key alone, and does not keep it alive. If the key is then not written, the
-     * client revokes the lease.
+     * <p>The client grants a lease for this key alone, and does not keep it alive. The client revokes the lease only if
+     * it is proved that the key was not written. Otherwise the lease ends by itself.
      *
      * <p>Each write needs a new lease. That of the write before remains in etcd, without a key, until its time has
      * passed. If a key is written far more often than it expires, attach it to a lease of

@@ -4,6 +4,7 @@ import static dev.pinwheel.etcd.internal.client.ScriptedTransport.reset;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import dev.pinwheel.etcd.CallCancelledException;
 import dev.pinwheel.etcd.EtcdException;
 import dev.pinwheel.etcd.LockLostException;
 import dev.pinwheel.etcd.Outcome;
@@ -107,7 +108,7 @@ class BrokenWriteStepTest {
 
     private void assertNotApplied(Runnable write) {
         EtcdException failure = catchThrowableOfType(EtcdException.class, write::run);
-        assertThat(failure.getCause()).isSameAs(cause);
+        assertThat(failure).isInstanceOf(CallCancelledException.class).cause().isSameAs(cause);
         assertThat(failure.outcome()).isEqualTo(Outcome.NOT_APPLIED);
     }
 

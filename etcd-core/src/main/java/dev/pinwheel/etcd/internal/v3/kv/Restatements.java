@@ -26,7 +26,10 @@ public final class Restatements {
         } else if (failure instanceof DeadlineExceededException) {
             restated = new DeadlineExceededException(message, outcome);
         } else if (failure instanceof CallCancelledException) {
-            restated = new CallCancelledException(message, outcome);
+            Throwable cause = failure.getCause(); // It tells a failure of the client from an interrupt.
+            restated = cause == null
+                    ? new CallCancelledException(message, outcome)
+                    : new CallCancelledException(message, outcome, cause);
         } else if (failure instanceof LockLostException) {
             restated = new LockLostException(message, outcome);
         } else if (failure instanceof InvalidResponseException invalid) {
@@ -46,6 +49,7 @@ public final class Restatements {
             restated = new DeadlineExceededException(message, wasApplied);
         } else if (failure instanceof CallCancelledException) {
             restated = new CallCancelledException(message, wasApplied);
+            restated.initCause(failure.getCause());
         } else if (failure instanceof ClusterException cluster
                 && cluster.failures().isEmpty()) {
             restated = new ClusterException(message, wasApplied);

@@ -214,7 +214,7 @@ final class OnceFailures {
         return () -> {
             throw cause instanceof IllegalArgumentException wrongUse
                     ? wrongUse
-                    : new ClusterException(
+                    : new CallCancelledException(
                             subject + " was not applied, because the client has failed: " + cause,
                             Outcome.NOT_APPLIED,
                             cause);
@@ -224,7 +224,7 @@ final class OnceFailures {
     /** A step has thrown, and the write may have been applied. */
     Ending broken(Throwable cause, CompletableFuture<Boolean> wasApplied) {
         return () -> {
-            ClusterException broken = new ClusterException(
+            CallCancelledException broken = new CallCancelledException(
                     subject + " may have been applied, outcome UNKNOWN: the client has failed: " + cause, wasApplied);
             broken.initCause(cause);
             throw broken;

@@ -1,7 +1,6 @@
 package dev.pinwheel.etcd.internal.v3.once;
 
 import dev.pinwheel.etcd.EtcdException;
-import dev.pinwheel.etcd.Outcome;
 import dev.pinwheel.etcd.internal.engine.CallExceptions;
 import dev.pinwheel.etcd.internal.engine.Caller;
 import dev.pinwheel.etcd.internal.engine.Calls;
@@ -11,14 +10,11 @@ import dev.pinwheel.etcd.internal.engine.ObservedCall;
 import dev.pinwheel.etcd.internal.engine.Steps;
 import dev.pinwheel.etcd.internal.stream.SerialExecutor;
 import dev.pinwheel.etcd.internal.v3.lease.KeptLease;
-import dev.pinwheel.etcd.internal.v3.once.Answer.Changed;
 import dev.pinwheel.etcd.internal.v3.once.Answer.Plain;
 import dev.pinwheel.etcd.internal.v3.once.WriteTask.Applied;
 import dev.pinwheel.etcd.internal.v3.once.WriteTask.Cause;
 import dev.pinwheel.etcd.internal.v3.once.WriteTask.NotApplied;
 import dev.pinwheel.etcd.internal.v3.once.WriteTask.Request;
-import dev.pinwheel.etcd.v3.kv.OperationResult;
-import dev.pinwheel.etcd.v3.kv.Txn;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -45,9 +41,6 @@ final class OnceWrite implements PendingWrite {
 
     // Only the steps use the fields below.
     private WriteState state = WriteState.begin(0);
-    private Optional<Txn.Result> answer = Optional.empty(); // The last one to a copy of the write.
-    private List<OperationResult> lockReads = List.of(); // Of that answer.
-    private boolean isAnswered; // Whether that copy is the one that was applied.
     private boolean isUnderWay; // Whether the state has yet to learn how a copy of the write has ended.
     private boolean hasBegun;
     private boolean hasEnded;
@@ -67,7 +60,7 @@ final class OnceWrite implements PendingWrite {
         this.limits = TimeLimits.of(deadline);
         this.failures = new OnceFailures(requests.subject(), client.guards(), deadline);
         this.guard = new WriteGuard(client.pool(), client.lease());
-        this.result = new WriteResult(failures);
+        this.result = new WriteResult(requests, failures);
     }
 
     @Override
@@ -188,11 +181,7 @@ final class OnceWrite implements PendingWrite {
             isNotSent = !state.isOpen(); // Like other writes, it does not wait for a cluster that is down.
             isStopped |= isNotSent;
         } else {
-            if (asked == Request.WRITE || answer.isEmpty()) {
-                answer = reply.result().or(() -> answer);
-                lockReads = reply.reads();
-            }
-            isAnswered = asked == Request.WRITE && reply.answer() instanceof Changed;
+            result.add(asked, reply);
             state = (reply.isRepeated() ? state.after(Plain.UNANSWERED) : state).after(reply.answer());
             if (state.task() == Request.MAKE_GUARD && asked != Request.MAKE_GUARD) {
                 guard.forgetName();
@@ -213,7 +202,7 @@ final class OnceWrite implements PendingWrite {
     private void end() {
         release(state.guard());
         if (state.task() instanceof Applied applied) {
-            applied(applied);
+            result.applied(applied, () -> calls(Request.READ_HISTORY));
         } else if (state.task() instanceof NotApplied notApplied) {
             result.notApplied(endingFor(notApplied.cause()));
         } else {
@@ -221,27 +210,12 @@ final class OnceWrite implements PendingWrite {
         }
     }
 
-    private void applied(Applied applied) {
-        result.settle(requests.writes(applied));
-        Txn.Result known = answer.orElseThrow();
-        if (isAnswered) {
-            result.applied(known);
-        } else {
-            LostResult lost = LostResult.of(requests.txn(), known.header(), applied);
-            result.applied(lost, requests.view(), calls(Request.READ_HISTORY));
-        }
-    }
-
     private Ending endingFor(Cause cause) {
         return switch (cause) {
-            case CONDITIONS -> requests.locks().isEmpty() ? answer::orElseThrow : this::lockLost;
+            case CONDITIONS -> result.failedConditions();
             case REFUSED -> failures.refused();
             case NONE, GIVEN_UP -> isNotSent ? failures.notSent() : failures.givenUp(hasBegun);
         };
-    }
-
-    private Txn.Result lockLost() {
-        throw requests.locks().lost(lockReads, Outcome.NOT_APPLIED);
     }
 
     /** A step has thrown. The write is settled as if its caller had given up, unless that throws, too. */
@@ -269,7 +243,7 @@ final class OnceWrite implements PendingWrite {
     private void deleteGuard(Runnable then) {
         work.stop();
         if (state.task() instanceof Request && !state.isOpen() && !isUnderWay) {
-            result.settle(false);
+            result.settleAsNotApplied();
         }
         if (guard.name().isEmpty()) {
             then.run();

@@ -1,18 +1,31 @@
 package dev.pinwheel.etcd.internal.v3.once;
 
+import dev.pinwheel.etcd.Outcome;
 import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.engine.Futures;
-import dev.pinwheel.etcd.internal.v3.kv.KvOperations;
+import dev.pinwheel.etcd.internal.v3.once.WriteTask.Applied;
+import dev.pinwheel.etcd.internal.v3.once.WriteTask.Request;
+import dev.pinwheel.etcd.v3.kv.OperationResult;
 import dev.pinwheel.etcd.v3.kv.Txn;
+import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /** What the caller of a write gets, and what later writes wait for. Only the first result counts. */
 final class WriteResult {
+    private final OnceRequests requests;
     private final OnceFailures failures;
     private final CompletableFuture<Ending> forCaller = new CompletableFuture<>();
     private final CompletableFuture<Boolean> settled = new CompletableFuture<>();
 
-    WriteResult(OnceFailures failures) {
+    // Only the steps of the write use the fields below.
+    private Optional<Txn.Result> answer = Optional.empty(); // The last one to a copy of the write.
+    private List<OperationResult> lockReads = List.of(); // Of that answer.
+    private boolean isAnswered; // Whether that copy is the one that was applied.
+
+    WriteResult(OnceRequests requests, OnceFailures failures) {
+        this.requests = requests;
         this.failures = failures;
     }
 
@@ -25,28 +38,52 @@ final class WriteResult {
         return settled;
     }
 
-    /** It is known whether the caller's writes were applied. */
-    void settle(boolean hasWritten) {
-        settled.complete(hasWritten);
+    /** Keeps what a reply says about the result. */
+    void add(Request asked, Reply reply) {
+        if (asked == Request.WRITE || answer.isEmpty()) {
+            answer = reply.result().or(() -> answer);
+            lockReads = reply.reads();
+        }
+        isAnswered = asked == Request.WRITE && reply.answer() instanceof Answer.Changed;
     }
 
-    /** The transaction was applied, settled and answered. */
-    void applied(Txn.Result result) {
-        forCaller.complete(() -> result);
+    /** The transaction was applied. If its answer was lost, reads the result from the history. */
+    void applied(Applied applied, Supplier<Calls> forHistory) {
+        settled.complete(requests.writes(applied));
+        Txn.Result known = answer.orElseThrow();
+        if (isAnswered) {
+            forCaller.complete(() -> known);
+        } else {
+            read(LostResult.of(requests.txn(), known.header(), applied), forHistory.get());
+        }
     }
 
-    /** The transaction was applied and settled, but its answer was lost. Reads the result from the history. */
-    void applied(LostResult lost, KvOperations view, Calls calls) {
+    private void read(LostResult lost, Calls calls) {
         long revision = lost.header().revision();
         if (!lost.canBeRead()) {
             forCaller.complete(failures.withoutResult(revision, settled.join(), null));
             return;
         }
         Futures.whenDone(
-                calls.startInBackground(lost.steps(view)),
+                calls.startInBackground(lost.steps(requests.view())),
                 (read, failure) -> forCaller.complete(
                         failure == null ? () -> read : failures.withoutResult(revision, settled.join(), failure)),
                 this::broken);
+    }
+
+    /** Returns the ending after conditions that did not hold. With locks, only theirs can keep the guard unchanged. */
+    Ending failedConditions() {
+        return () -> {
+            if (requests.locks().isEmpty()) {
+                return answer.orElseThrow();
+            }
+            throw requests.locks().lost(lockReads, Outcome.NOT_APPLIED);
+        };
+    }
+
+    /** The write was not applied, and never will be. The caller learns why later. */
+    void settleAsNotApplied() {
+        settled.complete(false);
     }
 
     /** The write was not applied, and never will be. */
