@@ -115,7 +115,16 @@ final class StepFaults implements TransportFactory {
         return new Transport() {
             @Override
             public void execute(HttpRequest request, ResponseListener listener) {
-                send(transport, request, listener);
+                if (!intercept(transport, request, listener)) {
+                    transport.execute(request, listener);
+                }
+            }
+
+            @Override
+            public void executeOnCaller(HttpRequest request, ResponseListener listener) {
+                if (!intercept(transport, request, listener)) {
+                    transport.executeOnCaller(request, listener);
+                }
             }
 
             @Override
@@ -125,7 +134,8 @@ final class StepFaults implements TransportFactory {
         };
     }
 
-    private void send(Transport transport, HttpRequest request, ResponseListener listener) {
+    /** Returns false if the request is to be sent as usual. */
+    private boolean intercept(Transport transport, HttpRequest request, ResponseListener listener) {
         String method = request.uri().getPath().replaceAll(".*/", "");
         Plan now = STEPS.contains(method) ? plan.get() : null;
         Runnable action = STEPS.contains(method) ? beforeNext.getAndSet(null) : null;
@@ -145,8 +155,9 @@ final class StepFaults implements TransportFactory {
             fail(listener, CompletableFuture.completedFuture(null));
             now.retried.complete(null);
         } else {
-            transport.execute(request, listener);
+            return false;
         }
+        return true;
     }
 
     private static void fail(ResponseListener listener, CompletableFuture<Void> after) {
