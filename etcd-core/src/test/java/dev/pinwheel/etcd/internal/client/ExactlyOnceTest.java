@@ -326,11 +326,12 @@ class ExactlyOnceTest {
         CompletableFuture<HttpRequest> late = nextIsLate();
         CompletableFuture<Put.Result> first = client.async().kv().exactlyOnce().put("a", "1");
         HttpRequest sent = late.join();
-        var unused = first.whenComplete((written, cancelled) -> {
+        CompletableFuture<?> stage = first.handle((written, cancelled) -> {
             once.put("a", "2");
-            etcd.answer(sent);
+            return etcd.answer(sent);
         });
         first.cancel(true);
+        stage.join(); // Another thread that ends the future may have taken it.
         assertThat(etcd.store().entries()).containsEntry("a", "2");
     }
 }

@@ -72,12 +72,22 @@ final class JoinedPuts {
                     } else {
                         endUnsent(put, failures(put).notGranted(failure));
                     }
-                    sendNext();
+                    sendNextAfter(put);
                 }));
+    }
+
+    /** A put whose key is busy changes nothing. A search of the queue for each of them would take quadratic time. */
+    private void sendNextAfter(JoinedPut changed) {
+        if (!busyKeys.contains(changed.key())) {
+            sendNext();
+        }
     }
 
     private void sendNext() {
         while (underWay.size() < MOST_TRANSACTIONS) {
+            while (!waiting.isEmpty() && waiting.iterator().next().isLate()) { // Or each search would pass it again.
+                endUnsent(waiting.iterator().next(), "");
+            }
             JoinedPut alone = toSendAlone.peek();
             List<JoinedPut> puts = alone == null ? PutSelection.next(waiting, busyKeys) : List.of(alone);
             if (puts.isEmpty()) {
@@ -142,7 +152,7 @@ final class JoinedPuts {
             Transaction transaction = sent.get(put);
             if (transaction == null) {
                 endUnsent(put, why);
-                sendNext();
+                sendNextAfter(put);
                 return;
             }
             if (transaction.puts().size() == 1 || why.isEmpty()) {

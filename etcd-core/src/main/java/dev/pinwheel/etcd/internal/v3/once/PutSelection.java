@@ -43,7 +43,7 @@ final class PutSelection {
         Set<Bytes> seen = new HashSet<>();
         long bytes = 0;
         for (P put : waiting) {
-            if (put.isLate() || busyKeys.contains(put.key()) || !seen.add(put.key()) || !put.isReady()) {
+            if (busyKeys.contains(put.key()) || put.isLate() || !seen.add(put.key()) || !put.isReady()) {
                 continue;
             }
             if (chosen.isEmpty() || put.scope().equals(chosen.get(0).scope())) {
