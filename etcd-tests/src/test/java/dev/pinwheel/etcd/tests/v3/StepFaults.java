@@ -1,5 +1,7 @@
 package dev.pinwheel.etcd.tests.v3;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import dev.pinwheel.etcd.spi.Capability;
 import dev.pinwheel.etcd.spi.Exchange;
 import dev.pinwheel.etcd.spi.HttpRequest;
@@ -41,12 +43,14 @@ final class StepFaults implements TransportFactory {
     /** One fault, from the time at which a test has planned it. */
     static final class Plan {
         private final Fault fault;
+        private final String keys;
         private final AtomicInteger requestsBefore;
         private final CompletableFuture<Void> retried = new CompletableFuture<>();
         private volatile String method = "";
         private volatile Supplier<CompletableFuture<Void>> late = () -> CompletableFuture.completedFuture(null);
 
-        private Plan(Fault fault, int requestsBefore) {
+        private Plan(Fault fault, String keys, int requestsBefore) {
+            this.keys = keys;
             this.fault = fault;
             this.requestsBefore = new AtomicInteger(requestsBefore);
         }
@@ -85,8 +89,9 @@ final class StepFaults implements TransportFactory {
                 .build();
     }
 
-    Plan plan(Fault fault, int requestsBefore) {
-        plan.set(new Plan(fault, requestsBefore));
+    /** Plans a fault for a call that uses the keys below a prefix. */
+    Plan plan(Fault fault, String keys, int requestsBefore) {
+        plan.set(new Plan(fault, keys, requestsBefore));
         return plan.get();
     }
 
@@ -142,7 +147,12 @@ final class StepFaults implements TransportFactory {
         if (action != null) {
             action.run();
         }
-        int before = now == null ? 1 : now.requestsBefore.getAndDecrement();
+        // An earlier call that was given up may still read its result.
+        if (now == null
+                || (method.equals("Range") && !new String(request.body().orElseThrow(), UTF_8).contains(now.keys))) {
+            return false;
+        }
+        int before = now.requestsBefore.getAndDecrement();
         if (before == 0) {
             now.method = method;
             if (now.fault.isLate()) {

@@ -121,7 +121,7 @@ class WriteOutcomesTest {
         direct.putAll(List.of(Put.of(at + "a", "old"), Put.of(at + "b", "old")));
         KeyValue a = direct.get(at + "a").orElseThrow();
 
-        StepFaults.Plan plan = faults.plan(fault, request);
+        StepFaults.Plan plan = faults.plan(fault, at, request);
         Running call =
                 view.hasFutures() && method.hasFutures() ? start(method, view, at, a) : block(method, view, at, a);
         var unused = plan.retried().thenRunAsync(call.giveUp());
