@@ -11,6 +11,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.PackageMatcher;
+import com.tngtech.archunit.core.domain.TryCatchBlock;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.lang.ArchRule;
@@ -22,6 +23,7 @@ import java.nio.channels.FileChannel;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
 /** The allowed dependencies between modules and packages. */
@@ -125,6 +127,23 @@ class ArchitectureTest {
                                 .as("libraries print nothing"),
                         slices().matching(ROOT + ".internal.(*)..").should().beFreeOfCycles())
                 .map(rule -> DynamicTest.dynamicTest(rule.getDescription(), () -> rule.check(CLASSES)));
+    }
+
+    /** A catch of {@code RuntimeException | Error} misses the checked exceptions that Kotlin and Lombok throw. */
+    @Test
+    void core_catchesThrowableInsteadOfError() {
+        List<TryCatchBlock> catches = CLASSES.that(resideInAnyPackage(CORE)).stream()
+                .flatMap(type -> type.getCodeUnits().stream())
+                .flatMap(code -> code.getTryCatchBlocks().stream())
+                .toList();
+
+        assertThat(catches)
+                .isNotEmpty()
+                .filteredOn(block ->
+                        block.getCaughtThrowables().stream().anyMatch(caught -> caught.isEquivalentTo(Error.class)))
+                .map(TryCatchBlock::getSourceCodeLocation)
+                .as("catch Throwable, or use Futures.guard")
+                .isEmpty();
     }
 
     /** Returns a rule that classes of {@code packages} do not use those of {@code others}; all of them must exist. */

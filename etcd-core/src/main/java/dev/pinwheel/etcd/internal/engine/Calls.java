@@ -7,6 +7,7 @@ import dev.pinwheel.etcd.internal.callback.Callbacks;
 import dev.pinwheel.etcd.internal.callback.Completions;
 import dev.pinwheel.etcd.internal.failover.EndpointRing;
 import dev.pinwheel.etcd.internal.failover.Rings;
+import dev.pinwheel.etcd.internal.failover.Targets;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
@@ -170,7 +171,7 @@ public record Calls(CallOptions options, Supplier<Optional<Deadline>> deadlines,
     /** Whether the client may send all that it has to this endpoint without a look at the cluster's members (F10). */
     public boolean trusts(URI endpoint) {
         return engine().settings().credentials().isEmpty()
-                || options.rings().current().all().contains(endpoint);
+                || Targets.endpointsOf(options.rings().current().all()).contains(Targets.endpointOf(endpoint));
     }
 
     /** Whether a failure comes from an outage, after which a repetition can succeed, and not from a wrong address. */

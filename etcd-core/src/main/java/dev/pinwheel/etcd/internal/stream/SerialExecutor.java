@@ -34,22 +34,12 @@ public final class SerialExecutor implements Executor {
         this(executor, Long.MAX_VALUE, onFailure);
     }
 
-    /** Only logs what a task throws. */
-    public SerialExecutor(Executor executor) {
-        this(executor, Futures::log);
-    }
-
     /**
      * Shares the threads of an executor with others: after some milliseconds, the tasks that are still waiting queue up
      * again.
      */
     public static SerialExecutor sharing(Executor threads, Consumer<Throwable> onFailure) {
         return new SerialExecutor(threads, TURN, onFailure);
-    }
-
-    /** Only logs what a task throws. */
-    public static SerialExecutor sharing(Executor threads) {
-        return sharing(threads, Futures::log);
     }
 
     @Override
