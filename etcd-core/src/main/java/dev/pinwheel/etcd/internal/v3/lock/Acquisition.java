@@ -112,11 +112,7 @@ final class Acquisition {
         } else if (task instanceof Contender.Look) {
             request(queues.look(queue, lease().id(), state.entered()), this::arrived);
         } else if (task instanceof Contender.Wait wait) {
-            KeyValue other = wait.place().predecessor();
-            sleep(
-                    queues.deletion(
-                            other.key(), other.createRevision(), wait.place().revision()),
-                    LONGEST_WAIT);
+            sleep(deletionOf(wait.place()), LONGEST_WAIT);
         } else if (task instanceof Contender.Pause pause) {
             Duration time = retries.pauseAfter(pause.failure());
             sleep(new CompletableFuture<>(), time);
@@ -124,26 +120,35 @@ final class Acquisition {
             fail(fail.failure());
         } else if (task instanceof Contender.GiveUp) {
             end(isGone -> result.complete(Optional.empty()));
-        } else if (!result.complete(Optional.of(Holding.of(
-                queue,
-                lease(),
-                state.entered(),
-                requireNonNull(ownDeletion, "set with the place"),
-                queues.leases())))) {
+        } else {
+            hold();
+        }
+    }
+
+    private CompletableFuture<Void> deletionOf(Place.Behind place) {
+        KeyValue other = place.predecessor();
+        return queues.deletion(other.key(), other.createRevision(), place.revision());
+    }
+
+    private void hold() {
+        CompletableFuture<Void> deletion = requireNonNull(ownDeletion, "set with the place");
+        if (!result.complete(Optional.of(Holding.of(queue, lease(), state.entered(), deletion, queues.leases())))) {
             leave();
         }
     }
 
     private <T> void request(CompletableFuture<T> sent, Function<T, Contender> next) {
         run(sent, next);
-        limit.flatMap(times -> times.forRequest(queues.calls()))
-                .ifPresent(time -> timeout = timer().after(
-                                time,
-                                () -> steps.execute(() -> {
-                                    if (running == sent) {
-                                        advance(state.failed(unanswered(time), false));
-                                    }
-                                })));
+        limit.flatMap(times -> times.forRequest(queues.calls())).ifPresent(time -> failAfter(time, sent));
+    }
+
+    private void failAfter(Duration time, CompletableFuture<?> sent) {
+        Runnable late = () -> {
+            if (running == sent) {
+                advance(state.failed(unanswered(time), false));
+            }
+        };
+        timeout = timer().after(time, () -> steps.execute(late));
     }
 
     private DeadlineExceededException unanswered(Duration time) {
