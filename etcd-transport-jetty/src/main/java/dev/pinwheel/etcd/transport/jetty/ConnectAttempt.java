@@ -186,6 +186,16 @@ final class ConnectAttempt extends Transport.TCPIP implements Promise<Connection
             }
         }
 
+        /** Runs the action when Jetty may learn that the connection is closed. */
+        void afterResponses(Runnable action) {
+            Http2Streams http2 = streams;
+            if (http2 == null) {
+                action.run();
+            } else {
+                http2.afterResponses(action);
+            }
+        }
+
         private boolean expire() {
             Connection connection = result;
             return connection != null && isInPool && !hasOpenStreams() && destination.expire(connection);

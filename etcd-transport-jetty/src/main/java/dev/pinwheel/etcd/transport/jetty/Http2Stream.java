@@ -17,6 +17,7 @@ final class Http2Stream implements Supplier<@Nullable HttpFields> {
     private final Http2Streams connection;
     private final AtomicInteger id = new AtomicInteger();
     private final AtomicBoolean isUpload = new AtomicBoolean();
+    private volatile boolean isEnded;
 
     Http2Stream(Http2Streams connection) {
         this.connection = connection;
@@ -52,7 +53,17 @@ final class Http2Stream implements Supplier<@Nullable HttpFields> {
 
     /** Called when the exchange has ended, perhaps more than once. */
     void end() {
+        isEnded = true;
         connection.end(this, isUpload.getAndSet(false));
+    }
+
+    boolean isEnded() {
+        return isEnded;
+    }
+
+    /** Returns whether the whole response has arrived, even if Jetty has not delivered it yet. */
+    boolean isAnswered() {
+        return connection.isAnswered(this);
     }
 
     /** Returns whether a GOAWAY has kept the request from the server. Only after Jetty has failed the stream. */

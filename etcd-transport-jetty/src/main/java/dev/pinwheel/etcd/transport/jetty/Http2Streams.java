@@ -1,19 +1,24 @@
 package dev.pinwheel.etcd.transport.jetty;
 
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import org.eclipse.jetty.http.MetaData;
 import org.eclipse.jetty.http2.HTTP2Session;
 import org.eclipse.jetty.http2.HTTP2Stream;
 import org.eclipse.jetty.http2.api.Session;
+import org.eclipse.jetty.http2.frames.DataFrame;
 import org.eclipse.jetty.http2.frames.Frame;
 import org.eclipse.jetty.http2.frames.GoAwayFrame;
 import org.eclipse.jetty.http2.frames.HeadersFrame;
+import org.eclipse.jetty.http2.frames.StreamFrame;
 import org.eclipse.jetty.http2.frames.WindowUpdateFrame;
 import org.eclipse.jetty.util.Callback;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Follows the streams of one HTTP/2 connection, of which Jetty's client shows nothing. Thread-safe.
@@ -21,6 +26,9 @@ import org.eclipse.jetty.util.Callback;
  * <p>A proxy such as HAProxy stops reading the connection while it cannot forward an upload. If that is because a large
  * response waits for its window, the update of the window never arrives. So while there is an upload, each response
  * with unlimited demand gets a window that needs no update. At other times that would cost each call another write.
+ *
+ * <p>After GOAWAY, Jetty closes the connection as soon as it has parsed the last response, and then drops the responses
+ * that it has not delivered yet. So it learns of the close only after their exchanges have ended.
  */
 final class Http2Streams implements HTTP2Session.FrameListener {
     private static final int WIDEST = 1 << 30;
@@ -28,6 +36,8 @@ final class Http2Streams implements HTTP2Session.FrameListener {
     private final HTTP2Session session;
     private final int widerBy;
     private final Set<Http2Stream> narrow = ConcurrentHashMap.newKeySet();
+    private final Map<Integer, Boolean> isAnswered = new ConcurrentHashMap<>(); // By the ids of open exchanges.
+    private final AtomicReference<@Nullable Runnable> closing = new AtomicReference<>();
     private final AtomicInteger uploads = new AtomicInteger();
     private volatile OptionalInt lastStream = OptionalInt.empty();
 
@@ -58,11 +68,31 @@ final class Http2Streams implements HTTP2Session.FrameListener {
         return takesAll && uploads.get() > 0;
     }
 
-    /** Called once after {@link #begin}, when the exchange has ended. */
+    /** Called when the exchange has ended. It counts as an upload only the first time. */
     void end(Http2Stream stream, boolean isUpload) {
         narrow.remove(stream);
         if (isUpload) {
             uploads.decrementAndGet();
+        }
+        isAnswered.remove(stream.id());
+        closeIfDelivered();
+    }
+
+    /** Returns whether the whole response of an open exchange has arrived. */
+    boolean isAnswered(Http2Stream stream) {
+        return isAnswered.getOrDefault(stream.id(), false);
+    }
+
+    /** Runs the action, now or later, when no exchange has a whole response left to deliver. */
+    void afterResponses(Runnable action) {
+        closing.set(action);
+        closeIfDelivered();
+    }
+
+    private void closeIfDelivered() {
+        Runnable action = closing.get() != null && !isAnswered.containsValue(true) ? closing.getAndSet(null) : null;
+        if (action != null) {
+            action.run();
         }
     }
 
@@ -79,7 +109,15 @@ final class Http2Streams implements HTTP2Session.FrameListener {
     public void onIncomingFrame(Session from, Frame frame) {
         if (frame instanceof GoAwayFrame goAway) {
             lastStream = OptionalInt.of(goAway.getLastStreamId());
+        } else if (frame instanceof StreamFrame part && isLast(part)) {
+            isAnswered.replace(part.getStreamId(), true);
         }
+    }
+
+    private static boolean isLast(StreamFrame frame) {
+        return frame instanceof HeadersFrame headers
+                ? headers.isEndStream()
+                : frame instanceof DataFrame data && data.isEndStream();
     }
 
     /** Jetty calls this before it writes the frame. */
@@ -89,7 +127,12 @@ final class Http2Streams implements HTTP2Session.FrameListener {
                 && headers.getMetaData() instanceof MetaData.Request request
                 && request.getTrailersSupplier() instanceof Http2Stream stream) {
             int id = headers.getStreamId();
-            if (!stream.open(id) && id <= lastStream.orElse(id)) {
+            boolean isWanted = stream.open(id);
+            isAnswered.put(id, false);
+            if (!isWanted || stream.isEnded()) {
+                isAnswered.remove(id);
+            }
+            if (!isWanted && id <= lastStream.orElse(id)) {
                 session.getEndPoint().close(); // The connection has failed, and the request was reported as unsent.
             } else if (uploads.get() > 0) {
                 widen(stream);

@@ -94,7 +94,8 @@ final class JettyExchange
 
     /** The connection has ended. If it had this exchange, and no response, Jetty has lost the failure. */
     void failIfOn(Connection ended) {
-        if (ended.isClosed() && ended.equals(request.getConnection())) {
+        boolean isAnswered = request.getTrailersSupplier() instanceof Http2Stream stream && stream.isAnswered();
+        if (ended.isClosed() && ended.equals(request.getConnection()) && !isAnswered) {
             waiting.remove(this);
             fail(new EOFException("the connection ended"), true);
         }

@@ -12,9 +12,12 @@ import java.util.Set;
 import java.util.WeakHashMap;
 import org.eclipse.jetty.io.ClientConnectionFactory;
 import org.eclipse.jetty.io.ClientConnector;
+import org.eclipse.jetty.io.Connection;
+import org.eclipse.jetty.io.SelectorManager;
 import org.eclipse.jetty.util.IO;
 import org.eclipse.jetty.util.component.LifeCycle;
 import org.eclipse.jetty.util.ssl.SslContextFactory;
+import org.jspecify.annotations.Nullable;
 
 /** Closes every socket when it stops. Jetty would leave one open that is being connected at that time (T4.6). */
 final class SocketTrackingConnector extends ClientConnector {
@@ -32,6 +35,20 @@ final class SocketTrackingConnector extends ClientConnector {
         if (!isRunning()) {
             throw new ClosedChannelException();
         }
+    }
+
+    @Override
+    protected SelectorManager newSelectorManager() {
+        return new ClientSelectorManager(getExecutor(), getScheduler(), getSelectors()) {
+            @Override
+            public void connectionClosed(Connection connection, @Nullable Throwable cause) {
+                if (connection.getEndPoint() instanceof ConnectAttempt.SocketEndPoint socket) {
+                    socket.afterResponses(() -> super.connectionClosed(connection, cause));
+                } else {
+                    super.connectionClosed(connection, cause);
+                }
+            }
+        };
     }
 
     @Override
