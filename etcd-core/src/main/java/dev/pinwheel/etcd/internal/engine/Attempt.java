@@ -4,8 +4,6 @@ import static java.util.Objects.requireNonNull;
 
 import dev.pinwheel.etcd.EndpointFailure;
 import dev.pinwheel.etcd.Outcome;
-import dev.pinwheel.etcd.internal.explain.ConnectionFailures;
-import dev.pinwheel.etcd.internal.failover.Targets;
 import dev.pinwheel.etcd.spi.Exchange;
 import dev.pinwheel.etcd.spi.Headers;
 import dev.pinwheel.etcd.spi.HttpRequest;
@@ -14,7 +12,6 @@ import dev.pinwheel.etcd.spi.ResponseListener;
 import dev.pinwheel.etcd.spi.Route;
 import dev.pinwheel.etcd.spi.TransportException;
 import dev.pinwheel.etcd.spi.TransportException.Kind;
-import dev.pinwheel.etcd.spi.support.StreamEndedException;
 import java.net.URI;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -188,21 +185,15 @@ abstract class Attempt implements ResponseListener {
     }
 
     /**
-     * Returns the failure if a response comes from another cluster than the client's (C10). A write stays in doubt: it
-     * was applied there, and the client may come to use that cluster.
+     * Returns the failure if a response comes from another cluster than the client's (C10). A login still counts,
+     * because the probes that find out more may need it.
      */
     Optional<FailedAttempt> checkCluster(Origin origin) {
-        if (options.purpose() == CallOptions.Purpose.LOGIN || options.needsOwnCluster()) {
-            Optional<String> objection = engine.foreign().check(connection.target(), origin);
-            if (objection.isPresent() && options.needsOwnCluster()) {
-                return Optional.of(new FailedAttempt(
-                        request.kind().isWrite()
-                                ? new EndpointFailure.Invalid(endpoint, at(objection.get()))
-                                : new EndpointFailure.NotProcessed(endpoint, at(objection.get())),
-                        false));
-            }
-        }
-        return Optional.empty();
+        boolean isChecked = options.needsOwnCluster() || options.purpose() == CallOptions.Purpose.LOGIN;
+        Optional<String> objection = isChecked ? engine.foreign().check(connection.target(), origin) : Optional.empty();
+        return objection.isPresent() && options.needsOwnCluster()
+                ? Optional.of(failures().foreign(objection.get()))
+                : Optional.empty();
     }
 
     /** Ends the attempt, because code of the client has thrown. */
@@ -238,18 +229,11 @@ abstract class Attempt implements ResponseListener {
             if (head == null) {
                 connection.silence().checkOnce(); // Calls with short deadlines never wait long enough to begin that.
             }
-            String description = why == Abort.RESPONSE_TIMEOUT
-                            && cause != null
-                            && cause.getCause() instanceof StreamEndedException held
-                    ? "not sent within " + DurationText.of(timeout.waited()) + ": " + held.getMessage()
-                    : describe(why, isUnsent(failure));
-            end(failed(description, failure, why));
+            end(failures().aborted(why, failure, timeout.waited(), head != null));
         } else if (cause != null && (failure.kind() == Kind.LISTENER || cause instanceof VirtualMachineError)) {
             broken(cause);
-        } else if (failure.kind() == Kind.PROTOCOL && !isUnsent(failure)) {
-            end(InvalidResponse.notHttp(endpoint, failure));
         } else {
-            end(failed(explain(failure), failure, null));
+            end(failures().reported(failure));
         }
     }
 
@@ -262,7 +246,8 @@ abstract class Attempt implements ResponseListener {
         grace = engine.timer()
                 .after(
                         ABORT_GRACE,
-                        () -> onFailure(new TransportException(Kind.CANCELLED, false, describe(why, false), null)));
+                        () -> onFailure(new TransportException(
+                                Kind.CANCELLED, false, "the exchange has not ended in time", null)));
         if (hasEnded()) {
             grace.cancel();
         }
@@ -276,57 +261,8 @@ abstract class Attempt implements ResponseListener {
         }
     }
 
-    private FailedAttempt failed(String description, TransportException error, @Nullable Abort why) {
-        EndpointFailure failure = isUnsent(error)
-                ? new EndpointFailure.NotSent(endpoint, at(description), error)
-                : new EndpointFailure.Interrupted(endpoint, at(description), error);
-        return new FailedAttempt(failure, why == Abort.RESPONSE_TIMEOUT || why == Abort.SUSPECT);
-    }
-
-    private String at(String description) {
-        return Targets.addressOf(connection.target())
-                .map(address -> "at " + address + ": " + description)
-                .orElse(description);
-    }
-
-    /** A proxy can refuse a stream after it has forwarded the request, so a write needs a proof (T5.2). */
-    private boolean isUnsent(TransportException error) {
-        return (request.kind().isWrite() ? error.provesUnprocessed() : error.requestNotSent()) && !isFollowUp();
-    }
-
-    private String explain(TransportException failure) {
-        boolean hasResponded = engine.shared().first().isReceived();
-        boolean isSecure = sent.uri().getScheme().equalsIgnoreCase("https");
-        return ConnectionFailures.explain(
-                        sent.uri(),
-                        failure,
-                        hasResponded,
-                        engine.settings().tls(),
-                        engine.settings().serverName())
-                + (hasResponded || isSecure ? "" : engine.protocol().suggestionAfter(failure));
-    }
-
-    private String describe(Abort why, boolean notSent) {
-        String allowed = DurationText.of(timeout.waited());
-        return switch (why) {
-            case RESPONSE_TIMEOUT ->
-                notSent
-                        ? "no connection within " + allowed
-                        : "no response head within " + allowed + "; the request may have been received";
-            case SUSPECT ->
-                head == null
-                        ? "no response head yet, and no answer to probes either; the request may have been received"
-                        : "the endpoint has become suspect";
-            case DEAD_CONNECTION -> "the connection fell silent, and a new one works";
-            case NEW_TERM ->
-                "no response, and the cluster has had an election since; the request may have been received";
-            case BODY_STALLED -> "the body of the response paused for " + DurationText.of(options.responseTimeout());
-            case BODY_TOO_LONG ->
-                "the response is longer than the body limit of "
-                        + engine.settings().bodyLimit() + " bytes; raise it in the builder if such a response is right";
-            case CALL_ENDED ->
-                notSent ? "the call ended before the request was sent" : "the call ended without a response";
-        };
+    private AttemptFailures failures() {
+        return new AttemptFailures(options, connection, request, sent.uri(), isFollowUp());
     }
 
     /**

@@ -1,0 +1,97 @@
+package dev.pinwheel.etcd.internal.engine;
+
+import dev.pinwheel.etcd.EndpointFailure;
+import dev.pinwheel.etcd.internal.engine.Attempt.Abort;
+import dev.pinwheel.etcd.internal.explain.ConnectionFailures;
+import dev.pinwheel.etcd.internal.failover.Targets;
+import dev.pinwheel.etcd.spi.TransportException;
+import dev.pinwheel.etcd.spi.TransportException.Kind;
+import dev.pinwheel.etcd.spi.support.StreamEndedException;
+import java.net.URI;
+import java.time.Duration;
+
+/**
+ * Says what happened to an attempt without a usable response, and whether the server may have received its request.
+ *
+ * @param asked the URI of the last exchange
+ * @param isFollowUp whether an earlier exchange of the attempt was answered
+ */
+record AttemptFailures(CallOptions options, Connection connection, Request request, URI asked, boolean isFollowUp) {
+
+    /** Returns the result of an exchange that the transport has ended. */
+    AttemptResult reported(TransportException error) {
+        if (error.kind() == Kind.PROTOCOL && !isUnsent(error)) {
+            return InvalidResponse.notHttp(connection.endpoint(), error);
+        }
+        Engine engine = options.engine();
+        Settings settings = engine.settings();
+        boolean hasResponded = engine.shared().first().isReceived();
+        boolean isSecure = asked.getScheme().equalsIgnoreCase("https");
+        String description =
+                ConnectionFailures.explain(asked, error, hasResponded, settings.tls(), settings.serverName())
+                        + (hasResponded || isSecure ? "" : engine.protocol().suggestionAfter(error));
+        return new FailedAttempt(failure(description, error), false);
+    }
+
+    /** Returns the result of an exchange that the client has ended. */
+    FailedAttempt aborted(Abort why, TransportException error, Duration waited, boolean hasHead) {
+        String description = switch (why) {
+            case RESPONSE_TIMEOUT -> timedOut(error, DurationText.of(waited));
+            case SUSPECT ->
+                hasHead
+                        ? "the endpoint has become suspect"
+                        : "no response head yet, and no answer to probes either; the request may have been received";
+            case DEAD_CONNECTION -> "the connection fell silent, and a new one works";
+            case NEW_TERM ->
+                "no response, and the cluster has had an election since; the request may have been received";
+            case BODY_STALLED -> "the body of the response paused for " + DurationText.of(options.responseTimeout());
+            case BODY_TOO_LONG ->
+                "the response is longer than the body limit of "
+                        + options.engine().settings().bodyLimit()
+                        + " bytes; raise it in the builder if such a response is right";
+            case CALL_ENDED ->
+                isUnsent(error) ? "the call ended before the request was sent" : "the call ended without a response";
+        };
+        return new FailedAttempt(failure(description, error), why == Abort.RESPONSE_TIMEOUT || why == Abort.SUSPECT);
+    }
+
+    private String timedOut(TransportException error, String waited) {
+        Throwable cause = error.getCause();
+        if (cause != null && cause.getCause() instanceof StreamEndedException held) {
+            return "not sent within " + waited + ": " + held.getMessage();
+        }
+        return isUnsent(error)
+                ? "no connection within " + waited
+                : "no response head within " + waited + "; the request may have been received";
+    }
+
+    /**
+     * Returns the result of a response from another cluster. A write stays in doubt: it was applied there, and the
+     * client may come to use that cluster (C10).
+     */
+    FailedAttempt foreign(String description) {
+        URI endpoint = connection.endpoint();
+        return new FailedAttempt(
+                request.kind().isWrite()
+                        ? new EndpointFailure.Invalid(endpoint, withAddress(description))
+                        : new EndpointFailure.NotProcessed(endpoint, withAddress(description)),
+                false);
+    }
+
+    private EndpointFailure failure(String description, TransportException error) {
+        return isUnsent(error)
+                ? new EndpointFailure.NotSent(connection.endpoint(), withAddress(description), error)
+                : new EndpointFailure.Interrupted(connection.endpoint(), withAddress(description), error);
+    }
+
+    private String withAddress(String description) {
+        return Targets.addressOf(connection.target())
+                .map(address -> "at " + address + ": " + description)
+                .orElse(description);
+    }
+
+    /** A proxy can refuse a stream after it has forwarded the request, so a write needs a proof (T5.2). */
+    private boolean isUnsent(TransportException error) {
+        return (request.kind().isWrite() ? error.provesUnprocessed() : error.requestNotSent()) && !isFollowUp;
+    }
+}
