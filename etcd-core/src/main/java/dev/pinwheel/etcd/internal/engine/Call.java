@@ -69,21 +69,15 @@ public final class Call {
     public void start(Consumer<CallResult> consumer) {
         whenEnded = consumer;
         options.deadline().ifPresent(until -> deadlineTask = engine.timer().after(until.left(), () -> expire(until)));
-        Gate prepared =
-                options.monitor().isPresent() ? engine.shared().preparation().begin() : null;
-        Gate reads = request.kind().isWrite() ? engine.writes().current() : null;
-        if ((prepared == null || prepared.isOpen()) && (reads == null || reads.isOpen())) {
-            acquire(this::begin);
+        Gate reads = engine.writes().current();
+        if (request.kind().isWrite() && !reads.isOpen()) {
+            waitAt(reads, () -> acquire(this::beginAfterWait)); // Without a permit, which those reads may need.
         } else {
-            pass(prepared, () -> pass(reads, () -> acquire(this::beginAfterWait)));
+            acquire(this::begin);
         }
     }
 
-    private void pass(@Nullable Gate gate, Runnable next) {
-        if (gate == null || gate.isOpen()) {
-            next.run();
-            return;
-        }
+    private void waitAt(Gate gate, Runnable next) {
         closedGate.set(gate);
         gate.pass(() -> {
             if (closedGate.compareAndSet(gate, null)) {
@@ -109,6 +103,13 @@ public final class Call {
 
     private void begin() {
         try {
+            if (options.monitor().isPresent() && earlyEnd.get() == null) {
+                Gate prepared = engine.shared().preparation().begin();
+                if (!prepared.isOpen()) {
+                    waitAt(prepared, this::beginAfterWait);
+                    return;
+                }
+            }
             startedFrom = options.rings().current(); // The ring may have changed while the call waited.
             startedAt = System.nanoTime();
             attempt(FailoverCall.on(startedFrom, request.kind()));
