@@ -1,7 +1,6 @@
 package dev.pinwheel.etcd.internal.engine;
 
 import dev.pinwheel.etcd.internal.engine.ClusterIdentity.Known;
-import dev.pinwheel.etcd.internal.stream.SerialExecutor;
 import java.net.URI;
 import java.time.Duration;
 import java.util.Collections;
@@ -26,9 +25,8 @@ final class FirstProbes {
     private final int changesBefore;
     private final int targets;
     private final CompletableFuture<Boolean> mayCall = new CompletableFuture<>();
-    private final SerialExecutor steps = new SerialExecutor(Runnable::run, this::broken);
 
-    // Only the steps use the fields below.
+    // Only the timer's thread uses the fields below.
     private final Map<URI, Origin> answers = new LinkedHashMap<>();
     private int ended;
 
@@ -47,21 +45,21 @@ final class FirstProbes {
             return CompletableFuture.completedFuture(true); // One target cannot be outvoted by one other.
         }
         FirstProbes probes = new FirstProbes(engine, targets.size());
-        probes.decideAfter(LONGEST_WAIT);
+        Timer.Task limit = engine.shared().pauses().after(LONGEST_WAIT, () -> probes.mayCall.complete(true));
+        Futures.onSuccess(probes.mayCall, yes -> limit.cancel());
         for (URI target : targets) {
             engine.probes()
                     .askOrigin(
                             target,
                             probe.get(),
                             PROBE_TIMEOUT,
-                            origin -> probes.steps.execute(() -> probes.probed(target, origin)));
+                            origin -> probes.after(Duration.ZERO, () -> probes.probed(target, origin)));
         }
         return probes.mayCall;
     }
 
-    private void decideAfter(Duration time) {
-        Timer.Task limit = engine.shared().pauses().after(time, () -> steps.execute(this::decide));
-        Futures.onSuccess(mayCall, yes -> limit.cancel());
+    private void after(Duration time, Runnable step) {
+        engine.timer().after(time, () -> Futures.guard(step, this::broken));
     }
 
     private void probed(URI target, Optional<Origin> origin) {
@@ -72,7 +70,7 @@ final class FirstProbes {
         if (mayCall.isDone() || isMajority || ended == targets) {
             decide();
         } else if (origin.isPresent()) {
-            decideAfter(AFTER_FIRST_ANSWER);
+            after(AFTER_FIRST_ANSWER, this::decide);
         }
     }
 
