@@ -73,7 +73,7 @@ final class StepFaults implements TransportFactory {
 
     private static final Set<String> STEPS = Set.of("Range", "Put", "DeleteRange", "Txn", "LeaseGrant");
 
-    private final TransportFactory real = new LossyTransport(System.getProperty("etcd.v3.transport", "jetty"));
+    private final TransportFactory real = new LossyTransport(System.getProperty("etcd.v3.transport", "jdk"));
     private final AtomicReference<Plan> plan = new AtomicReference<>();
     private final AtomicReference<Runnable> beforeNext = new AtomicReference<>();
 
