@@ -93,16 +93,15 @@ class WatchesOnEachVersionTest {
 
     @Test // V5
     void revisionThatEndsWithAGuard_isComplete() {
+        kv.delete(Delete.range(KeyRange.all())); // Some keys of other tests come after the guards.
         kv.exactlyOnce().put("a", "1");
+        kv.put("b", "1");
         try (Mirror mirror = kv.mirror(KeyRange.all());
                 Watcher watcher = kv.watch(KeyRange.all())) {
-            int visible = mirror.entries().size();
             WatchPosition deleted = kv.delete(Delete.range(KeyRange.all())).position();
             mirror.await(deleted);
             assertThat(mirror.entries()).isEmpty();
-            for (int i = 1; i < visible; i++) {
-                assertThat(next(watcher).position().revision()).isEqualTo(deleted.revision() - 1);
-            }
+            assertThat(next(watcher).position().revision()).isEqualTo(deleted.revision() - 1);
             assertThat(next(watcher).position()).isEqualTo(deleted);
         }
     }
