@@ -43,7 +43,7 @@ class RangeWatchTest {
 
     private final ScriptedEtcd etcd = new ScriptedEtcd();
     private final EtcdClient client =
-            etcd.builder().credentials("ann:1", "secret").build();
+            ScriptedWatches.patient(etcd).credentials("ann:1", "secret").build();
 
     @AfterEach
     void close() {

@@ -39,7 +39,7 @@ class WatchProgressTest {
     private static final Duration SOON = Duration.ofSeconds(10);
 
     private final ScriptedEtcd etcd = new ScriptedEtcd();
-    private final EtcdClient client = etcd.client();
+    private final EtcdClient client = ScriptedWatches.patient(etcd).build();
 
     @AfterEach
     void close() {
@@ -138,7 +138,8 @@ class WatchProgressTest {
     @Test // V1
     void memberThatHidesItsVersion_stillGetsTheWatch() throws InterruptedException {
         etcd.transport().onAny(request -> ScriptedTransport.silence());
-        try (Watcher watcher = watch(4)) {
+        try (EtcdClient usual = etcd.client();
+                Watcher watcher = usual.kv().watch(KeyRange.all(), WatchOptions.after(4))) {
             ScriptedStream server = etcd.transport().stream();
             assertThat(next(server)).isEqualTo(new Request(Kind.CREATE, 4));
             server.send(created(FIRST, 9), put(FIRST, 5));

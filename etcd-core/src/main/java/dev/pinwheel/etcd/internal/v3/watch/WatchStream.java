@@ -93,7 +93,7 @@ final class WatchStream {
     /** The response timeout of the stream runs meanwhile, because a member responds only to a watch. */
     private Duration timeForVersion() {
         Duration half = streams.options().responseTimeout().dividedBy(2);
-        return half.isZero() || half.compareTo(TIME_FOR_VERSION) > 0 ? TIME_FOR_VERSION : half;
+        return half.isZero() ? TIME_FOR_VERSION : half;
     }
 
     private void begin() {
