@@ -8,7 +8,10 @@ import dev.pinwheel.etcd.v3.EtcdClient;
 import dev.pinwheel.etcd.v3.kv.KeyRange;
 import dev.pinwheel.etcd.v3.watch.WatchEvent;
 import dev.pinwheel.etcd.v3.watch.WatchOptions;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.Flow;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.reactivestreams.tck.TestEnvironment;
@@ -23,12 +26,11 @@ class RangeWatchPublisherTckTest {
         private final ScriptedEtcd etcd = new ScriptedEtcd();
         private final EtcdClient client = etcd.client();
         private final EtcdClient failing = failing();
-        private final Thread member = new Thread(this::serve);
+        private final ExecutorService member = Executors.newCachedThreadPool();
 
         public Verification() {
             super(new TestEnvironment(2_000, 200), 500);
-            member.setDaemon(true);
-            member.start();
+            member.execute(this::accept);
         }
 
         private static EtcdClient failing() {
@@ -37,10 +39,23 @@ class RangeWatchPublisherTckTest {
             return etcd.client();
         }
 
-        /** Sends many events to each watch of the only stream. */
-        private void serve() {
+        /** The client closes a stream whose watches were all cancelled, and opens another for the next one. */
+        private void accept() {
+            while (true) {
+                try {
+                    ScriptedStream stream = etcd.transport().stream();
+                    member.execute(() -> serve(stream));
+                } catch (AssertionError noStreamYet) {
+                    // The last stream is still in use.
+                } catch (InterruptedException | RejectedExecutionException over) {
+                    return;
+                }
+            }
+        }
+
+        /** Sends many events to each watch of a stream. */
+        private static void serve(ScriptedStream stream) {
             try {
-                ScriptedStream stream = etcd.transport().stream();
                 for (long id = 0; ; ) {
                     Request request = FakeWatches.request(stream.received());
                     if (request.kind() == Request.Kind.CREATE) {
@@ -56,7 +71,7 @@ class RangeWatchPublisherTckTest {
                     }
                 }
             } catch (InterruptedException | AssertionError over) {
-                // The kit has ended.
+                // The kit or the stream has ended.
             }
         }
 
@@ -79,7 +94,7 @@ class RangeWatchPublisherTckTest {
         public void close() {
             client.close();
             failing.close();
-            member.interrupt();
+            member.shutdownNow();
         }
     }
 
