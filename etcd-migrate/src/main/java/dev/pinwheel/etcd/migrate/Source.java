@@ -29,8 +29,9 @@ record Source(EtcdV2Client client, Scope scope, Retry retry) {
      *
      * @param nodes keys and directories, by path
      * @param indexes the index of each root
+     * @param lastIndex the index of the last read, which may be that of a parent's TTL
      */
-    record Snapshot(NavigableMap<String, Node> nodes, Map<String, Long> indexes, Ttls ttls) {
+    record Snapshot(NavigableMap<String, Node> nodes, Map<String, Long> indexes, Ttls ttls, long lastIndex) {
 
         List<Node> keys() {
             return nodes.values().stream().filter(node -> !node.dir()).toList();
@@ -38,10 +39,6 @@ record Source(EtcdV2Client client, Scope scope, Retry retry) {
 
         long firstIndex() {
             return indexes.values().stream().min(Long::compare).orElseThrow();
-        }
-
-        long lastIndex() {
-            return indexes.values().stream().max(Long::compare).orElseThrow();
         }
     }
 
@@ -82,26 +79,34 @@ record Source(EtcdV2Client client, Scope scope, Retry retry) {
 
     /** Reads all nodes, and checks that they are from the cluster of the state, and not older than it. */
     Snapshot snapshot(State state) {
-        Snapshot snapshot = new Snapshot(new TreeMap<>(), new TreeMap<>(), new Ttls());
+        NavigableMap<String, Node> nodes = new TreeMap<>();
+        Map<String, Long> indexes = new TreeMap<>();
+        Ttls ttls = new Ttls();
+        long lastIndex = 0;
         Deque<Node> open = new ArrayDeque<>();
         Set<String> parentsRead = new HashSet<>();
         for (String root : scope.roots()) {
             Read read = read(root, GetOptions.recursive().withQuorum());
             state.requireSource(
                     position(read.cluster().orElseGet(() -> position().clusterId()), read.index()));
-            snapshot.indexes().put(root, read.index());
+            indexes.put(root, read.index());
+            lastIndex = Math.max(lastIndex, read.index());
             read.node().filter(node -> node.dir() || !root.equals(scope.from())).ifPresent(open::add);
             while (!open.isEmpty()) {
                 Node node = open.remove();
-                snapshot.nodes().put(node.key(), node);
-                snapshot.ttls().learn(node);
+                nodes.put(node.key(), node);
+                ttls.learn(node);
                 open.addAll(node.nodes());
             }
-            Scope.parents(root).stream()
-                    .filter(parent -> !snapshot.nodes().containsKey(parent) && parentsRead.add(parent))
-                    .forEach(parent -> readIfPermitted(parent).ifPresent(snapshot.ttls()::learn));
+            for (String parent : Scope.parents(root)) {
+                if (!nodes.containsKey(parent) && parentsRead.add(parent)) {
+                    Optional<Read> above = readIfPermitted(parent);
+                    above.flatMap(Read::node).ifPresent(ttls::learn);
+                    lastIndex = Math.max(lastIndex, above.map(Read::index).orElse(0L));
+                }
+            }
         }
-        return snapshot;
+        return new Snapshot(nodes, indexes, ttls, lastIndex);
     }
 
     Watcher watch(String root, WatchPosition after) {
@@ -109,9 +114,9 @@ record Source(EtcdV2Client client, Scope scope, Retry retry) {
                 () -> client.keys().watcher(root, WatchOptions.from(after).withRecursive()));
     }
 
-    private Optional<Node> readIfPermitted(String path) {
+    private Optional<Read> readIfPermitted(String path) {
         try {
-            return read(path, GetOptions.quorum()).node();
+            return Optional.of(read(path, GetOptions.quorum()));
         } catch (KeysException refused) {
             if (refused.code() != ErrorCode.UNAUTHORIZED) {
                 throw refused;

@@ -3,6 +3,7 @@ package dev.pinwheel.etcd.migrate;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pinwheel.etcd.RefusedException;
+import dev.pinwheel.etcd.v2.EtcdV2Client;
 import dev.pinwheel.etcd.v2.keys.DeleteOptions;
 import dev.pinwheel.etcd.v2.keys.GetOptions;
 import dev.pinwheel.etcd.v2.keys.KeysApi;
@@ -83,6 +84,26 @@ class DeleteSourceTest extends WithCluster {
         keys.set("/app/d", "", SetOptions.dir().withPrevExist(PrevExist.YES));
 
         assertThat(plan.deleteSource().writtenLater()).containsExactly("/app/d/b");
+    }
+
+    @Test
+    void keysWithTemporaryTtlAboveTheDirectory_stay() {
+        set("d/a=1");
+        MigrationPlan inner = V2Migration.from(v2, "/app/d").to(v3);
+        copyAndVerify(inner);
+        KeysApi racing = replace(KeysApi.class, keys, "get", arguments -> {
+            if (arguments[0].equals("/app")) { // The copy has read the directory, and its parent is next.
+                keys.set("/app", "", SetOptions.dir().withTtl(HOUR).withPrevExist(PrevExist.YES));
+            }
+            return keys.get((String) arguments[0], (GetOptions) arguments[1]);
+        });
+        follow(V2Migration.from(replace(EtcdV2Client.class, v2, "keys", none -> racing), "/app/d")
+                        .to(v3))
+                .close();
+        assertThat(inV3()).isEmpty();
+        keys.set("/app", "", SetOptions.dir().withPrevExist(PrevExist.YES));
+
+        assertThat(inner.deleteSource().writtenLater()).containsExactly("/app/d/a");
     }
 
     @Test
