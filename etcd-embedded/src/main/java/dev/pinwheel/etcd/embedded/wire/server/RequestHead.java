@@ -18,15 +18,14 @@ record RequestHead(RequestLine line, Headers headers) {
         if (!hosts.stream().allMatch(Syntax::isHost)) {
             throw new RefusedException(Refusal.badRequest("malformed Host header"));
         }
-        List<String> expectations = headers.all("Expect");
-        if (!expectations.isEmpty() && !headers.hasToken("Expect", "100-continue")) {
+        if (!headers.first("Expect").orElse("").isEmpty() && !headers.hasToken("Expect", "100-continue")) {
             throw new RefusedException(Refusal.response("417 Expectation Failed"));
         }
         return new RequestHead(line, headers);
     }
 
     boolean expectsContinue() {
-        return line.version() == HttpVersion.HTTP_1_1 && headers.contains("Expect");
+        return line.version() == HttpVersion.HTTP_1_1 && headers.hasToken("Expect", "100-continue");
     }
 
     /** Returns a parser for the body of this request. */

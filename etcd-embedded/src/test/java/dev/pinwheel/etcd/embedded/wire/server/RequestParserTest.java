@@ -240,6 +240,14 @@ final class RequestParserTest {
         assertThat(bodies(parse(head + "x"))).containsExactly("x");
     }
 
+    @Test
+    void emptyExpect_isIgnored() {
+        String head = "PUT /a HTTP/1.1\r\n" + HOST + "Expect:\r\nContent-Length: 1\r\n\r\n";
+
+        assertThat(parse(head)).doesNotContain(new ParseResult.AwaitsContinue());
+        assertThat(bodies(parse(head + "x"))).containsExactly("x");
+    }
+
     @Property
     void anySplitOfTheBytes_givesSameResult(
             @ForAll("scripts") List<String> script, @ForAll("cuts") List<Integer> cuts) {
