@@ -51,10 +51,9 @@ class ReleasedCommandTest extends WithCluster {
         String help = run("--help").output();
         for (String option : released("option ")) {
             // With a second --help or --endpoints, the command must still know the option.
-            assertThat(run(("--help " + option).split(" ", -1)).output())
-                    .isIn(
-                            help,
-                            "option " + option.replace(" VALUE", "") + " is given twice\n--help lists the options.\n");
+            String twice = "option " + option.replace(" VALUE", "") + " is given twice\n--help lists the options.\n";
+            assertThat(run(("--help " + option).split(" ", -1)).output()).isIn(help, twice);
+            assertThat(run("--help", option.replace(' ', '=')).output()).isIn(help, twice);
             // The script refuses an option that the help does not list.
             assertThat(help + "--help ").containsPattern(option.replace(" VALUE", "") + "[ \\]]");
         }

@@ -3,12 +3,25 @@ package dev.pinwheel.etcd.internal.failover;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.io.IOException;
 import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** See also {@code WrittenInputsTest}, which has a table of endpoints. */
 class EndpointsTest {
+
+    @Test // F1
+    void releasedForms_meanTheSame() throws IOException {
+        List<String> lines = Files.readAllLines(Path.of("src/test/resources/released/endpoints-b7d5b806.txt"));
+
+        assertThat(lines).isNotEmpty().allSatisfy(line -> {
+            String[] textAndUris = line.split(" is ", 2);
+            assertThat(Endpoints.parse(List.of(textAndUris[0]), false)).hasToString("[" + textAndUris[1] + "]");
+        });
+    }
 
     @Test // E9
     void userInfo_isRefused_andNotShown() {
