@@ -120,6 +120,9 @@ final class Output {
                 json -> json.writeBooleanProperty("ready", result.isReady())
                         .writeBooleanProperty("hasKeysWithTtl", result.hasKeysWithTtl()),
                 Names.forUrl("left", "left in v2", result.left()));
+        if (!isJson) {
+            out.println("note: hidden keys without a TTL in / (_name) are not found, and 3.6 cannot read them");
+        }
     }
 
     void error(String message) {

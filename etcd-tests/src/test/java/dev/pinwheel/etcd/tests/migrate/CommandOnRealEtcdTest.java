@@ -37,7 +37,9 @@ class CommandOnRealEtcdTest {
             v2.keys().delete("/_agents", DeleteOptions.recursive());
             v2.keys().delete("/my app", DeleteOptions.dir());
 
-            assertThat(run(etcd, 0, "--check-upgrade", "--from=/app")).startsWith("ready");
+            assertThat(run(etcd, 0, "--check-upgrade", "--from=/app"))
+                    .startsWith("ready")
+                    .contains("hidden keys without a TTL");
         }
     }
 

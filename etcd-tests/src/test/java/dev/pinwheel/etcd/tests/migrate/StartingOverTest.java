@@ -1,0 +1,89 @@
+package dev.pinwheel.etcd.tests.migrate;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pinwheel.etcd.tests.RealEtcd;
+import dev.pinwheel.etcd.tests.RealEtcdCommand;
+import dev.pinwheel.etcd.v3.EtcdClient;
+import dev.pinwheel.etcd.v3.kv.Get;
+import dev.pinwheel.etcd.v3.kv.KeyRange;
+import dev.pinwheel.etcd.v3.kv.KeyValue;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The commands of "Starting over" in docs/v2.md delete only the keys of a migration. */
+@Tag("real-etcd")
+@Timeout(300)
+class StartingOverTest {
+    private static final String STATE = "pinwheel/migrate-v2/state:/app/";
+
+    private final RealEtcd etcd = RealEtcd.startVersion("3.5", 1);
+    private final EtcdClient v3 = Clients.v3(etcd);
+
+    @TempDir
+    private Path dir;
+
+    @BeforeEach
+    void fill() {
+        v3.kv().put("/app/a", "1");
+        v3.kv().put("/other", "1");
+    }
+
+    @AfterEach
+    void close() {
+        v3.close();
+        etcd.close();
+    }
+
+    @Test
+    void commands_deleteOnlyWhereAMigrationIs() throws Exception {
+        run(commands());
+        assertThat(keys()).containsExactly("/app/a", "/other");
+
+        v3.kv().put(STATE, "format=1\n");
+        run(commands());
+        assertThat(keys()).containsExactly("/other");
+    }
+
+    /** For etcdctl, an empty prefix means all keys. */
+    @Test
+    void lastCommandInANewShell_deletesNothing() throws Exception {
+        List<String> commands = commands();
+
+        run(commands.subList(commands.size() - 1, commands.size()));
+
+        assertThat(keys()).containsExactly("/app/a", "/other");
+    }
+
+    private List<String> commands() throws IOException {
+        return Files.readAllLines(Path.of("../docs/v2.md")).stream()
+                .dropWhile(line -> !line.equals("### Starting over"))
+                .dropWhile(line -> !line.equals("```sh"))
+                .skip(1)
+                .takeWhile(line -> !line.equals("```"))
+                .map(line -> line.replaceAll("https?://\\S+", etcd.endpoints()[0]))
+                .toList();
+    }
+
+    private void run(List<String> commands) throws Exception {
+        String script = "export ETCDCTL_ENDPOINTS=$1; etcdctl() { \"$0\" \"$@\"; }\n" + String.join("\n", commands);
+        String etcdctl = RealEtcdCommand.program("etcdctl", "3.5");
+        try (Program shell = Program.start(dir, List.of("bash", "-c", script, etcdctl, etcd.endpoints()[0]))) {
+            shell.process().waitFor();
+        }
+    }
+
+    private List<String> keys() {
+        return v3.kv().scan(Get.range(KeyRange.all())).stream()
+                .map(KeyValue::key)
+                .toList();
+    }
+}
