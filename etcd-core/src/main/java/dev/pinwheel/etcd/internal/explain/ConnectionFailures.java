@@ -23,12 +23,6 @@ public final class ConnectionFailures {
 
     private ConnectionFailures() {}
 
-    /** Returns the cause for a client without a server name. */
-    public static String explain(
-            URI asked, TransportException failure, boolean hasResponded, Optional<SSLContext> tls) {
-        return explain(asked, failure, hasResponded, tls, Optional.empty());
-    }
-
     /**
      * Returns the cause in one line, with the fix where it is known.
      *

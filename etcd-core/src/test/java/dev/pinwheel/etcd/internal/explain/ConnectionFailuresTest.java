@@ -45,9 +45,10 @@ class ConnectionFailuresTest {
         TransportException refused =
                 new TransportException(Kind.CONNECT_FAILED, true, "", new ConnectException("Connection refused"));
 
-        assertThat(ConnectionFailures.explain(URI.create("http://localhost/v3"), refused, false, Optional.empty()))
+        assertThat(ConnectionFailures.explain(
+                        URI.create("http://localhost/v3"), refused, false, Optional.empty(), Optional.empty()))
                 .isEqualTo("cannot connect: Connection refused; the endpoint names no port, and etcd's is 2379");
-        assertThat(ConnectionFailures.explain(PLAIN, refused, false, Optional.empty()))
+        assertThat(ConnectionFailures.explain(PLAIN, refused, false, Optional.empty(), Optional.empty()))
                 .isEqualTo("cannot connect: Connection refused");
     }
 
@@ -55,11 +56,11 @@ class ConnectionFailuresTest {
     void lostFirstConnection_suggestsAnotherAddress() {
         TransportException lost = new TransportException(Kind.CONNECTION_LOST, false, "", new EOFException());
 
-        assertThat(ConnectionFailures.explain(PLAIN, lost, false, Optional.empty()))
+        assertThat(ConnectionFailures.explain(PLAIN, lost, false, Optional.empty(), Optional.empty()))
                 .endsWith("; if the server expects TLS on this port," + " use https://etcd-1:2379");
-        assertThat(ConnectionFailures.explain(SECURE, lost, false, Optional.empty()))
+        assertThat(ConnectionFailures.explain(SECURE, lost, false, Optional.empty(), Optional.empty()))
                 .endsWith("pass one with tls(…)");
-        assertThat(ConnectionFailures.explain(PLAIN, lost, true, Optional.empty()))
+        assertThat(ConnectionFailures.explain(PLAIN, lost, true, Optional.empty(), Optional.empty()))
                 .isEqualTo("the connection was lost before the response was complete");
     }
 
@@ -132,6 +133,6 @@ class ConnectionFailuresTest {
 
     private static String explain(URI asked, Kind kind, Throwable cause) {
         return ConnectionFailures.explain(
-                asked, new TransportException(kind, true, "", cause), false, Optional.empty());
+                asked, new TransportException(kind, true, "", cause), false, Optional.empty(), Optional.empty());
     }
 }
