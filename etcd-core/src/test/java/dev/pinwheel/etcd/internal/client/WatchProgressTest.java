@@ -112,6 +112,21 @@ class WatchProgressTest {
         }
     }
 
+    @Test // V1, V3: The probes succeed, as they do on another connection.
+    @Tag("full") // Waits for five checks of the stream.
+    void silentStream_staysOnlyWhileItAnswersPings() throws InterruptedException {
+        try (Watcher watcher = watch(4)) {
+            ScriptedStream server = requested(etcd).send(created(FIRST, 4));
+            Request ping = new Request(Kind.CREATE, 0);
+            assertThat(next(server)).isEqualTo(ping);
+            server.send(FakeWatches.refused("mvcc: watcher range is empty"));
+            assertThat(next(server)).isEqualTo(ping);
+            assertThat(server.awaitCancelled()).isTrue();
+            requested(etcd).send(created(SECOND, 5), put(SECOND, 5));
+            assertThat(nextRevision(watcher)).isEqualTo(5);
+        }
+    }
+
     @ParameterizedTest // V1
     @CsvSource({
         "3.4.35, 4, 4",

@@ -27,6 +27,7 @@ final class MemberWatches {
     private final Map<Long, MemberWatch> created = new HashMap<>();
 
     private Server server = Server.UNKNOWN;
+    private boolean isPinged;
 
     private enum Server {
         UNKNOWN,
@@ -45,6 +46,9 @@ final class MemberWatches {
 
     /** Returns the watches that the member should create now. */
     synchronized List<MemberWatch> next() {
+        if (isPinged) {
+            return List.of(); // A refusal does not say which request it is for.
+        }
         waiting.removeIf(MemberWatch::isCancelled);
         int free = server == Server.ETCD ? Integer.MAX_VALUE : 1 - requested.size();
         List<MemberWatch> first = waiting.subList(0, Math.min(waiting.size(), free));
@@ -52,6 +56,20 @@ final class MemberWatches {
         first.clear();
         next.forEach(one -> requested.put(one.id(), one));
         return next;
+    }
+
+    /** Returns whether to send a ping now. There is no need while the member owes a response. */
+    synchronized boolean beginPing() {
+        boolean isNeeded = !isPinged && requested.isEmpty();
+        isPinged |= isNeeded;
+        return isNeeded;
+    }
+
+    /** A response to a request for a watch has arrived. Returns whether that request was a ping. */
+    synchronized boolean endPing() {
+        boolean wasPinged = isPinged;
+        isPinged = false;
+        return wasPinged;
     }
 
     /** The member has created a watch, or has refused to. A refusal may have any id. */

@@ -72,6 +72,13 @@ final class WatchResponses implements GrpcStream.Listener {
     }
 
     private void created(WatchResponse response) throws MalformedMessageException {
+        if (members.endPing()) {
+            if (!response.isCanceled()) { // A server that is not etcd may accept the range.
+                stream.cancel(response.id());
+            }
+            stream.createMore();
+            return;
+        }
         MemberWatch one = members.created(response);
         stream.createMore();
         if (response.isCanceled()) {

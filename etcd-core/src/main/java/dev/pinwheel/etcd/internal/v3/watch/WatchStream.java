@@ -37,6 +37,7 @@ final class WatchStream {
     private boolean isOpening;
     private boolean hasBegun;
     private boolean hasEnded;
+    private boolean wasSilent;
 
     private WatchStream(Watches watches, GrpcStreams streams, boolean isOwn, Runnable whenEnded) {
         this.watches = watches;
@@ -125,8 +126,12 @@ final class WatchStream {
         if (isOwn) {
             requests.execute(this::close); // The member may be waiting until the client reads.
         } else if (members.remove(one)) {
-            requests.execute(() -> ifOpen(open -> open.send(WatchRequests.cancel(one.id()))));
+            cancel(one.id());
         }
+    }
+
+    void cancel(long id) {
+        requests.execute(() -> ifOpen(open -> open.send(WatchRequests.cancel(id))));
     }
 
     /** Asks how far the watches have come. Returns false if the member cannot report that. Others may not respond. */
@@ -139,13 +144,18 @@ final class WatchStream {
         return reports.isTrusted();
     }
 
+    /** A probe can take another connection or reach another member, so a silent stream also has to answer a ping. */
     private void check() {
         boolean hasResponded = responses.takeSignOfLife();
+        boolean isDeaf = !hasResponded && (isOwn || wasSilent);
+        wasSilent = !hasResponded;
         ifOpen(open -> {
-            if ((isOwn ? !hasResponded : members.isEmpty())
-                    || !streams.endpoints().contains(open.endpoint())) {
+            if (isDeaf || (!isOwn && members.isEmpty()) || !streams.endpoints().contains(open.endpoint())) {
                 close();
             } else if (!hasResponded) {
+                if (members.beginPing()) {
+                    open.send(WatchRequests.ping());
+                }
                 streams.ifUnreachable(open.endpoint(), () -> requests.execute(this::close));
             }
         });

@@ -36,6 +36,13 @@ public final class WatchRequests {
         return new ProtoWriter().message(1, watch).toGrpcMessage();
     }
 
+    /** Asks for a watch of a range without keys. Members always respond to that, with a refusal, and keep nothing. */
+    public static byte[] ping() {
+        return new ProtoWriter()
+                .message(1, new ProtoWriter().text(1, "ping").text(2, "ping"))
+                .toGrpcMessage();
+    }
+
     /** Cancels a watch. */
     public static byte[] cancel(long id) {
         return new ProtoWriter().message(2, new ProtoWriter().number(1, id)).toGrpcMessage();
