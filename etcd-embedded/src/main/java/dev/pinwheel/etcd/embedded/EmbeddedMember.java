@@ -351,7 +351,7 @@ public final class EmbeddedMember {
         try {
             if (refuses && refusedPort.isEmpty()) {
                 server.stopListening();
-                refusedPort = Optional.of(PortReservation.of(address));
+                refusedPort = Optional.of(PortReservation.afterListener(address));
             } else if (!refuses && refusedPort.isPresent()) {
                 refusedPort.get().close();
                 refusedPort = Optional.empty();
@@ -371,7 +371,7 @@ public final class EmbeddedMember {
 
     private PortReservation reservePort(HttpServer server) {
         try {
-            PortReservation port = refusedPort.isPresent() ? refusedPort.get() : PortReservation.of(address);
+            PortReservation port = refusedPort.isPresent() ? refusedPort.get() : PortReservation.afterListener(address);
             refusedPort = Optional.empty();
             return port;
         } catch (IOException failure) {

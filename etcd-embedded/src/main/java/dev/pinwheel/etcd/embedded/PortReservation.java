@@ -2,12 +2,15 @@ package dev.pinwheel.etcd.embedded;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.BindException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.StandardSocketOptions;
 import java.nio.channels.SocketChannel;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.locks.LockSupport;
 
 /**
  * Reserves a port of the loopback interface. Connections to it are refused, and no other process can use it.
@@ -15,6 +18,9 @@ import java.util.List;
  * <p>Holds a socket that is bound, but neither connects nor listens.
  */
 final class PortReservation implements AutoCloseable {
+    private static final Duration LONGEST_WAIT = Duration.ofSeconds(5);
+    private static final Duration PAUSE = Duration.ofMillis(2);
+
     private final SocketChannel holder;
     private final InetSocketAddress address;
 
@@ -28,7 +34,25 @@ final class PortReservation implements AutoCloseable {
         return of(new InetSocketAddress(InetAddress.getByAddress(new byte[] {127, 0, 0, 1}), port));
     }
 
-    static PortReservation of(InetSocketAddress address) throws IOException {
+    /**
+     * Reserves the port of a listener that was just closed. A process that this JVM is starting has a copy of each
+     * socket for a moment, so the port may not be free at once.
+     */
+    static PortReservation afterListener(InetSocketAddress address) throws IOException {
+        long end = System.nanoTime() + LONGEST_WAIT.toNanos();
+        while (true) {
+            try {
+                return of(address);
+            } catch (BindException taken) {
+                if (System.nanoTime() - end > 0) {
+                    throw taken;
+                }
+                LockSupport.parkNanos(PAUSE.toNanos());
+            }
+        }
+    }
+
+    private static PortReservation of(InetSocketAddress address) throws IOException {
         SocketChannel holder = SocketChannel.open();
         try {
             // Closed connections still occupy the port for some time.
