@@ -6,6 +6,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,8 +27,8 @@ public final class Callbacks implements Executor, AutoCloseable {
     public Callbacks(Optional<Executor> given, ThreadFactory threads) {
         this.own = new ThreadPool(MOST_THREADS, threads);
         this.executor = given.orElse(own);
-        this.spare =
-                new SpareThreads(threads, () -> executor instanceof ExecutorService service && service.isShutdown());
+        this.spare = new SpareThreads(
+                threads, given.isPresent(), () -> executor instanceof ExecutorService service && service.isShutdown());
     }
 
     /** Runs a callback. It waits for the executor as long as that takes, unless the executor is shut down. */
@@ -37,8 +38,8 @@ public final class Callbacks implements Executor, AutoCloseable {
     }
 
     /** Returns the executor for the futures of an operation that the current thread starts. */
-    public Completions newOperation() {
-        return new Completions(this);
+    public Completions newOperation(BooleanSupplier isPastDeadline) {
+        return new Completions(this, isPastDeadline);
     }
 
     void submit(Runnable action, @Nullable Completions operation) {

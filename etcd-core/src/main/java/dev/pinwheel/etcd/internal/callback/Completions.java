@@ -1,15 +1,18 @@
 package dev.pinwheel.etcd.internal.callback;
 
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Completes the futures of one operation, and knows who may be waiting for them. Thread-safe. */
 public final class Completions implements Executor {
     private final Callbacks callbacks;
+    private final BooleanSupplier isPastDeadline;
     private volatile @Nullable Task waiter;
     private volatile boolean isAwaited;
 
-    Completions(Callbacks callbacks) {
+    Completions(Callbacks callbacks, BooleanSupplier isPastDeadline) {
+        this.isPastDeadline = isPastDeadline;
         this.callbacks = callbacks;
         this.waiter = callbacks.current();
     }
@@ -32,9 +35,15 @@ public final class Completions implements Executor {
         return isAwaited;
     }
 
-    /** The callback that has started the operation or waits for it. It can wait in ways that no future notices. */
+    boolean isPastDeadline() {
+        return isPastDeadline.getAsBoolean();
+    }
+
+    /**
+     * The running callback that has led to the operation or waits for it. It can wait in ways that no future notices.
+     */
     @Nullable
     Task waiter() {
-        return waiter;
+        return Task.firstRunning(waiter);
     }
 }

@@ -21,20 +21,28 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe.
  *
  * <p>A larger pool alone would not help: the stages of a future run on the thread that completes it, and can block that
- * one, too. So futures that somebody waits for have threads apart from the others. A blocked callback gets one of them
+ * one, too. So there are three pools: for the futures of blocked callbacks, for those that any other thread waits for,
+ * and for the rest. The first is large enough for all threads of the others. A blocked callback gets one of its threads
  * at a time, so their number does not grow with the number of tasks in the queue.
+ *
+ * <p>An application may confine its state to the executor that it has given. So a future leaves that executor only if a
+ * callback seems to wait for it, or if it would miss its deadline.
  */
 final class SpareThreads implements AutoCloseable {
     /** How often to look at the waiting tasks, and so about how long a blocked callback waits for its future. */
     private static final long INTERVAL = Duration.ofMillis(10).toNanos();
 
     private static final long OVERDUE = Duration.ofSeconds(1).toNanos();
+    private static final long LONGEST_WAIT = Duration.ofSeconds(30).toNanos();
     private static final int MOST_FOR_OTHERS = 64;
-    private static final int MOST_FOR_AWAITED = 512;
+    private static final int MOST_FOR_AWAITED = 128;
+    private static final int MOST_FOR_BLOCKED = 512;
 
     private final ThreadPool monitor;
+    private final ThreadPool forBlocked;
     private final ThreadPool forAwaited;
     private final ThreadPool forOthers;
+    private final boolean isExecutorGiven;
     private final BooleanSupplier isExecutorShutDown;
     private final Queue<Watched> watched = new ConcurrentLinkedQueue<>();
     private final Set<Task> helped = ConcurrentHashMap.newKeySet();
@@ -47,15 +55,18 @@ final class SpareThreads implements AutoCloseable {
         final Task task;
         boolean isWithOthers;
 
-        Watched(Task task) {
+        Watched(Task task, boolean isWithOthers) {
             this.task = task;
+            this.isWithOthers = isWithOthers;
         }
     }
 
-    SpareThreads(ThreadFactory threads, BooleanSupplier isExecutorShutDown) {
+    SpareThreads(ThreadFactory threads, boolean isExecutorGiven, BooleanSupplier isExecutorShutDown) {
         this.monitor = new ThreadPool(1, threads);
+        this.forBlocked = new ThreadPool(MOST_FOR_BLOCKED, threads);
         this.forAwaited = new ThreadPool(MOST_FOR_AWAITED, threads);
         this.forOthers = new ThreadPool(MOST_FOR_OTHERS, threads);
+        this.isExecutorGiven = isExecutorGiven;
         this.isExecutorShutDown = isExecutorShutDown;
     }
 
@@ -69,13 +80,17 @@ final class SpareThreads implements AutoCloseable {
     void take(Task task) {
         forOthers.execute(task);
         if (task.operation() != null) {
-            watch(task); // These threads can all be blocked, too.
+            watch(new Watched(task, true)); // These threads can all be blocked, too.
         }
     }
 
     /** Runs a task that the executor has, if it does not begin in time. */
     void watch(Task task) {
-        watched.add(new Watched(task));
+        watch(new Watched(task, false));
+    }
+
+    private void watch(Watched one) {
+        watched.add(one);
         if (!isMonitoring.get() && isMonitoring.compareAndSet(false, true)) {
             startMonitor();
         }
@@ -121,12 +136,26 @@ final class SpareThreads implements AutoCloseable {
                 return age >= OVERDUE && endsWatchOfCallback(one.task);
             }
             Task waiter = operation.waiter();
-            if (age >= INTERVAL && waiter != null && waiter.isBlocked() && !helped.contains(waiter)) {
+            if (age >= INTERVAL && waiter != null && mayWaitFor(operation, waiter, age) && !helped.contains(waiter)) {
                 byWaiter.computeIfAbsent(waiter, first -> new ArrayList<>()).add(one.task);
             }
-            return age >= OVERDUE && endsWatchOfFuture(one, operation);
+            return age >= OVERDUE && mayLeave(one, operation, age) && endsWatchOfFuture(one, operation);
         });
         byWaiter.forEach(this::help);
+    }
+
+    private boolean mayWaitFor(Completions operation, Task waiter, long age) {
+        return isExecutorGiven
+                ? waiter.waitsForFuture() && (operation.isAwaited() || age >= OVERDUE)
+                : waiter.isBlocked();
+    }
+
+    private boolean mayLeave(Watched one, Completions operation, long age) {
+        return !isExecutorGiven
+                || one.isWithOthers
+                || operation.isPastDeadline()
+                || age >= LONGEST_WAIT
+                || isExecutorShutDown.getAsBoolean();
     }
 
     /** A callback stays with a busy executor, because the application may rely on its threads. */
@@ -140,7 +169,7 @@ final class SpareThreads implements AutoCloseable {
     }
 
     private boolean endsWatchOfFuture(Watched one, Completions operation) {
-        warn("a result has waited for a second, because the threads for callbacks are busy or gone", null);
+        warn("a result has waited too long, because the threads for callbacks are busy or gone", null);
         if (operation.isAwaited()) {
             forAwaited.execute(one.task);
             return true;
@@ -154,7 +183,7 @@ final class SpareThreads implements AutoCloseable {
 
     private void help(Task waiter, List<Task> tasks) {
         helped.add(waiter);
-        forAwaited.execute(() -> {
+        forBlocked.execute(() -> {
             try {
                 tasks.forEach(Task::run);
             } finally {
@@ -174,6 +203,7 @@ final class SpareThreads implements AutoCloseable {
     public void close() {
         isClosed = true;
         monitor.close();
+        forBlocked.close();
         forAwaited.close();
         forOthers.close();
     }

@@ -1,6 +1,8 @@
 package dev.pinwheel.etcd.internal.callback;
 
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /** A callback, or the completion of a future. Several executors can have it, and the first one runs it. Thread-safe. */
@@ -10,6 +12,9 @@ final class Task implements Runnable {
     private final long createdAt = System.nanoTime();
     private volatile @Nullable Completions operation;
     private volatile @Nullable Thread runner;
+
+    /** The waiter of its operation. It may also wait for the operations that this task starts, as with thenCompose. */
+    private volatile @Nullable Task waiter;
 
     /**
      * A task that has not begun.
@@ -29,6 +34,8 @@ final class Task implements Runnable {
         if (mine == null) {
             return;
         }
+        Completions completed = operation;
+        waiter = completed == null ? null : completed.waiter();
         operation = null; // Or else a loop of calls would keep all of its tasks.
         Task outer = current.get();
         current.set(this);
@@ -36,9 +43,19 @@ final class Task implements Runnable {
         try {
             mine.run();
         } finally {
+            waiter = firstRunning(waiter); // For the same reason.
             runner = null;
             current.set(outer);
         }
+    }
+
+    /** Returns a task while it runs, and afterwards the nearest of its waiters that still does. */
+    static @Nullable Task firstRunning(@Nullable Task task) {
+        Task first = task;
+        while (first != null && first.runner == null) {
+            first = first.waiter;
+        }
+        return first;
     }
 
     boolean hasBegun() {
@@ -49,6 +66,12 @@ final class Task implements Runnable {
     boolean isBlocked() {
         Thread thread = runner;
         return thread != null && thread.getState() != Thread.State.RUNNABLE;
+    }
+
+    /** Whether it has begun, and its thread is in {@code join} or {@code get} of any future. */
+    boolean waitsForFuture() {
+        Thread thread = runner;
+        return thread != null && LockSupport.getBlocker(thread) instanceof CompletableFuture.AsynchronousCompletionTask;
     }
 
     long ageInNanos(long now) {

@@ -1,5 +1,6 @@
 package dev.pinwheel.etcd.internal.callback;
 
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,6 +15,7 @@ public final class Work {
     private volatile Runnable onWait = () -> {};
     private volatile @Nullable Work next;
     private volatile boolean isGivenUp;
+    private volatile boolean isAwaited;
 
     /** Both actions can run several times, and after the end of the work. */
     public Work(Runnable beforeCancel, Runnable abort) {
@@ -31,22 +33,25 @@ public final class Work {
     /** Stands for other work from now on; null if that is no work of a client. */
     public void goOnWith(@Nullable Work other) {
         next = null;
-        if (other != null && other.last(false) != this) { // A future can wait for itself.
+        if (other != null && other.last(work -> {}) != this) { // A future can wait for itself.
             next = other;
         }
         if (isGivenUp) {
             beforeCancel();
             abort();
         }
+        if (isAwaited) {
+            awaited();
+        }
     }
 
     /** Prepares for an early end, before any thread can see it. */
     public void beforeCancel() {
-        last(true).beforeCancel.run();
+        last(work -> work.isGivenUp = true).beforeCancel.run();
     }
 
     public void abort() {
-        last(true).abort.run();
+        last(work -> work.isGivenUp = true).abort.run();
     }
 
     /** Sets the action that runs when a thread begins to wait for the work. */
@@ -56,15 +61,14 @@ public final class Work {
 
     /** The current thread begins to wait for the work. */
     public void awaited() {
-        last(false).onWait.run();
+        last(work -> work.isAwaited = true).onWait.run();
     }
 
-    private Work last(boolean givesUp) {
+    /** Marks each link before it reads the next one, so that {@link #goOnWith} cannot miss the mark. */
+    private Work last(Consumer<Work> mark) {
         Work last = this;
         for (Work work = this; work != null; work = work.next) {
-            if (givesUp) {
-                work.isGivenUp = true;
-            }
+            mark.accept(work);
             last = work;
         }
         return last;

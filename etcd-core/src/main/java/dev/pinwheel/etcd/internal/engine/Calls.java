@@ -34,11 +34,13 @@ public record Calls(CallOptions options, Supplier<Optional<Deadline>> deadlines,
 
     /** Starts an operation. An early end of its future, or of one derived from it, aborts the current call (TC6). */
     public <T> CompletableFuture<T> start(Steps<T> operation) {
-        CallOptions limited = options.until(newDeadline());
+        Optional<Deadline> deadline = newDeadline();
+        CallOptions limited = options.until(deadline);
         if (!(options.callbacks() instanceof Callbacks callbacks)) {
             return operation.start(limited);
         }
-        Completions completions = callbacks.newOperation();
+        Completions completions = callbacks.newOperation(
+                () -> deadline.isPresent() && deadline.get().left().isZero());
         CompletableFuture<T> future = operation.start(limited.on(completions, options.caller()));
         if (future instanceof CallFuture<T> call) {
             call.work().onWait(completions::awaited);

@@ -3,11 +3,13 @@ package dev.pinwheel.etcd.internal.client;
 import static dev.pinwheel.etcd.internal.client.CallbackSubscriber.subscribe;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.pinwheel.etcd.DeadlineExceededException;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import dev.pinwheel.etcd.v3.kv.Get;
+import dev.pinwheel.etcd.v3.kv.Put;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -16,6 +18,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -42,7 +45,7 @@ class BlockedCallbacksTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"true, join, 300", "true, other, 300", "false, join, 10", "false, other, 10"})
+    @CsvSource({"true, join, 300", "true, other, 300", "false, join, 10", "false, other, 2"})
     void stagesThatWaitForAFuture_allEnd(boolean hasOwnThreads, String wait, int count) {
         EtcdClient.Builder builder = etcd.builder().maxConcurrentCalls(1);
         try (EtcdClient client = (hasOwnThreads ? builder : builder.callbackExecutor(single)).build()) {
@@ -53,6 +56,41 @@ class BlockedCallbacksTest {
 
             assertThat(all).succeedsWithin(SOON);
             assertThat(threads.size()).isLessThanOrEqualTo(128);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void stagesThatWaitForComposedCalls_allEnd(boolean isJoined) {
+        try (EtcdClient client = etcd.builder().maxConcurrentCalls(1).build()) {
+            CompletableFuture<?> all = runStages(client, 200, () -> {
+                release.join();
+                CompletableFuture<?> inner = client.async()
+                        .kv()
+                        .get("a")
+                        .thenCompose(read -> client.async().kv().get("a"));
+                (isJoined ? inner : CompletableFuture.allOf(inner)).join();
+            });
+            await().atMost(SOON).until(() -> threads.size() == 128);
+            release.complete(true);
+
+            assertThat(all).succeedsWithin(SOON);
+        }
+    }
+
+    @Test
+    void awaitedStagesThatWaitForAFuture_allEnd() {
+        try (EtcdClient client = etcd.builder().maxConcurrentCalls(1).build()) {
+            List<CompletableFuture<Void>> stages = startStages(client, 700, () -> {
+                release.join();
+                client.async().kv().get("a").join();
+            });
+            stages.forEach(
+                    stage -> assertThatThrownBy(() -> stage.get(0, SECONDS)).isInstanceOf(TimeoutException.class));
+            await().atMost(SOON).until(() -> threads.size() >= 192);
+            release.complete(true);
+
+            assertThat(allOf(stages)).succeedsWithin(SOON);
         }
     }
 
@@ -83,6 +121,10 @@ class BlockedCallbacksTest {
             await().atMost(SOON).until(() -> etcd.transport().sent().size() == 401);
 
             assertDeadlineFires(client);
+            assertThat(late(client).exceptionallyCompose(failure -> late(client)))
+                    .failsWithin(SOON)
+                    .withThrowableThat()
+                    .withCauseInstanceOf(DeadlineExceededException.class);
 
             assertThat(threads.size()).isLessThanOrEqualTo(128);
             release.complete(true);
@@ -92,11 +134,12 @@ class BlockedCallbacksTest {
     }
 
     @Test
-    void busyExecutor_keepsSubscribersButNotFutures() {
+    void busyExecutor_keepsSubscribersButNoFutureAfterItsDeadline() {
         single.execute(release::join);
         try (EtcdClient client = etcd.builder().callbackExecutor(single).build()) {
             CompletableFuture<String> end = subscribe(client.async().kv().scan(Get.prefix("a")), () -> {});
-            CompletableFuture<?> read = client.async().kv().get("a");
+            CompletableFuture<?> read =
+                    client.withDeadline(ScriptedClients.SHORT).async().kv().get("a");
 
             await().atMost(SOON).until(read::isDone);
             release.complete(true);
@@ -147,8 +190,12 @@ class BlockedCallbacksTest {
         }
     }
 
-    /** Attaches the stages while a silent call has the only permit, so that none of them runs on this thread. */
     private CompletableFuture<?> runStages(EtcdClient client, int count, Runnable stage) {
+        return allOf(startStages(client, count, stage));
+    }
+
+    /** Attaches the stages while a silent call has the only permit, so that none of them runs on this thread. */
+    private List<CompletableFuture<Void>> startStages(EtcdClient client, int count, Runnable stage) {
         etcd.then(request -> ScriptedTransport.silence());
         CompletableFuture<?> first = client.async().kv().get("a");
         Runnable counted = () -> {
@@ -160,14 +207,14 @@ class BlockedCallbacksTest {
                 .limit(count)
                 .toList();
         first.cancel(false);
-        return allOf(stages);
+        return stages;
     }
 
     private static CompletableFuture<?> allOf(List<? extends CompletableFuture<?>> futures) {
         return CompletableFuture.allOf(futures.toArray(CompletableFuture<?>[]::new));
     }
 
-    private CompletableFuture<?> late(EtcdClient client) {
+    private CompletableFuture<Put.Result> late(EtcdClient client) {
         etcd.transport().onAny(request -> ScriptedTransport.silence());
         return client.withDeadline(ScriptedClients.SHORT).async().kv().put("a", "1");
     }
