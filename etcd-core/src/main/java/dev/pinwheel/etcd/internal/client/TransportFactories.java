@@ -23,31 +23,19 @@ final class TransportFactories {
 
     /**
      * Returns the transports that the thread's class loader finds, or else those that the class loader of this class
-     * finds. The former does not count if it has another copy of Pinwheel, as the host of a plug-in may have.
+     * finds.
      */
     static List<TransportFactory> onPath() {
         List<TransportFactory> found = new ArrayList<>();
-        ClassLoader ofThread = Thread.currentThread().getContextClassLoader();
-        if (hasThisCopy(ofThread)) {
-            ServiceLoader.load(TransportFactory.class, ofThread).forEach(found::add);
-        }
+        addUsable(Thread.currentThread().getContextClassLoader(), found);
         if (found.isEmpty()) {
-            addOwn(found);
+            addUsable(TransportFactories.class.getClassLoader(), found);
         }
         return List.copyOf(found);
     }
 
-    private static boolean hasThisCopy(@Nullable ClassLoader loader) {
-        try {
-            return Class.forName(TransportFactory.class.getName(), false, loader) == TransportFactory.class;
-        } catch (ClassNotFoundException none) {
-            return false;
-        }
-    }
-
-    /** A plug-in's class loader also lists the transports of its host, which are made for the host's copy. */
-    private static void addOwn(List<TransportFactory> found) {
-        ClassLoader loader = TransportFactories.class.getClassLoader();
+    /** Leaves out the transports that are made for another copy of Pinwheel, such as that of a plug-in's host. */
+    private static void addUsable(@Nullable ClassLoader loader, List<TransportFactory> found) {
         Iterator<TransportFactory> all =
                 ServiceLoader.load(TransportFactory.class, loader).iterator();
         while (true) {

@@ -13,6 +13,7 @@ import javax.naming.Context;
 import javax.naming.NameNotFoundException;
 import javax.naming.NamingEnumeration;
 import javax.naming.NamingException;
+import javax.naming.NoInitialContextException;
 import javax.naming.directory.Attribute;
 import javax.naming.directory.InitialDirContext;
 
@@ -71,6 +72,11 @@ public final class SrvLookup {
             }
         } catch (NameNotFoundException none) {
             return List.of();
+        } catch (NoInitialContextException missing) {
+            throw new DiscoveryException(
+                    "the SRV records " + name + " cannot be looked up, because this Java runtime has no resolver;"
+                            + " add the module jdk.naming.dns, for example to --add-modules of jlink",
+                    missing);
         } catch (NamingException failed) {
             throw new DiscoveryException(
                     "the SRV records " + name + " cannot be looked up: " + ServerText.printable(failed.toString()),

@@ -70,19 +70,20 @@ abstract class Attempt implements ResponseListener {
     /**
      * An attempt that has not started.
      *
-     * @param alternatives how many other endpoints may get the request. If there are any, the attempt leaves them their
-     *     part of the deadline (F15), and ends when its endpoint becomes suspect
+     * @param leavesSuspect whether another target may get the request if this one becomes suspect
+     * @param alternatives how many other endpoints need their part of the deadline (F15)
      */
-    Attempt(CallOptions options, URI target, Request request, int alternatives) {
+    Attempt(CallOptions options, URI target, Request request, boolean leavesSuspect, int alternatives) {
         this.engine = options.engine();
         this.options = options;
         this.connection = engine.connections().to(target);
         this.endpoint = connection.endpoint();
         this.request = request;
-        this.leavesSuspect = alternatives > 0;
+        this.leavesSuspect = leavesSuspect;
         this.token = options.authorization().value();
         this.timeout = new AttemptTimeout(options, connection, request, alternatives, this::abort);
-        this.sent = connection.carry(request, token, options.deadline());
+        this.sent =
+                connection.carry(request, token, options.deadline(), options.purpose() == CallOptions.Purpose.IDENTITY);
         this.body = new BodyBuffer(engine.settings().bodyLimit());
     }
 

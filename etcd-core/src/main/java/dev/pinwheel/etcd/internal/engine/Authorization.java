@@ -2,6 +2,7 @@ package dev.pinwheel.etcd.internal.engine;
 
 import dev.pinwheel.etcd.EtcdException;
 import dev.pinwheel.etcd.Outcome;
+import dev.pinwheel.etcd.internal.failover.Rings;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
@@ -44,6 +45,10 @@ final class Authorization {
         return value;
     }
 
+    boolean isLoggingIn() {
+        return running.get() != null;
+    }
+
     /** Whether a login can replace a token that a server has refused. */
     boolean isRenewable() {
         return login.isPresent();
@@ -70,11 +75,17 @@ final class Authorization {
         return mine;
     }
 
-    /** Asks the client's endpoints, also for a call to one member: a learner has the tokens, but makes none. */
+    /**
+     * Asks the client's endpoints, also for a call to one member: a learner has the tokens, but makes none. That member
+     * is first if it is one of them, because another may belong to another cluster.
+     */
     private void logIn(CallOptions options, Consumer<Optional<CallResult>> end, Consumer<Throwable> broken) {
         ApiCall<String> operation = login.orElseThrow();
-        CallOptions forAll = options.to(
-                        CallOptions.Purpose.LOGIN, options.engine().rings())
+        Rings all = options.engine().rings();
+        Rings endpoints = options.purpose() == CallOptions.Purpose.CLUSTER
+                ? all
+                : new Rings(all.current().pinnedTo(options.rings().current().first()));
+        CallOptions forAll = options.to(CallOptions.Purpose.LOGIN, endpoints)
                 .until(Optional.of(Deadline.in(LOGIN_TIMEOUT)))
                 .withUsualResponseTimeout()
                 .on(Runnable::run, Optional.empty()); // Other callers wait for it, too.

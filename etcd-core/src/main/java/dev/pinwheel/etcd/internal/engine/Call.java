@@ -126,12 +126,12 @@ public final class Call {
             skip(failover, objection.get());
             return;
         }
-        int alternatives = request.kind().isRepeatable() ? failover.untried() - 1 : 0;
-        Attempt next = new Attempt(options, target, request, alternatives) {
+        boolean mayMove = request.kind().isRepeatable() && failover.untried() > 1;
+        Attempt next = new Attempt(options, target, request, mayMove, mayMove ? failover.otherEndpoints() : 0) {
             @Override
             void ended(AttemptResult result) {
                 try {
-                    attemptEnded(failover, this, checkRevision(connection(), result));
+                    attemptEnded(failover, this, checkRevision(target, result));
                 } catch (Throwable thrown) {
                     Call.this.broken(thrown);
                 }
@@ -154,10 +154,10 @@ public final class Call {
         goOn(recovery().afterFailure(failed, false));
     }
 
-    private AttemptResult checkRevision(Connection connection, AttemptResult result) {
+    private AttemptResult checkRevision(URI target, AttemptResult result) {
         boolean isChecked = engine.settings().isMonotonic() && !options.isInternal();
         return isChecked && result instanceof Response response
-                ? engine.shared().highest().check(request, connection, response)
+                ? engine.shared().highest().check(request, target, response)
                 : result;
     }
 

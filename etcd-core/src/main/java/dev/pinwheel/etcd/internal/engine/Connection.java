@@ -53,10 +53,20 @@ final class Connection {
         return new Connection(engine, target, generation, limits.next(Duration.ofNanos(System.nanoTime() - createdAt)));
     }
 
-    /** Returns the HTTP request that takes this connection. */
-    HttpRequest carry(Request request, String authorization, Optional<Deadline> deadline) {
+    /**
+     * Returns the HTTP request that takes this connection.
+     *
+     * @param isMarked whether it says that it is a probe, so that the embedded cluster's counted faults spare it
+     */
+    HttpRequest carry(Request request, String authorization, Optional<Deadline> deadline, boolean isMarked) {
         HttpRequest http = engine.protocol().httpRequest(endpoint, request, authorization, deadline);
-        return hasDefaultRoute ? http : http.toBuilder().route(route).build();
+        if (hasDefaultRoute && !isMarked) {
+            return http;
+        }
+        return http.toBuilder()
+                .route(route)
+                .headers(isMarked ? http.headers().with("pinwheel-probe", "1") : http.headers())
+                .build();
     }
 
     /** The member has served a request that needs a leader. */

@@ -40,6 +40,13 @@ final class Connections {
         }
     }
 
+    /** Returns the targets of the ring to which this engine has sent requests. */
+    List<URI> used() {
+        return engine.rings().current().all().stream()
+                .filter(current::containsKey)
+                .toList();
+    }
+
     boolean isCurrent(Connection connection) {
         return connection.equals(current.get(connection.target()));
     }

@@ -24,6 +24,7 @@ public final class Engine implements AutoCloseable {
     private final EndpointMonitor monitor = new EndpointMonitor(this);
     private final Connections connections = new Connections(this);
     private final ForeignMembers foreign = new ForeignMembers(this);
+    private volatile Optional<Engine> sibling = Optional.empty();
 
     /** The state that a client has once, also if it has two engines. */
     record Shared(
@@ -91,7 +92,10 @@ public final class Engine implements AutoCloseable {
      * @param other closed by the caller
      */
     public Engine over(Transport other) {
-        return new Engine(other, this);
+        Engine ofStreams = new Engine(other, this);
+        ofStreams.sibling = Optional.of(this);
+        sibling = Optional.of(ofStreams);
+        return ofStreams;
     }
 
     /**
@@ -181,6 +185,11 @@ public final class Engine implements AutoCloseable {
     /** Returns the request that asks a member for its cluster; empty if the client does not check that. */
     Optional<Request> identityProbe() {
         return settings.probes().isOff() ? Optional.empty() : protocol.identityProbe();
+    }
+
+    /** Returns the client's other engine, if it has two. */
+    Optional<Engine> sibling() {
+        return sibling;
     }
 
     Connections connections() {

@@ -70,8 +70,21 @@ final class FirstProbes {
         if (mayCall.isDone() || isMajority || ended == targets) {
             decide();
         } else if (origin.isPresent()) {
-            after(AFTER_FIRST_ANSWER, this::decide);
+            awaitOthers();
         }
+    }
+
+    /** A member that has lost its disk needs no login, and so is the first to answer. */
+    private void awaitOthers() {
+        Authorization authorization = engine.shared().authorization();
+        String token = authorization.value();
+        after(AFTER_FIRST_ANSWER, () -> {
+            if (!mayCall.isDone() && (authorization.isLoggingIn() || !token.equals(authorization.value()))) {
+                awaitOthers();
+            } else {
+                decide();
+            }
+        });
     }
 
     private void decide() {

@@ -1,36 +1,29 @@
 package dev.pinwheel.etcd.internal.engine;
 
 import dev.pinwheel.etcd.internal.engine.ClusterIdentity.Known;
-import dev.pinwheel.etcd.internal.failover.Succession;
 import dev.pinwheel.etcd.internal.failover.Targets;
 import java.net.URI;
 import java.time.Duration;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * The targets at which one engine has met another cluster than the client's (C10). They get no calls. While there are
- * any, rounds of probes find out whether they have returned, or whether the other cluster has replaced the client's.
- * Thread-safe.
+ * The targets at which one engine has met another cluster than the client's (C10). They get no calls, until
+ * {@link ClusterProbes} finds that they have returned. Thread-safe.
  */
 final class ForeignMembers {
-    private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(2);
-
     private final Engine engine;
     private final Map<URI, Mark> marks = new ConcurrentHashMap<>();
-    private final AtomicBoolean isProbing = new AtomicBoolean();
+    private final ClusterProbes probes;
 
     /** A foreign id, which counts only while the client's identity is the same. */
     private record Mark(long cluster, Known known) {}
 
     ForeignMembers(Engine engine) {
         this.engine = engine;
+        this.probes = new ClusterProbes(engine, this);
     }
 
     /** Returns why a response must not be used; empty if it may. */
@@ -47,9 +40,7 @@ final class ForeignMembers {
         }
         if (!mark.equals(marks.put(target, mark))) {
             report(target, describe(mark));
-        }
-        if (isProbing.compareAndSet(false, true)) {
-            engine.timer().after(Duration.ZERO, () -> probe(Succession.NONE));
+            probes.hurry();
         }
         return Optional.of(describe(mark));
     }
@@ -87,58 +78,21 @@ final class ForeignMembers {
         }
     }
 
-    /** Begins a round. Each new connection lets a balancer choose a member again. */
-    private void probe(Succession succession) {
-        List<URI> targets = engine.rings().current().all();
+    /** Returns the foreign id of a target; empty if it has none. */
+    Optional<Long> idOf(URI target) {
+        return markOf(target).map(Mark::cluster);
+    }
+
+    /** Lets a target get calls again. */
+    void forget(URI target) {
+        marks.remove(target);
+    }
+
+    /** Forgets what is out of date, and returns whether one of the targets is foreign. */
+    boolean hasAnyOf(List<URI> targets) {
         Known known = identity().known();
-        marks.entrySet()
-                .removeIf(one -> !targets.contains(one.getKey())
-                        || !one.getValue().known().equals(known));
-        if (marks.isEmpty()) {
-            isProbing.set(false);
-            if (marks.isEmpty() || !isProbing.compareAndSet(false, true)) {
-                return;
-            }
-        }
-        long since = identity().listen();
-        Map<URI, Long> shown = new ConcurrentHashMap<>();
-        AtomicInteger left = new AtomicInteger(targets.size());
-        for (URI target : targets) {
-            if (marks.containsKey(target) || succession.rounds() > 0) {
-                engine.connections().replace(engine.connections().to(target));
-            }
-            engine.probes().askOrigin(target, engine.identityProbe().orElseThrow(), PROBE_TIMEOUT, origin -> {
-                origin.flatMap(one -> idShownBy(target, one, since)).ifPresent(id -> shown.put(target, id));
-                if (left.decrementAndGet() == 0) {
-                    Set<Long> seen = new HashSet<>(shown.values());
-                    if (identity().hasAnsweredSince(since)) {
-                        seen.add(known.id());
-                    }
-                    goOn(known, succession.after(known.id(), seen, shown.size() < targets.size(), System.nanoTime()));
-                }
-            });
-        }
-    }
-
-    /** etcd's proxy answers the probe itself, without an id. Then the id of the last call counts. */
-    private Optional<Long> idShownBy(URI target, Origin origin, long since) {
-        if (origin.cluster() == 0) {
-            Optional<Long> last = markOf(target).map(Mark::cluster);
-            if (identity().hasAnsweredSince(since)) {
-                marks.remove(target); // Only a call can show whether it has returned.
-            }
-            return last;
-        }
-        if (check(target, origin).isEmpty()) {
-            marks.remove(target);
-        }
-        return Optional.of(origin.cluster());
-    }
-
-    private void goOn(Known known, Succession now) {
-        if (now.isDecided()) {
-            identity().follow(known, now.candidate(), "no endpoint shows another one");
-        }
-        engine.timer().after(now.pause(), () -> probe(known.equals(identity().known()) ? now : Succession.NONE));
+        marks.keySet().retainAll(targets);
+        marks.values().removeIf(mark -> !mark.known().equals(known));
+        return !marks.isEmpty();
     }
 }

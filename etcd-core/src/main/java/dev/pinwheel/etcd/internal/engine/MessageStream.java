@@ -160,7 +160,7 @@ public final class MessageStream {
         private boolean isAccepted;
 
         StreamAttempt() {
-            super(options, target, request, 1);
+            super(options, target, request, true, 1);
         }
 
         @Override

@@ -56,13 +56,18 @@ public record Probes(Engine engine) {
                 .start(result -> then.accept(read(probe, result)));
     }
 
-    /** Asks a target where it belongs, with credentials. The result is empty if it has not answered. */
-    void askOrigin(URI target, Request probe, Duration timeout, Consumer<Optional<Origin>> then) {
+    /** Sends a probe with credentials to a target of the ring. */
+    void askAsUser(URI target, Request probe, Duration timeout, Consumer<CallResult> then) {
         CallOptions options = CallOptions.of(engine)
                 .to(CallOptions.Purpose.IDENTITY, new Rings(EndpointRing.of(target)))
                 .until(Optional.of(Deadline.in(timeout)))
                 .withoutResponseTimeout();
-        new Call(options, probe).start(result -> {
+        new Call(options, probe).start(then);
+    }
+
+    /** Asks a target of the ring where it belongs. The result is empty if it has not answered. */
+    void askOrigin(URI target, Request probe, Duration timeout, Consumer<Optional<Origin>> then) {
+        askAsUser(target, probe, timeout, result -> {
             if (result instanceof Response response) {
                 then.accept(Optional.of(engine.protocol().origin(response)));
             } else {

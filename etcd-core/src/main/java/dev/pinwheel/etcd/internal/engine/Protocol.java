@@ -96,6 +96,12 @@ public interface Protocol {
     /** Returns whether a response to this request proves that the cluster has a quorum. */
     boolean needsQuorum(Request request);
 
+    /** Returns whether it is certain that the response to this read has an index of the whole cluster. */
+    boolean isQuorumRead(Request request);
+
+    /** Returns a small read with a quorum that is allowed to a user who may send the given read. */
+    Request quorumRead(Request allowed);
+
     /** Returns what a response to a quorum probe says about the health of the member. */
     EndpointHealth health(Response response);
 

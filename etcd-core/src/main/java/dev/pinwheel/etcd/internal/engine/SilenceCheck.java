@@ -126,7 +126,7 @@ final class SilenceCheck {
         unlessArrived(timeout, this::replace);
         Request probe = engine.protocol().localProbe();
         engine.execute(
-                connection.carry(probe, "", Optional.empty()),
+                connection.carry(probe, "", Optional.empty(), true),
                 new AnyResponse(timeout),
                 Optional.empty(),
                 Futures::log);

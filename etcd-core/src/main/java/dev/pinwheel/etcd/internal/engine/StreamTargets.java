@@ -24,10 +24,9 @@ public final class StreamTargets {
     /** Returns all targets, the best one first. */
     public List<URI> inOrder() {
         EndpointRing ring = rings.current();
-        Stream<URI> all = Stream.concat(ring.fromPin().stream(), ring.bootstrap().stream());
-        return failed.containsAll(ring.endpoints())
-                ? all.sorted(Comparator.comparing(failed::contains)).toList()
-                : all.toList();
+        return Stream.concat(ring.fromPin().stream(), ring.bootstrap().stream())
+                .sorted(Comparator.comparing(failed::contains))
+                .toList();
     }
 
     /** A stream has ended without a valid response. The next ones begin elsewhere. */
@@ -41,9 +40,14 @@ public final class StreamTargets {
         }
     }
 
-    /** A stream has delivered a message. */
+    /** A stream has delivered a message. If it is in the ring, the pin and the suspects decide again. */
     public void served(URI target) {
-        if (!failed.isEmpty()) {
+        if (failed.isEmpty()) {
+            return;
+        }
+        if (rings.current().endpoints().contains(target)) {
+            failed.clear();
+        } else {
             failed.remove(target);
         }
     }

@@ -2,6 +2,7 @@ package dev.pinwheel.etcd.internal.engine;
 
 import java.net.URI;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /** Asks a member for its raft term, once for all the writes that wait for it (F20). Thread-safe. */
@@ -30,7 +31,10 @@ final class TermCheck {
         long now = System.nanoTime();
         if (now - last.askedAt() >= INTERVAL.toNanos() / 2 && isAsking.compareAndSet(false, true)) {
             engine.probes().askOrigin(target, probe, TIMEOUT, origin -> {
-                last = new Answer(origin.map(Origin::term).orElse(0L), now);
+                // The check also tells the client the term, which it has no other way to learn if all writes are slow.
+                Optional<Origin> ours =
+                        origin.filter(one -> engine.foreign().check(target, one).isEmpty());
+                last = new Answer(ours.map(Origin::term).orElse(0L), now);
                 isAsking.set(false);
             });
         }

@@ -100,6 +100,15 @@ public record EndpointRing(List<URI> endpoints, int pin, Set<URI> suspects, List
         return found.isEmpty() ? List.of(endpoint) : found;
     }
 
+    boolean hasAddresses() {
+        for (URI target : all()) {
+            if (target.getRawFragment() != null) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     /** How many endpoints a call may try. */
     public int endpointCount() {
         return endpoints.size() + bootstrap.size();

@@ -72,6 +72,24 @@ public record FailoverCall(
     }
 
     /**
+     * How many other endpoints get a part of the deadline (F15). More addresses of the same name do not: a program that
+     * has given one endpoint expects a slow call to have all of its time.
+     */
+    public int otherEndpoints() {
+        if (!ring.hasAddresses()) {
+            return untried() - 1;
+        }
+        List<URI> left = new ArrayList<>();
+        for (int i = failures.size(); i < ring.endpointCount(); i++) {
+            URI target = ring.endpointAt(i);
+            if (left.stream().noneMatch(other -> Targets.haveOneEndpoint(other, target))) {
+                left.add(target);
+            }
+        }
+        return left.size() - 1;
+    }
+
+    /**
      * Returns this call after an attempt without a response.
      *
      * @param isSilent whether the endpoint did not respond within the response timeout, so that it becomes suspect

@@ -112,8 +112,7 @@ public final class Rings {
 
     /** Lets calls start at the next target, if they start at this target or endpoint. Returns the change, if any. */
     public Optional<RingChange> moveOnFrom(URI endpoint) {
-        return change(
-                null, now -> now.targetsOf(endpoint).contains(now.pinned()) ? now.movedOnFrom(now.pinned()) : now);
+        return change(null, now -> now.targetsOf(endpoint).contains(now.first()) ? now.movedOnFrom(now.first()) : now);
     }
 
     /**

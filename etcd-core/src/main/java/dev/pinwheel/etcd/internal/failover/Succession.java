@@ -23,15 +23,16 @@ public record Succession(long candidate, int rounds, long since, boolean isDecid
     private static final Duration LONGEST_SILENCE = Duration.ofMinutes(1);
     private static final Duration SHORT_PAUSE = Duration.ofMillis(100);
     private static final Duration LONG_PAUSE = Duration.ofSeconds(2);
+    private static final int MOST_LONG_PAUSES = 15;
 
     /**
      * Returns the state after a round of probes of all targets.
      *
-     * @param seen the ids of all responses since the last round
+     * @param seen the ids of all responses since the last round; 0 for one that may be of the client's cluster
      * @param hasSilent whether some target has shown no id
      */
     public Succession after(long known, Set<Long> seen, boolean hasSilent, long now) {
-        if (seen.size() != 1 || seen.contains(known)) {
+        if (seen.size() != 1 || seen.contains(known) || seen.contains(0L)) {
             return NONE;
         }
         long only = seen.iterator().next();
@@ -41,8 +42,14 @@ public record Succession(long candidate, int rounds, long since, boolean isDecid
         return new Succession(only, count, first, count >= ROUNDS && doAllAgree);
     }
 
-    /** Returns the time until the next round. It is short while calls wait for the decision. */
-    public Duration pause() {
-        return rounds > 0 && rounds < ROUNDS ? SHORT_PAUSE : LONG_PAUSE;
+    /**
+     * Returns the time until the next round. It is short while calls wait for the decision.
+     *
+     * @param vainRounds how many rounds in a row have changed nothing, while other targets serve the client
+     */
+    public Duration pause(int vainRounds) {
+        return rounds > 0 && rounds < ROUNDS
+                ? SHORT_PAUSE
+                : LONG_PAUSE.multipliedBy(Math.max(1, Math.min(vainRounds, MOST_LONG_PAUSES)));
     }
 }

@@ -36,6 +36,13 @@ public final class Targets {
         return targets.stream().map(Targets::endpointOf).distinct().toList();
     }
 
+    /** Returns whether two targets belong to one endpoint. Parses nothing, because each call asks. */
+    static boolean haveOneEndpoint(URI one, URI other) {
+        return one.getScheme().equals(other.getScheme())
+                && one.getRawAuthority().equals(other.getRawAuthority())
+                && one.getRawPath().equals(other.getRawPath());
+    }
+
     /** Returns the IP address of a target; empty if the transport chooses one. */
     public static Optional<String> addressOf(URI target) {
         return Optional.ofNullable(target.getFragment());

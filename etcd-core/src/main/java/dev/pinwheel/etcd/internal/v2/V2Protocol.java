@@ -13,6 +13,7 @@ import dev.pinwheel.etcd.internal.engine.Request;
 import dev.pinwheel.etcd.internal.engine.RequestBody;
 import dev.pinwheel.etcd.internal.engine.Response;
 import dev.pinwheel.etcd.internal.engine.Verdict;
+import dev.pinwheel.etcd.internal.failover.CallKind;
 import dev.pinwheel.etcd.internal.failover.Probe;
 import dev.pinwheel.etcd.internal.v2.json.ErrorBody;
 import dev.pinwheel.etcd.internal.v2.members.MembersOperations;
@@ -128,6 +129,17 @@ public record V2Protocol(JsonFactory json, MembersOperations ofMembers, Redirect
     @Override
     public boolean needsQuorum(Request request) {
         return request.kind().isWrite() || request.query().contains("quorum=true");
+    }
+
+    @Override
+    public boolean isQuorumRead(Request request) {
+        return !request.kind().isWrite() && needsQuorum(request);
+    }
+
+    @Override
+    public Request quorumRead(Request allowed) {
+        String path = allowed.path().startsWith("/v2/keys") ? allowed.path() : "/v2/keys/health";
+        return new Request("GET", path, "quorum=true", null, CallKind.READ);
     }
 
     @Override

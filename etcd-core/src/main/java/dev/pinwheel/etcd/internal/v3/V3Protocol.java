@@ -29,6 +29,7 @@ import dev.pinwheel.etcd.internal.v3.wire.MaintenanceMessages;
 import dev.pinwheel.etcd.internal.v3.wire.MalformedMessageException;
 import dev.pinwheel.etcd.internal.v3.wire.Namespace;
 import dev.pinwheel.etcd.internal.v3.wire.Origins;
+import dev.pinwheel.etcd.internal.v3.wire.QuorumReads;
 import dev.pinwheel.etcd.spi.Headers;
 import dev.pinwheel.etcd.spi.HttpRequest;
 import dev.pinwheel.etcd.spi.TransportException;
@@ -246,6 +247,22 @@ public final class V3Protocol implements Protocol {
     public boolean needsQuorum(Request request) {
         return !request.kind().isLocal()
                 && (request.kind().isWrite() || request.path().contains(".KV/"));
+    }
+
+    /** Not a transaction: a member serves one by itself if all its reads allow that. */
+    @Override
+    public boolean isQuorumRead(Request request) {
+        return request.kind() == CallKind.READ && request.path().endsWith(".KV/Range");
+    }
+
+    @Override
+    public Request quorumRead(Request allowed) {
+        RequestBody body = allowed.body();
+        byte[] count = body != null && allowed.path().endsWith(".KV/Range")
+                ? QuorumReads.ofFirstKey(body.bytes(), GrpcCalls.PREFIX_LENGTH)
+                : HEALTH;
+        return GrpcCalls.of("KV/Range", count, CallKind.READ, "a probe", message -> message)
+                .request();
     }
 
     @Override

@@ -8,6 +8,9 @@ import static org.awaitility.Awaitility.await;
 import dev.pinwheel.etcd.ClusterException;
 import dev.pinwheel.etcd.EndpointHealth;
 import dev.pinwheel.etcd.Outcome;
+import dev.pinwheel.etcd.internal.client.ScriptedTransport.Reaction;
+import dev.pinwheel.etcd.spi.Headers;
+import dev.pinwheel.etcd.spi.HttpRequest;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import dev.pinwheel.etcd.v3.kv.Get;
 import java.util.List;
@@ -139,5 +142,48 @@ class ClusterIdentityTest {
             await().ignoreException(ClusterException.class)
                     .until(() -> client.kv().get(local).header().revision() == 5);
         }
+    }
+
+    @Test
+    void monotonicReads_behindBalancerOfRequests_neverGoBack() {
+        b.revision = 90;
+        FakeNetwork balanced = new FakeNetwork(
+                at -> request -> (request.headers().first("hasleader").isPresent() ? a : b).apply(request));
+        try (EtcdClient client =
+                balanced.client("http://etcd:1").monotonicReads().build()) {
+            client.kv().get("k");
+            await().until(() -> {
+                assertThatThrownBy(() -> client.kv().get(Get.key("k").serializable()))
+                        .hasMessageContaining("lags behind");
+                return a.count("Range") > 3;
+            });
+        }
+    }
+
+    @Test
+    void newClientWithPassword_logsInAtItsOwnCluster() {
+        a.cluster = FakeMember.FOREIGN;
+        FakeNetwork secured = new FakeNetwork(at -> at.equals("a") ? this::withoutUsers : this::withUsers);
+        try (EtcdClient client =
+                secured.client(ABC).credentials("ann", "secret").build()) {
+            await().until(() -> clusterOf(client).equals("a"));
+            assertThat(client.health().isWhole()).isFalse();
+        }
+    }
+
+    private Reaction withoutUsers(HttpRequest request) {
+        return FakeMember.is(request, "Authenticate")
+                ? ScriptedTransport.grpcError(9, "etcdserver: authentication is not enabled")
+                : a.apply(request);
+    }
+
+    private Reaction withUsers(HttpRequest request) {
+        if (FakeMember.is(request, "Authenticate")) {
+            byte[] token = {0, 0, 0, 0, 3, 2 << 3 | 2, 1, 't'};
+            return new Reaction.Grpc(token, Headers.of("grpc-status", "0"));
+        }
+        return request.headers().first("token").isPresent()
+                ? b.apply(request)
+                : ScriptedTransport.grpcError(3, "etcdserver: user name is empty");
     }
 }

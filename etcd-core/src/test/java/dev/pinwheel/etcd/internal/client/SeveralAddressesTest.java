@@ -1,16 +1,19 @@
 package dev.pinwheel.etcd.internal.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.awaitility.Awaitility.await;
 
 import dev.pinwheel.etcd.ClientListener;
 import dev.pinwheel.etcd.ClusterException;
+import dev.pinwheel.etcd.DeadlineExceededException;
 import dev.pinwheel.etcd.EndpointEvent;
 import dev.pinwheel.etcd.EndpointFailure;
 import dev.pinwheel.etcd.EndpointHealth;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import java.net.URI;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -96,5 +99,18 @@ class SeveralAddressesTest {
         assertThat(local.transport().sent())
                 .isNotEmpty()
                 .allMatch(request -> request.route().address().isEmpty());
+    }
+
+    @Test
+    void slowRead_hasItsWholeDeadlineAtOneAddress() {
+        FakeNetwork slow = new FakeNetwork(at -> request -> ScriptedTransport.silence())
+                .name("etcd", "127.0.0.1", "127.0.0.2", "127.0.0.3");
+        EtcdClient.Builder builder = slow.client(ENDPOINT.toString())
+                .livenessProbeAfter(Duration.ZERO)
+                .quorumProbeInterval(Duration.ZERO);
+        try (EtcdClient client = builder.deadline(Duration.ofSeconds(1)).build()) {
+            assertThatThrownBy(() -> client.kv().get("k")).isInstanceOf(DeadlineExceededException.class);
+        }
+        assertThat(slow.transport().sent()).hasSize(1);
     }
 }

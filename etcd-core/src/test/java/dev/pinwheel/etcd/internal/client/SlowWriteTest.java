@@ -69,6 +69,16 @@ class SlowWriteTest {
         }
     }
 
+    @Test
+    void writesAfterAnElection_areAwaitedAgain() {
+        try (EtcdClient client = network.client("http://a:1").deadline(DEADLINE).build()) {
+            client.kv().get("k");
+            member.term = 3;
+            assertInDoubt(client.async().kv().put("k", "v"), "no response head");
+            assertThatThrownBy(() -> client.kv().put("k", "v")).isInstanceOf(DeadlineExceededException.class);
+        }
+    }
+
     private static void assertInDoubt(CompletableFuture<?> write, String reason) {
         assertThatThrownBy(write::join)
                 .cause()

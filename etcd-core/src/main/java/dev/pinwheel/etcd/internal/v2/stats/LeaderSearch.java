@@ -5,6 +5,7 @@ import dev.pinwheel.etcd.EndpointFailure;
 import dev.pinwheel.etcd.Outcome;
 import dev.pinwheel.etcd.internal.engine.ApiCall;
 import dev.pinwheel.etcd.internal.engine.Steps;
+import dev.pinwheel.etcd.internal.failover.Targets;
 import dev.pinwheel.etcd.v2.stats.LeaderStats;
 import java.net.URI;
 import java.util.ArrayList;
@@ -37,7 +38,8 @@ record LeaderSearch(ApiCall<Optional<LeaderStats>> call, Iterator<URI> untried, 
                     Outcome.NOT_APPLIED);
         }
         URI endpoint = untried.next();
-        EndpointFailure follower = new EndpointFailure.ServerFailure(endpoint, "403: not current leader", 403);
+        EndpointFailure follower =
+                new EndpointFailure.ServerFailure(Targets.endpointOf(endpoint), "403: not current leader", 403);
         Steps<Optional<LeaderStats>> ask = options -> call.start(options.at(endpoint));
         return ask.then(found -> found.isPresent() ? Steps.done(found.get()) : askNext(List.of(follower)), failure -> {
             if (failure instanceof ClusterException unanswered) {
