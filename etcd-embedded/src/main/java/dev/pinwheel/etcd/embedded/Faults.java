@@ -37,7 +37,7 @@ public final class Faults {
     }
 
     /**
-     * Starts a fault for the next matching requests.
+     * Starts a fault for the next matching requests. It spares the probes that Pinwheel's client sends by itself.
      *
      * @param count at least 1
      * @throws IllegalArgumentException if {@code count} is less than 1

@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 
 /** The faults of one cluster, in the order in which tests injected them. Thread-safe. */
 public final class ActiveFaults {
@@ -37,13 +36,14 @@ public final class ActiveFaults {
     }
 
     /** Returns the first fault that applies to a request. Decodes the request only if there are faults. */
-    public Optional<FaultHit> hit(Supplier<ReceivedRequest> request) {
+    public Optional<FaultHit> hit(RequestRecord record) {
         if (faults.isEmpty()) {
             return Optional.empty();
         }
-        ReceivedRequest received = request.get();
+        ReceivedRequest received = record.request();
         return hit(fault -> !(fault.fault() instanceof Fault.OfConnection)
                 && (received.isGrpc() || !(fault.fault() instanceof Fault.OfGrpc))
+                && (!record.isProbe() || fault.target().count().isEmpty())
                 && fault.target().includes(received));
     }
 

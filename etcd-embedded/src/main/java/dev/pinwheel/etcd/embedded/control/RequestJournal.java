@@ -2,6 +2,7 @@ package dev.pinwheel.etcd.embedded.control;
 
 import dev.pinwheel.etcd.embedded.journal.Entry;
 import dev.pinwheel.etcd.embedded.journal.Journal;
+import dev.pinwheel.etcd.embedded.request.Headers;
 import dev.pinwheel.etcd.embedded.request.ReceivedRequest;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -30,8 +31,13 @@ public final class RequestJournal implements Journal {
         this.maxBytes = maxBytes;
     }
 
+    /** Records a request, unless it is a probe: a test cannot know when a client sends one. */
+    public RequestRecord received(Headers headers, Supplier<ReceivedRequest> request, int size) {
+        return headers.contains("pinwheel-probe") ? RequestRecord.ofProbe(request) : received(request, size);
+    }
+
     /** Records a request that takes about {@code size} bytes of memory, and decodes it when a test asks for it. */
-    public RequestRecord received(Supplier<ReceivedRequest> request, int size) {
+    RequestRecord received(Supplier<ReceivedRequest> request, int size) {
         synchronized (lock) {
             RequestRecord record = new RequestRecord(++received, size, request);
             records.add(record);

@@ -15,6 +15,8 @@ import java.util.function.Supplier;
  * <p>The cluster can apply a change after the client got a timeout, so the effect can change after the response.
  */
 public final class RequestRecord {
+    private static final long PROBE = -1;
+
     private final long number;
     private final int size;
     private final Supplier<ReceivedRequest> request;
@@ -34,6 +36,11 @@ public final class RequestRecord {
         return new RequestRecord(0, 0, () -> {
             throw new IllegalStateException("no member has received this request");
         });
+    }
+
+    /** Returns the record of a client's probe, which is in no journal. */
+    static RequestRecord ofProbe(Supplier<ReceivedRequest> request) {
+        return new RequestRecord(PROBE, 0, request);
     }
 
     /** Decodes the request. */
@@ -66,6 +73,10 @@ public final class RequestRecord {
 
     public synchronized void hitBy(Fault injected) {
         fault = Optional.of(injected);
+    }
+
+    boolean isProbe() {
+        return number == PROBE;
     }
 
     int size() {

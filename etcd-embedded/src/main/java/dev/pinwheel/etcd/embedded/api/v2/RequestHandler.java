@@ -37,7 +37,7 @@ final class RequestHandler implements Handler {
     public void handle(ServerRequest received, ServerExchange exchange) {
         exchange.connection().speedUp(); // A fault may have slowed down the previous response.
         Request request = recorder.record(received, exchange.connection());
-        Optional<FaultHit> fault = faults.hit(request.record()::request);
+        Optional<FaultHit> fault = faults.hit(request.record());
         if (fault.isPresent()) {
             new FaultyExchange(exchange, request, fault.get())
                     .handle(onResponse -> execute(request, exchange, onResponse));

@@ -26,6 +26,7 @@ record RequestRecorder(String member, RequestJournal journal) {
         Bytes form = target.startsWith(KeysApi.PATH) ? body : Bytes.EMPTY;
         Request recorded = new Request(received.method(), target, contentType, Optional.empty(), form);
         RequestRecord record = journal.received(
+                received.headers(),
                 () -> decoded(recorded),
                 BYTES_PER_RECORD + target.length() + form.octets().length());
         return new Request(

@@ -2,6 +2,7 @@ package dev.pinwheel.etcd.embedded.api.v3;
 
 import dev.pinwheel.etcd.embedded.control.RequestJournal;
 import dev.pinwheel.etcd.embedded.control.RequestRecord;
+import dev.pinwheel.etcd.embedded.request.Headers;
 import dev.pinwheel.etcd.embedded.request.ReceivedRequest;
 import dev.pinwheel.etcd.embedded.state.v3.DeleteRange;
 import dev.pinwheel.etcd.embedded.state.v3.Put;
@@ -17,7 +18,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Records the messages that clients send in gRPC calls to one member. The journal contains no passwords. */
-record CallRecorder(String member, RequestJournal journal) {
+record CallRecorder(String member, RequestJournal journal, Headers metadata) {
     private static final int BYTES_PER_RECORD = 256;
     /** The names of the parameters, from field 1 of the message on. */
     private static final Map<String, List<String>> FIELDS = Map.of(
@@ -34,6 +35,7 @@ record CallRecorder(String member, RequestJournal journal) {
 
     RequestRecord record(String method, byte[] message) {
         return journal.received(
+                metadata,
                 () -> new ReceivedRequest(member, "POST", "/" + method, parameters(method, message)),
                 BYTES_PER_RECORD + message.length);
     }

@@ -25,7 +25,7 @@ final class FaultyCall {
 
     /** Applies a fault to a message of the client. Returns whether that replaces the execution of the request. */
     boolean failsInstead(RequestRecord record) {
-        Optional<FaultHit> hit = faults.hit(record::request);
+        Optional<FaultHit> hit = faults.hit(record);
         if (hit.isEmpty()) {
             return false;
         }
