@@ -38,8 +38,9 @@ public interface Locks {
      *
      * <p>The time limits the wait for holders. A try that has begun is finished, so a time of zero gets a free lock.
      * Each of its requests, at most five, may take until the time is up, or for 2 s if that is longer. So this ends at
-     * most 2 s late if the members are silent, and at most 10 s late if they are slow. The deadline for calls replaces
-     * the 2 s in a view of {@code withDeadline}, and until a new client has its first response.
+     * most 2 s late if the members are silent, and at most 10 s late if they are slow. A longer {@code responseTimeout}
+     * replaces the 2 s. The deadline for calls does so if that is zero, in a view of {@code withDeadline}, and until a
+     * new client has its first response.
      *
      * @param atMost zero to try once
      * @return the lock; empty if others held it all the time. If the cluster was not available at the end, this throws

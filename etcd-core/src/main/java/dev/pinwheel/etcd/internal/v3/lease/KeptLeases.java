@@ -100,7 +100,9 @@ public final class KeptLeases implements KeyLeases {
                 new KeptLease(id, timing.renewedFirstAfter(firstRenewal), renewals, timer, losses, this::lost);
         kept.add(lease);
         if (isClosed) {
-            discard(lease);
+            lease.clientClosed(); // A contender may still get it, and must not take its place for a lock.
+            revocations.later(id);
+            kept.remove(lease);
         } else {
             lease.follow();
         }

@@ -154,7 +154,7 @@ final class Acquisition {
     private DeadlineExceededException unanswered(Duration time) {
         return new DeadlineExceededException(
                 "the time to acquire the " + queue + " is up, and no member has answered for " + time.toMillis()
-                        + " ms",
+                        + " ms; if the members are slow, give more time, or a longer responseTimeout",
                 state.outcome());
     }
 

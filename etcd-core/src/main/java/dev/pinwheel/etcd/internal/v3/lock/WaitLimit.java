@@ -3,7 +3,9 @@ package dev.pinwheel.etcd.internal.v3.lock;
 import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.engine.Deadline;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The times of {@code tryAcquire}. Its limit ends the wait for holders. A request has some time of its own, so that a
@@ -15,11 +17,11 @@ record WaitLimit(Deadline deadline) {
 
     /** Returns how long a request that begins now may take; empty if only the deadline for calls limits it. */
     Optional<Duration> forRequest(Calls calls) {
-        if (!calls.hasDefaultDeadline() || !calls.hasResponse()) {
-            return Optional.empty(); // The user has chosen a time, or the client may still be loading classes.
+        Duration forAResponse = calls.options().responseTimeout();
+        if (!calls.hasDefaultDeadline() || forAResponse.isZero() || !calls.hasResponse()) {
+            return Optional.empty(); // The user has chosen so, or the client may still be loading classes.
         }
-        Duration left = deadline.left();
-        return Optional.of(left.compareTo(FOR_A_REQUEST) > 0 ? left : FOR_A_REQUEST);
+        return Stream.of(deadline.left(), FOR_A_REQUEST, forAResponse).max(Comparator.naturalOrder());
     }
 
     /** Returns the calls that leave the queue while the caller waits. */
