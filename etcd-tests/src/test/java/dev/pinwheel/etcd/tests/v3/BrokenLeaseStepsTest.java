@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import dev.pinwheel.etcd.CallCancelledException;
 import dev.pinwheel.etcd.ClientListener;
 import dev.pinwheel.etcd.EtcdException;
 import dev.pinwheel.etcd.Outcome;
@@ -13,6 +14,7 @@ import dev.pinwheel.etcd.embedded.request.Requests;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import dev.pinwheel.etcd.v3.kv.Delete;
 import dev.pinwheel.etcd.v3.kv.Put;
+import dev.pinwheel.etcd.v3.lease.Lease;
 import dev.pinwheel.etcd.v3.lease.Leases.Registration;
 import dev.pinwheel.etcd.v3.lock.Lock;
 import java.io.IOException;
@@ -125,6 +127,43 @@ class BrokenLeaseStepsTest {
             }
         });
         assertThat(reports.poll(10, TimeUnit.SECONDS)).asString().contains("checked exception");
+    }
+
+    @Test
+    void interruptThatAJobWraps_isNotReported() throws InterruptedException {
+        RuntimeException other = new IllegalArgumentException("of the second run");
+        AtomicInteger runs = new AtomicInteger();
+        client.elections().lead("a", "me", leadership -> {
+            if (runs.incrementAndGet() < 3) {
+                try {
+                    client.kv().delete(Delete.prefix("a/"));
+                    new CountDownLatch(1).await();
+                } catch (InterruptedException | CallCancelledException lost) {
+                    throw runs.get() == 1 ? new IllegalStateException(lost) : other;
+                }
+            }
+        });
+        assertThat(reports.poll(10, TimeUnit.SECONDS)).isSameAs(other);
+    }
+
+    @Test
+    void revocations_goOnAfterABrokenOne() {
+        try (LeaseMishapsTest.Warnings warnings = LeaseMishapsTest.Warnings.collect("a task of the client threw")) {
+            Lease first = client.leases().grant(TTL);
+            etcd.faults()
+                    .always()
+                    .matching(Requests.path("/etcdserverpb.Lease/LeaseRevoke"))
+                    .inject(Fault.resetAfterApplying());
+            first.close();
+            await().until(() -> !warnings.texts().isEmpty());
+        }
+        etcd.faults().clear();
+        try (Lock lock = client.locks().acquire("a")) {
+            CompletableFuture<Lock> contender = client.async().locks().acquire("a");
+            await().until(() -> client.leases().list().size() == 2);
+            contender.cancel(true);
+            await().until(() -> client.leases().list().size() == 1);
+        }
     }
 
     @Test

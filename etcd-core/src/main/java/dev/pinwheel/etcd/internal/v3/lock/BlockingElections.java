@@ -14,12 +14,15 @@ import dev.pinwheel.etcd.v3.kv.KeyValue;
 import dev.pinwheel.etcd.v3.lock.Elections;
 import dev.pinwheel.etcd.v3.lock.Elections.Leadership;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The blocking API for elections. Thread-safe. */
 public record BlockingElections(Queues queues, Duration ttl) implements Elections {
+    private static final int MOST_CAUSES = 16;
 
     /** Uses these calls for each step. */
     public BlockingElections(LockServices services, Calls calls, String namespace) {
@@ -85,10 +88,13 @@ public record BlockingElections(Queues queues, Duration ttl) implements Election
         return wasHeld;
     }
 
+    /** Jobs often wrap what an interrupt has thrown. Causes can form a cycle. */
     private static boolean followsFromLoss(Throwable thrown) {
-        return thrown instanceof InterruptedException
-                || thrown instanceof CallCancelledException
-                || thrown instanceof LockLostException;
+        return Stream.iterate(thrown, Objects::nonNull, Throwable::getCause)
+                .limit(MOST_CAUSES)
+                .anyMatch(cause -> cause instanceof InterruptedException
+                        || cause instanceof CallCancelledException
+                        || cause instanceof LockLostException);
     }
 
     private static boolean isHeldUntilClosed(HeldLeadership leadership) {

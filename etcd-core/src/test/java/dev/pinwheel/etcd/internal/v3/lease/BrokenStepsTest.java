@@ -1,0 +1,43 @@
+package dev.pinwheel.etcd.internal.v3.lease;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.pinwheel.etcd.internal.engine.Timer;
+import java.time.Duration;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+
+/** A step that throws leaves no lease that seems to be alive, or that no one can close. */
+class BrokenStepsTest {
+
+    @Test
+    void renewalThatThrows_losesEachLeaseAtOnce() throws Exception {
+        Renewals broken = new Renewals(null, null); // Throws when it sets its timer.
+        try (Timer timer = new Timer(Executors.defaultThreadFactory())) {
+            for (long id = 1; id <= 2; id++) {
+                LeaseTiming timing = LeaseTiming.startingAt(System.nanoTime(), Duration.ofHours(1));
+                KeptLease lease = new KeptLease(id, timing, broken, timer, new LostLeases(), (which, reason) -> {});
+                lease.failed(timing.sentAt()); // Sets the timer for the next renewal.
+                assertThat(lease.loss().get(10, TimeUnit.SECONDS)).contains("the client has failed");
+                assertThat(lease.isAlive()).isFalse();
+            }
+        }
+    }
+
+    @Test
+    void handoverThatThrows_freesTheLease() {
+        Error cause = new OutOfMemoryError("of the test");
+        AtomicInteger freed = new AtomicInteger();
+        assertThat(Handover.of(() -> "handle", freed::incrementAndGet)).isEqualTo("handle");
+        assertThatThrownBy(() -> Handover.of(
+                        () -> {
+                            throw cause;
+                        },
+                        freed::incrementAndGet))
+                .isSameAs(cause);
+        assertThat(freed).hasValue(1);
+    }
+}
