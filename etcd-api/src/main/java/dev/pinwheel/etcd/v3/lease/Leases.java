@@ -33,7 +33,7 @@ public interface Leases {
      * only after its lease was lost.
      *
      * <p>If this fails with the outcome {@code UNKNOWN} and may have replaced a value, the key stays until {@code ttl}
-     * has passed.
+     * has passed. An interrupt or a cancellation deletes the key if it was written, as closing the registration does.
      *
      * <pre>{@code
      * Put address = Put.of("services/web/7", "10.0.0.7:8080");

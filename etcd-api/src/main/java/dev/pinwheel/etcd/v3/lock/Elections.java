@@ -30,7 +30,7 @@ public interface Elections {
      * <p>After the loss of the leadership, the candidate stands for election again, whatever the job throws or returns.
      * An exception that does not come from the loss goes to {@link dev.pinwheel.etcd.ClientListener#callbackFailed}.
      * This goes on while the cluster is not available. If this thread is interrupted, the job is, too. Once a job has
-     * begun, each failure of this method has the outcome {@code UNKNOWN}.
+     * begun, this method's own exceptions have the outcome {@code UNKNOWN}.
      *
      * @throws RuntimeException what the job throws as leader
      */
