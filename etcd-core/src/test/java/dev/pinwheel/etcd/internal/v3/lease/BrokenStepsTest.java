@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 class BrokenStepsTest {
 
     @Test
+    @SuppressWarnings("NullAway") // A missing part is what makes the step throw.
     void renewalThatThrows_losesEachLeaseAtOnce() throws Exception {
         Renewals broken = new Renewals(null, null); // Throws when it sets its timer.
         try (Timer timer = new Timer(Executors.defaultThreadFactory())) {
