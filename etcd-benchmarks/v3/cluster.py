@@ -69,10 +69,11 @@ class Ports:
 class Output(threading.Thread):
     """A program whose lines are collected, split into words."""
 
-    def __init__(self, command, errors=subprocess.DEVNULL):
+    def __init__(self, command, errors=subprocess.DEVNULL, environment=None):
         super().__init__(daemon=True)
         self.lines = []
-        self.process = subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=errors, text=True)
+        self.process = subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=errors, text=True,
+                                        env={**os.environ, **(environment or {})})
         self.start()
 
     def run(self):
@@ -117,16 +118,6 @@ class Cluster:
 
     def urls(self):
         return [member.url for member in self.members]
-
-    def endpoints(self):
-        return [url(port) for port in self.ports.endpoint]
-
-    def open_endpoint(self, index):
-        self.network("listen", self.ports.endpoint[index], self.ports.member[index])
-
-    def connections(self):
-        """The number of connections to each endpoint."""
-        return [int(self.network("count", port)) for port in self.ports.endpoint]
 
     def await_leader(self):
         """Waits until all three members know the same leader."""

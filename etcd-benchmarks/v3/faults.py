@@ -18,6 +18,7 @@ from typing import Callable, NamedTuple
 
 import evaluation
 import table
+from access import Balancer, OneName, ThreeEndpoints
 from cluster import BUILD, DATA, MEMBERS, TOOLS, Cluster, Member, Output
 
 FIRST_PORT = int(os.environ.get("BENCH_V3_PORT", 23000))
@@ -85,10 +86,16 @@ def reset_connections(cluster, victim):
         time.sleep(random.uniform(0.3, 1.3))
 
 
+def forget_connections(cluster, victim):
+    cluster.network("forget", cluster.ports.endpoint[0])
+    time.sleep(45)  # Longer than any client's default for keep-alives. The connections never come back.
+
+
 class Fault(NamedTuple):
     inject: Callable
     on_leader: bool
     observed_after: int = 9  # Seconds.
+    access: type = ThreeEndpoints
 
 
 FAULTS = {
@@ -104,6 +111,9 @@ FAULTS = {
     "cut-from-peers": Fault(cut_off_from_peers, on_leader=False, observed_after=14),
     "cut-from-client": Fault(cut_off_from_client, on_leader=False, observed_after=14),
     "resets": Fault(reset_connections, on_leader=False),
+    "pause-behind-balancer": Fault(pause, on_leader=False, access=Balancer),
+    "forgotten-connections": Fault(forget_connections, on_leader=False, observed_after=0, access=Balancer),
+    "pause-behind-name": Fault(pause, on_leader=False, access=OneName),
 }
 
 
@@ -112,22 +122,23 @@ def run(first_port, name, settings, fault_name, round_):
     fault = FAULTS[fault_name]
     cluster = Cluster(first_port)
     outputs = []
+    victim = cluster.leader if fault.on_leader else (cluster.leader + 1) % 3
+    access = fault.access(cluster, victim)
     try:
-        victim = cluster.leader if fault.on_leader else (cluster.leader + 1) % 3
         feed = Output([TOOLS, "feed", ",".join(cluster.urls())])
         outputs.append(feed)
-        cluster.open_endpoint(victim)
+        access.open(victim)
         with open(f"{DATA}/{first_port}-driver.err", "w") as errors:
-            driver = Output([f"{BUILD}/{name}", "--endpoints", ",".join(cluster.endpoints()), "--settings", settings], errors)
+            driver = Output([f"{BUILD}/{name}", "--endpoints", ",".join(access.endpoints), "--settings", settings], errors, access.environment)
         outputs.append(driver)
         await_all_workers(driver, name)
         for member in MEMBERS:
             if member != victim:
-                cluster.open_endpoint(member)
+                access.open(member)
         end = time.time() + 5  # Some clients use one endpoint only.
-        while 0 in cluster.connections() and time.time() < end:
+        while 0 in access.connections() and time.time() < end:
             time.sleep(0.1)
-        connections = cluster.connections()
+        connections = access.connections()
         time.sleep(2)
 
         begin = micros()
@@ -143,6 +154,7 @@ def run(first_port, name, settings, fault_name, round_):
     finally:
         for output in outputs:
             output.end()
+        access.close()
         cluster.stop()
     write_log(f"{DATA}/{fault_name}-{name}-{settings}-{round_}.log", times, driver.lines, history)
     figures = evaluation.evaluate(driver.lines, feed.lines, history, times)
@@ -208,7 +220,7 @@ def main():
 
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--drivers", type=names, default=DRIVERS, help="default: " + ",".join(DRIVERS))
-    parser.add_argument("--settings", type=names, default=["default"], help="default, expert or both")
+    parser.add_argument("--settings", type=names, default=["default"], help="default, expert or default,expert")
     parser.add_argument("--faults", type=names, default=list(FAULTS), help="default: " + ",".join(FAULTS))
     parser.add_argument("--rounds", type=int, default=1)
     parser.add_argument("--parallel", type=int, default=2, help="clusters side by side; each takes about one core")

@@ -17,6 +17,7 @@ import (
 type link struct {
 	port           string
 	peer           string // The id of the etcd member that has connected, if it is one.
+	isForgotten    bool   // It stays cut for good.
 	client, server *net.TCPConn
 	open           chan struct{} // Closed while data may pass.
 }
@@ -30,10 +31,12 @@ var (
 	links     = map[*link]bool{}
 	cuts      = map[cut]bool{}
 	listeners = map[string]*net.TCPListener{}
+	upstreams = map[string][]string{} // For each port. The first one gets the next connection.
 )
 
 // runNetwork reads commands from standard input and answers each with a line:
-// "listen PORT UPSTREAM", "cut PORT", "cut-member ID", "heal", "reset PORT" and "count PORT".
+// "listen PORT UPSTREAM", "cut PORT", "cut-member ID", "heal", "forget PORT", "reset PORT" and "count PORT".
+// PORT may also be ADDRESS:PORT. Another "listen" for a port adds an upstream; connections go to them in turn.
 func runNetwork() {
 	commands := bufio.NewScanner(os.Stdin)
 	for commands.Scan() {
@@ -58,6 +61,11 @@ func obey(command []string) string {
 	case "heal":
 		clear(cuts)
 		applyCuts()
+	case "forget":
+		for l := range links {
+			l.isForgotten = l.isForgotten || l.port == command[1]
+		}
+		applyCuts()
 	case "reset":
 		for l := range links {
 			if l.port == command[1] {
@@ -80,7 +88,15 @@ func obey(command []string) string {
 }
 
 func listen(port, upstream string) error {
-	address, err := net.ResolveTCPAddr("tcp4", "127.0.0.1:"+port)
+	upstreams[port] = append(upstreams[port], upstream)
+	if listeners[port] != nil {
+		return nil
+	}
+	local := port
+	if !strings.Contains(port, ":") {
+		local = "127.0.0.1:" + port
+	}
+	address, err := net.ResolveTCPAddr("tcp4", local)
 	if err != nil {
 		return err
 	}
@@ -95,10 +111,18 @@ func listen(port, upstream string) error {
 			if err != nil {
 				return
 			}
-			go forward(client, port, upstream)
+			go forward(client, port, nextUpstream(port))
 		}
 	}()
 	return nil
+}
+
+func nextUpstream(port string) string {
+	mu.Lock()
+	defer mu.Unlock()
+	next := upstreams[port][0]
+	upstreams[port] = append(upstreams[port][1:], next)
+	return next
 }
 
 func forward(client *net.TCPConn, port, upstream string) {
@@ -175,7 +199,7 @@ func (l *link) close() {
 // applyCuts cuts or opens every link and listener as the map says. The caller holds the mutex.
 func applyCuts() {
 	for l := range links {
-		isCut := cuts[cut{port: l.port}] || l.peer != "" && cuts[cut{peer: l.peer}]
+		isCut := l.isForgotten || cuts[cut{port: l.port}] || l.peer != "" && cuts[cut{peer: l.peer}]
 		select {
 		case <-l.open:
 			if isCut {
