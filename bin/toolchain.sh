@@ -55,6 +55,7 @@ look_for() {
     etcd-3.4) test='has_etcd_program etcd 3.4' package=etcd-server purpose='etcd 3.4' ;;
     etcdctl-3.4) test='has_etcd_program etcdctl 3.4' package=etcd-client purpose='etcdctl 3.4' ;;
     dnsmasq) test='PATH=$PATH:/usr/sbin command -v dnsmasq' package=dnsmasq-base purpose='a name server, for the tests of discovery' ;;
+    haproxy | nginx) test="PATH=\$PATH:/usr/sbin command -v $1" package=$1 purpose='a proxy, for the tests through balancers' ;;
     curl) test='command -v curl' package=curl purpose='asks etcd whether it is ready' ;;
     openssl) test='command -v openssl' package=openssl purpose='creates certificates' ;;
     pandoc) test='command -v pandoc' package=pandoc purpose='converts the guides to HTML' ;;
@@ -74,7 +75,7 @@ need() {
     [ ${#packages[@]} != 0 ] || return 0
     if [ "${PINWHEEL_INSTALL:-}" != no ] && [ "$(id -u)" = 0 ] && [ -f /etc/debian_version ]; then
         echo "Installing what is missing, with apt-get:$list" >&2
-        { apt-get update && DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends "${packages[@]}"; } >&2 || true
+        install_packages "${packages[@]}" >&2 || true
         PINWHEEL_INSTALL=no need "$@"
         return
     fi
@@ -82,6 +83,23 @@ need() {
     [ ! -f /etc/debian_version ] || echo "apt-get install ${packages[*]}" >&2
     exit 1
 }
+
+# install_packages PACKAGE… : Debian starts a server when it installs one, and at each boot. The tests start their own proxies, so this prevents both.
+install_packages() (
+    policy=/usr/sbin/policy-rc.d servers=()
+    for package; do
+        case $package in haproxy | nginx) servers+=("$package") ;; esac
+    done
+    if [ ${#servers[@]} != 0 ] && [ ! -e "$policy" ]; then
+        trap 'rm -f "$policy"' EXIT
+        printf '#!/bin/sh\nexit 101\n' >"$policy" && chmod +x "$policy"
+    fi
+    apt-get update && DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends "$@"
+    for server in ${servers[@]+"${servers[@]}"}; do
+        PATH=$PATH:/usr/sbin service "$server" stop # The machine's own policy may have let it start.
+        PATH=$PATH:/usr/sbin update-rc.d "$server" disable
+    done
+)
 
 # javac of JAVA_HOME, or of the PATH, is 17 or later.
 has_jdk() {

@@ -11,6 +11,7 @@ import dev.pinwheel.etcd.embedded.tls.CertificateAuthority;
 import dev.pinwheel.etcd.embedded.tls.CertificateSpec;
 import dev.pinwheel.etcd.embedded.tls.Identity;
 import dev.pinwheel.etcd.embedded.tls.ServerTls.ClientAuth;
+import dev.pinwheel.etcd.tests.v3.V3Clients;
 import dev.pinwheel.etcd.v2.EtcdV2Client;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import java.io.IOException;
@@ -175,7 +176,7 @@ class AddressMistakesTest {
     /** Checks the message of each transport with both APIs. It must be below one of these titles. */
     private static void assertExplained(Mistake mistake, String... titles) throws Exception {
         assertExplainedByV2(mistake, titles);
-        for (String transport : Transports.ALL) {
+        for (String transport : V3Clients.TRANSPORTS) {
             EtcdClient.Builder builder = EtcdClient.builder().transport(transport);
             mistake.make(builder);
             try (EtcdClient client = builder.build()) {

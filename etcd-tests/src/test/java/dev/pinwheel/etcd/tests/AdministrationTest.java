@@ -8,6 +8,7 @@ import dev.pinwheel.etcd.Bytes;
 import dev.pinwheel.etcd.RefusedException;
 import dev.pinwheel.etcd.RefusedException.Reason;
 import dev.pinwheel.etcd.auth.PermissionType;
+import dev.pinwheel.etcd.tests.v3.V3Clients;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import dev.pinwheel.etcd.v3.admin.Auth;
 import dev.pinwheel.etcd.v3.admin.Maintenance;
@@ -28,7 +29,7 @@ import org.junit.jupiter.api.Test;
 /** Users, members and maintenance with the v3 API, on a real etcd. */
 @Tag("real-etcd")
 class AdministrationTest {
-    static final String VERSION = System.getProperty("etcd.v3.version", "3.6");
+    static final String VERSION = V3Clients.VERSION;
 
     /** Changes are not repeated, so a slow machine must not end the wait for them. */
     private static final Duration PATIENCE = Duration.ofSeconds(60);
@@ -229,8 +230,7 @@ class AdministrationTest {
     }
 
     static EtcdClient.Builder client(String... endpoints) {
-        return EtcdClient.builder()
-                .transport("jetty")
+        return V3Clients.builder()
                 .endpoints(endpoints)
                 .responseTimeout(PATIENCE)
                 .deadline(PATIENCE);

@@ -15,6 +15,7 @@ import dev.pinwheel.etcd.embedded.tls.Identity;
 import dev.pinwheel.etcd.embedded.tls.PemFiles;
 import dev.pinwheel.etcd.embedded.tls.ServerTls.ClientAuth;
 import dev.pinwheel.etcd.tests.jdkhttp.JdkTransportFactory;
+import dev.pinwheel.etcd.tests.v3.V3Clients;
 import dev.pinwheel.etcd.v2.EtcdV2Client;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import dev.pinwheel.etcd.v3.kv.KeyRange;
@@ -29,7 +30,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.FieldSource;
 
 /** Client certificates that are replaced while clients use them. etcd takes their common names as the users. */
 @Tag("real-etcd")
@@ -49,7 +50,7 @@ class ChangedCertificatesTest {
     static void startWithTwoUsers(@TempDir Path dir) throws IOException {
         cluster = TlsEtcd.Kind.REAL.start(AUTHORITY, AUTHORITY.issue(CertificateSpec.server()), ClientAuth.REQUIRED);
         PemFiles root = PemFiles.write(dir, AUTHORITY, AUTHORITY.issue(CertificateSpec.client("root")));
-        try (EtcdClient etcd = client("jetty", tls(root))) {
+        try (EtcdClient etcd = client(V3Clients.TRANSPORT, tls(root))) {
             for (String user : USERS) {
                 etcd.auth().users().addWithoutPassword(user);
                 etcd.auth().roles().add(user);
@@ -68,7 +69,7 @@ class ChangedCertificatesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"apache", "okhttp", "jetty"})
+    @FieldSource(V3Clients.EACH_TRANSPORT)
     void newConnections_showTheNewCertificate(String transport) throws IOException {
         PemFiles files = PemFiles.write(dir, AUTHORITY, ANN);
         Tls tls = tls(files);
@@ -89,7 +90,7 @@ class ChangedCertificatesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"apache", "okhttp", "jetty"})
+    @FieldSource(V3Clients.EACH_TRANSPORT)
     void newConnections_trustOnlyTheNewAuthority(String transport) throws IOException {
         PemFiles files = PemFiles.write(dir, AUTHORITY, ANN);
         Tls tls = tls(files);
@@ -106,7 +107,7 @@ class ChangedCertificatesTest {
      * Many lost connections have other reasons. So a client that has had responses names only an outdated certificate.
      */
     @ParameterizedTest
-    @ValueSource(strings = {"apache", "okhttp", "jetty"})
+    @FieldSource(V3Clients.EACH_TRANSPORT)
     void certificateThatExpires_isNamedByARunningClient(String transport) throws IOException {
         PemFiles files = PemFiles.write(dir, AUTHORITY, ANN);
         try (EtcdClient etcd = client(transport, tls(files))) {

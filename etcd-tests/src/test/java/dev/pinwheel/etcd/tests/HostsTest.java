@@ -8,6 +8,7 @@ import dev.pinwheel.etcd.EtcdException;
 import dev.pinwheel.etcd.Tls;
 import dev.pinwheel.etcd.embedded.EmbeddedEtcd;
 import dev.pinwheel.etcd.embedded.tls.CertificateAuthority;
+import dev.pinwheel.etcd.tests.v3.V3Clients;
 import dev.pinwheel.etcd.v2.EtcdV2Client;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import java.io.IOException;
@@ -39,9 +40,11 @@ class HostsTest {
         assertThat(process.waitFor()).as(Files.readString(output)).isZero();
         assertThat(Files.readAllLines(output))
                 .contains(
+                        "http jdk: [http://my_etcd:PORT]",
                         "http apache: [http://my_etcd:PORT]",
                         "http okhttp: [http://my_etcd:PORT]",
                         "http jetty: [http://my_etcd:PORT]",
+                        "https jdk: the server's certificate is not valid for the host my_etcd",
                         "https apache: the server's certificate is not valid for the host my_etcd",
                         "https okhttp: the server's certificate is not valid for the host my_etcd",
                         "https jetty: Java cannot verify a certificate for the host my_etcd");
@@ -54,7 +57,7 @@ class HostsTest {
         try (EmbeddedEtcd plain = EmbeddedEtcd.start(1);
                 EmbeddedEtcd secure =
                         EmbeddedEtcd.builder().tls(authority.serverTls()).start()) {
-            for (String transport : Transports.ALL) {
+            for (String transport : V3Clients.TRANSPORTS) {
                 System.out.println("http " + transport + ": " + write(transport, plain, EtcdClient.builder()));
                 System.out.println("https " + transport + ": "
                         + write(transport, secure, EtcdClient.builder().tls(tls)));

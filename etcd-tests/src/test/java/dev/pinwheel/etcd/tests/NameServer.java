@@ -1,6 +1,7 @@
 package dev.pinwheel.etcd.tests;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -11,13 +12,13 @@ import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionTimeoutException;
 
 /** A dnsmasq process on loopback that serves SRV records. */
-record NameServer(Process process, InetSocketAddress address) implements AutoCloseable {
+public record NameServer(Process process, InetSocketAddress address) implements AutoCloseable {
     private static final int ATTEMPTS = 3;
 
     /** Starts a name server. Each record has the form "name,target,port,priority,weight". */
-    static NameServer start(String... records) {
+    public static NameServer start(String... records) {
         for (int attempt = 1; ; attempt++) {
-            NameServer server = launch(records);
+            NameServer server = launch(freeAddress(), records);
             try {
                 server.awaitReady();
                 return server;
@@ -31,10 +32,25 @@ record NameServer(Process process, InetSocketAddress address) implements AutoClo
         }
     }
 
-    private static NameServer launch(String... records) {
+    /** Ends this server, and starts one with other records at the same address. */
+    public NameServer replace(String... records) {
+        close();
+        NameServer next = launch(address, records);
+        next.awaitReady();
+        return next;
+    }
+
+    private static InetSocketAddress freeAddress() {
         try {
-            InetSocketAddress address = new InetSocketAddress(
+            return new InetSocketAddress(
                     InetAddress.getLoopbackAddress(), RealEtcd.freePorts(1).get(0));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private static NameServer launch(InetSocketAddress address, String... records) {
+        try {
             // On Debian, dnsmasq is in /usr/sbin, which is only on the PATH of root.
             List<String> command = new ArrayList<>(List.of(
                     "sh",

@@ -12,6 +12,7 @@ import dev.pinwheel.etcd.embedded.tls.CertificateSpec;
 import dev.pinwheel.etcd.embedded.tls.Identity;
 import dev.pinwheel.etcd.embedded.tls.PemFiles;
 import dev.pinwheel.etcd.examples.TlsExample;
+import dev.pinwheel.etcd.tests.v3.V3Clients;
 import dev.pinwheel.etcd.v2.EtcdV2Client;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import dev.pinwheel.etcd.v3.kv.KeyValue;
@@ -67,7 +68,7 @@ class PemFilesTest {
         try (RealEtcdCommand cluster = RealEtcdCommand.start(
                         AdministrationTest.VERSION, "--tls", dir.toString(), "--client-cert-auth");
                 EtcdClient etcd = TlsExample.client(cluster.endpoints().get(0).toString(), dir)
-                        .transport("jetty")
+                        .transport(V3Clients.TRANSPORT)
                         .build()) {
             etcd.kv().put("color", "blue");
             assertThat(etcd.kv().get("color").map(KeyValue::value)).contains("blue");

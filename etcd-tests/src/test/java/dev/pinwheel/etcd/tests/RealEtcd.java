@@ -198,14 +198,16 @@ public final class RealEtcd implements AutoCloseable {
     }
 
     /** Starts the process of a member that was added to this cluster. */
-    Member join(URI peer) throws IOException {
+    public Member join(URI peer, String... options) throws IOException {
         StringBuilder cluster = new StringBuilder("joined=" + peer);
         for (int i = 0; i < members.size(); i++) {
             cluster.append(",m").append(i + 1).append('=').append(members.get(i).peer());
         }
         String all = cluster.toString();
         int port = freePorts(1).get(0);
-        Member joined = launch(program, dir, "joined", port, peer, all, network, "--initial-cluster-state=existing");
+        String[] joining = Stream.concat(Stream.of("--initial-cluster-state=existing"), Stream.of(options))
+                .toArray(String[]::new);
+        Member joined = launch(program, dir, "joined", port, peer, all, network, joining);
         members.add(joined);
         return joined;
     }
@@ -371,7 +373,7 @@ public final class RealEtcd implements AutoCloseable {
         return text.toString();
     }
 
-    static List<Integer> freePorts(int count) throws IOException {
+    public static List<Integer> freePorts(int count) throws IOException {
         List<ServerSocket> sockets = new ArrayList<>();
         try {
             for (int i = 0; i < count; i++) {

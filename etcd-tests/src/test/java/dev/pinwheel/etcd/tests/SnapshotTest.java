@@ -26,8 +26,6 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.FieldSource;
 
 /** Snapshots of a real cluster whose members end and stop meanwhile. */
 @Tag("real-etcd")
@@ -79,25 +77,21 @@ class SnapshotTest {
         }
     }
 
-    @ParameterizedTest
-    @FieldSource("dev.pinwheel.etcd.tests.Transports#SELECTED")
-    void memberEndsMeanwhile_anotherOneSendsTheSnapshot(String transport) throws IOException {
-        assertNextMemberSendsSnapshot(transport, RealEtcd.Member::kill, RealEtcd.Member::restart);
+    @Test
+    void memberEndsMeanwhile_anotherOneSendsTheSnapshot() throws IOException {
+        assertNextMemberSendsSnapshot(RealEtcd.Member::kill, RealEtcd.Member::restart);
     }
 
-    @ParameterizedTest
-    @FieldSource("dev.pinwheel.etcd.tests.Transports#SELECTED")
-    void memberStopsMeanwhile_anotherOneSendsTheSnapshot(String transport) throws IOException {
-        assertNextMemberSendsSnapshot(transport, RealEtcd.Member::pause, RealEtcd.Member::resume);
+    @Test
+    void memberStopsMeanwhile_anotherOneSendsTheSnapshot() throws IOException {
+        assertNextMemberSendsSnapshot(RealEtcd.Member::pause, RealEtcd.Member::resume);
     }
 
-    private void assertNextMemberSendsSnapshot(
-            String transport, Consumer<RealEtcd.Member> fail, Consumer<RealEtcd.Member> recover) throws IOException {
+    private void assertNextMemberSendsSnapshot(Consumer<RealEtcd.Member> fail, Consumer<RealEtcd.Member> recover)
+            throws IOException {
         Path file = dir.resolve("etcd.db");
         Set<URI> senders = new LinkedHashSet<>();
-        try (EtcdClient etcd = AdministrationTest.client(cluster.endpoints())
-                .transport(transport)
-                .build()) {
+        try (EtcdClient etcd = AdministrationTest.client(cluster.endpoints()).build()) {
             etcd.kv().get("color");
             etcd.maintenance().snapshot(file, progress -> {
                 if (senders.isEmpty()) {

@@ -8,17 +8,17 @@ import java.util.logging.LogRecord;
 import java.util.logging.Logger;
 
 /** Collects what clients log at the level INFO and above. */
-final class ClientLog extends Handler implements AutoCloseable {
+public final class ClientLog extends Handler implements AutoCloseable {
     private final Logger logger = Logger.getLogger("dev.pinwheel.etcd");
     private final Level before = logger.getLevel();
     private final List<String> lines = new CopyOnWriteArrayList<>();
 
-    ClientLog() {
+    public ClientLog() {
         logger.setLevel(Level.INFO);
         logger.addHandler(this);
     }
 
-    List<String> lines() {
+    public List<String> lines() {
         return List.copyOf(lines);
     }
 

@@ -49,8 +49,7 @@ class EnvironmentTest {
 
     /** Reads the key with nothing but the environment. */
     public static void main(String... none) {
-        try (EtcdClient client =
-                EtcdClient.builder().transport("jetty").fromEnvironment().build()) {
+        try (EtcdClient client = V3Clients.builder().fromEnvironment().build()) {
             System.out.println(
                     "value: " + client.kv().get("greeting").orElseThrow().value());
         }

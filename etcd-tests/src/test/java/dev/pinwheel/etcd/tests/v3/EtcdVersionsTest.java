@@ -58,7 +58,7 @@ class EtcdVersionsTest {
 
     private static void useWithEveryTransport(RealEtcdCommand etcd, Builders builders) {
         List<String> transports = KvOnRealEtcdTest.transports().toList();
-        assertThat(transports).contains("apache", "jetty", "okhttp");
+        assertThat(transports).containsAll(V3Clients.TRANSPORTS);
         for (String transport : transports) {
             try (EtcdClient client = builders.newBuilder()
                     .transport(transport)

@@ -41,7 +41,7 @@ class ExactlyOnceOnRealEtcdTest {
     @RegisterExtension
     static final SharedEtcd ETCD = new SharedEtcd();
 
-    private final LossyTransport transport = new LossyTransport("jetty");
+    private final LossyTransport transport = new LossyTransport(V3Clients.TRANSPORT);
     private EtcdClient client;
     private Kv once;
 

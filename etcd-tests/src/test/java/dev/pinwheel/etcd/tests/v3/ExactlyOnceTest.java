@@ -10,14 +10,14 @@ import dev.pinwheel.etcd.v3.EtcdClient;
 import dev.pinwheel.etcd.v3.kv.KeyValue;
 import dev.pinwheel.etcd.v3.kv.Kv;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.FieldSource;
 
 /** Exactly-once writes on the embedded cluster, over every transport. */
 class ExactlyOnceTest {
     private static final Requests TRANSACTIONS = Requests.method("POST").withPath("/etcdserverpb.KV/Txn");
 
     @ParameterizedTest // K7
-    @ValueSource(strings = {"apache", "jetty", "okhttp"})
+    @FieldSource(V3Clients.EACH_TRANSPORT)
     void lostResponses_writesTakeEffectOnce(String transport) {
         try (EmbeddedEtcd etcd = EmbeddedEtcd.start(3);
                 EtcdClient client = EtcdClient.builder()

@@ -29,7 +29,7 @@ class ExactlyOnceUnderFaultsTest {
 
     @Test
     void historyAgreesWithWhatTheWritersWereTold() {
-        run("jetty", V3Clients.VERSION, 8, 0, 16, ClusterFault.QUICK, Duration.ofSeconds(1));
+        run(V3Clients.TRANSPORT, V3Clients.VERSION, 8, 0, 16, ClusterFault.QUICK, Duration.ofSeconds(1));
     }
 
     @ParameterizedTest

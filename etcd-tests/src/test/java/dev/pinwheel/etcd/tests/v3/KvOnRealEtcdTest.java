@@ -177,7 +177,7 @@ class KvOnRealEtcdTest {
 
     @Test
     void putWithALostLease_saysWhenAndWhyItWasLost() {
-        try (EtcdClient client = client("jetty", open);
+        try (EtcdClient client = client(V3Clients.TRANSPORT, open);
                 Lease lease = client.leases().grant(Duration.ofSeconds(3))) {
             CompletableFuture<Void> lost = new CompletableFuture<>();
             lease.onLost(() -> lost.complete(null));

@@ -196,7 +196,7 @@ class RangeWatchOnRealEtcdTest {
     @Test // W11
     void position_followsAQuietRange() {
         assumeFalse(V3Clients.VERSION.equals("3.4"), "the 3.4.23 of Debian cannot report progress in order");
-        try (EtcdClient client = client("jetty");
+        try (EtcdClient client = client(V3Clients.TRANSPORT);
                 Watcher watcher = client.kv().watch(KeyRange.key("quiet"))) {
             long revision = client.kv().put("loud", "1").header().revision();
             Awaitility.await().atMost(SOON).until(() -> watcher.position().revision() >= revision);
@@ -206,7 +206,7 @@ class RangeWatchOnRealEtcdTest {
     @Test // V1, W11
     void example_continuesAtItsPosition(@TempDir Path dir) throws InterruptedException {
         Path stored = dir.resolve("position");
-        try (EtcdClient client = client("jetty")) {
+        try (EtcdClient client = client(V3Clients.TRANSPORT)) {
             follow(client, stored, client.kv().put("services/a", "1").position());
             follow(
                     client,

@@ -3,23 +3,35 @@ package dev.pinwheel.etcd.tests.v3;
 import dev.pinwheel.etcd.tests.RealEtcdCommand;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import java.net.URI;
+import java.util.List;
 
 /** Clients for tests of what does not depend on the transport. */
-final class V3Clients {
+public final class V3Clients {
     /** The version of etcd to test with. */
-    static final String VERSION = System.getProperty("etcd.v3.version", "3.6");
+    public static final String VERSION = System.getProperty("etcd.v3.version", "3.6");
+
+    /**
+     * The transport to test with: the one that the README recommends. {@code bin/test --all} also sets each other one.
+     */
+    public static final String TRANSPORT = System.getProperty("etcd.v3.transport", "jdk");
+
+    /** The transports for the v3 API. */
+    public static final List<String> TRANSPORTS = List.of("jdk", "apache", "okhttp", "jetty");
+
+    /** The name of {@link #TRANSPORTS} for a {@code FieldSource}. */
+    public static final String EACH_TRANSPORT = "dev.pinwheel.etcd.tests.v3.V3Clients#TRANSPORTS";
 
     private V3Clients() {}
 
-    static EtcdClient.Builder builder() {
-        return EtcdClient.builder().transport(System.getProperty("etcd.v3.transport", "jetty"));
+    public static EtcdClient.Builder builder() {
+        return EtcdClient.builder().transport(TRANSPORT);
     }
 
     static EtcdClient of(RealEtcdCommand etcd) {
         return builder().endpoints(etcd.endpoints()).build();
     }
 
-    static boolean isHealthy(URI endpoint) {
+    public static boolean isHealthy(URI endpoint) {
         try (EtcdClient client = builder().endpoints(endpoint.toString()).build()) {
             return client.health(endpoint).isHealthy();
         }

@@ -46,7 +46,7 @@ class WatchLoadTest {
 
     private static EtcdClient client() {
         return EtcdClient.builder()
-                .transport(System.getProperty("etcd.v3.transport", "jetty"))
+                .transport(V3Clients.TRANSPORT)
                 .endpoints(etcd.endpoints())
                 .build();
     }
