@@ -1,0 +1,116 @@
+package dev.pinwheel.etcd.tests.network;
+
+import static dev.pinwheel.etcd.tests.network.Application.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pinwheel.etcd.tests.RealEtcd;
+import dev.pinwheel.etcd.tests.v3.V3Clients;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/** A real HAProxy or nginx in front of a cluster, with the settings of docs/proxies.md. */
+record Balancer(Kind kind, Process process, URI endpoint) implements AutoCloseable {
+    enum Kind {
+        HAPROXY_TCP,
+        HAPROXY_HTTP2,
+        NGINX
+    }
+
+    private static final String HAPROXY = """
+            global
+              nbthread 1
+              maxconn 200
+              hard-stop-after 2s
+            listen etcd
+              mode %s
+              bind %s %s
+              timeout connect 5s
+              timeout client 1h
+              timeout server 1h
+              option httpchk GET /health
+            %s
+            """;
+
+    private static final String NGINX = """
+            daemon off;
+            pid nginx.pid;
+            error_log stderr;
+            worker_shutdown_timeout 2s;
+            events {}
+            http {
+              access_log off;
+              client_body_temp_path body; proxy_temp_path proxy; fastcgi_temp_path fastcgi;
+              uwsgi_temp_path uwsgi; scgi_temp_path scgi;
+              upstream etcd { %s keepalive 64; }
+              server {
+                listen %s http2;
+                keepalive_requests 200;
+                client_max_body_size 0;
+                location / { grpc_pass grpc://etcd; grpc_read_timeout 1h; grpc_send_timeout 1h; }
+              }
+            }
+            """;
+
+    static Balancer start(Kind kind, RealEtcd etcd, Path dir) throws IOException {
+        String address = "127.0.0.1:" + RealEtcd.freePorts(1).get(0);
+        Files.writeString(dir.resolve("config"), configuration(kind, address, etcd));
+        String program = kind == Kind.NGINX ? "nginx -e stderr -p \"$PWD\" -c config" : "haproxy -W -db -f config";
+        // On Debian, both are in /usr/sbin, which is only on the PATH of root.
+        Process process = new ProcessBuilder("sh", "-c", "PATH=$PATH:/usr/sbin exec " + program)
+                .directory(dir.toFile())
+                .redirectErrorStream(true)
+                .redirectOutput(dir.resolve("log").toFile())
+                .start();
+        Balancer balancer = new Balancer(kind, process, URI.create("http://" + address));
+        try {
+            eventually().until(() -> !process.isAlive() || V3Clients.isHealthy(balancer.endpoint()));
+            assertThat(process.isAlive())
+                    .as(
+                            "%s runs (on Debian: apt-get install haproxy nginx)%n%s",
+                            kind, Files.readString(dir.resolve("log")))
+                    .isTrue();
+            return balancer;
+        } catch (RuntimeException notReady) {
+            balancer.close();
+            throw notReady;
+        }
+    }
+
+    private static String configuration(Kind kind, String address, RealEtcd etcd) {
+        String line = switch (kind) {
+            case HAPROXY_TCP -> "  server %1$s %1$s check inter 5s";
+            case HAPROXY_HTTP2 -> "  server %1$s %1$s check inter 5s check-proto h1 proto h2";
+            case NGINX -> "server %s;";
+        };
+        String servers = etcd.members().stream()
+                .map(member -> line.formatted(member.endpoint().getAuthority()))
+                .collect(Collectors.joining("\n"));
+        return switch (kind) {
+            case HAPROXY_TCP -> HAPROXY.formatted("tcp", address, "", servers);
+            case HAPROXY_HTTP2 -> HAPROXY.formatted("http", address, "proto h2", servers);
+            case NGINX -> NGINX.formatted(servers, address);
+        };
+    }
+
+    /** Reloads the configuration, and returns when the old workers have ended, and with them all old connections. */
+    void reload() throws IOException, InterruptedException {
+        List<ProcessHandle> workers = process.children().toList();
+        assertThat(workers).isNotEmpty();
+        String signal = kind == Kind.NGINX ? "-HUP" : "-USR2";
+        assertThat(new ProcessBuilder("kill", signal, Long.toString(process.pid()))
+                        .start()
+                        .waitFor())
+                .isZero();
+        eventually().until(() -> workers.stream().noneMatch(ProcessHandle::isAlive));
+    }
+
+    @Override
+    public void close() {
+        process.destroy(); // It ends its workers.
+        process.onExit().join();
+    }
+}

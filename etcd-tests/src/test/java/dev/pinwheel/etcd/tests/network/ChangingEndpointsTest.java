@@ -1,0 +1,134 @@
+package dev.pinwheel.etcd.tests.network;
+
+import static dev.pinwheel.etcd.tests.network.Application.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pinwheel.etcd.SrvDiscovery;
+import dev.pinwheel.etcd.embedded.EmbeddedEtcd;
+import dev.pinwheel.etcd.tests.NameServer;
+import dev.pinwheel.etcd.tests.RealEtcd;
+import dev.pinwheel.etcd.tests.v3.V3Clients;
+import dev.pinwheel.etcd.v3.EtcdClient;
+import dev.pinwheel.etcd.v3.kv.KeyRange;
+import dev.pinwheel.etcd.v3.watch.WatchEvent;
+import dev.pinwheel.etcd.v3.watch.Watcher;
+import java.io.IOException;
+import java.net.URI;
+import java.time.Duration;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.FieldSource;
+
+/** Streams and logins have the same view of the endpoints as calls (C3, C7, K4). */
+@Execution(ExecutionMode.CONCURRENT)
+class ChangingEndpointsTest {
+
+    @ParameterizedTest // C3
+    @Tag("real-etcd")
+    @FieldSource(V3Clients.EACH_TRANSPORT)
+    void syncedEndpointsFail_streamsUseThoseOfTheBuilder(String transport) {
+        try (Relay advertised = Relay.to();
+                RealEtcd etcd = RealEtcd.startVersion(
+                        V3Clients.VERSION, 1, "--advertise-client-urls=" + advertised.endpoint());
+                EtcdClient client = client(transport, etcd.endpoints());
+                EtcdClient direct = client(transport, etcd.endpoints())) {
+            advertised.sendTo(etcd.members().get(0).endpoint());
+            assertThat(client.sync()).containsExactly(URI.create(advertised.endpoint()));
+            Application application = Application.start(client);
+
+            advertised.switchTo();
+
+            application.assertCarriesOn(direct);
+        }
+    }
+
+    @ParameterizedTest
+    @FieldSource(V3Clients.EACH_TRANSPORT)
+    void watchFromBeforeSync_leavesHungMemberAsSuspect(String transport) {
+        try (EmbeddedEtcd etcd = EmbeddedEtcd.start(3);
+                EtcdClient client = client(transport, etcd.endpoints().get(1).toString());
+                EtcdClient direct = client(transport, etcd.endpoints().get(0).toString());
+                Watcher watcher = client.kv().watch(KeyRange.prefix("k"))) {
+            etcd.members().get(0).becomeLeader();
+            direct.kv().exactlyOnce().put("k", "before");
+            assertThat(watcher.next(Application.TIMEOUT)).isPresent();
+            assertThat(client.sync()).hasSize(3);
+
+            etcd.members().get(1).pause();
+            direct.kv().exactlyOnce().put("k", "after");
+
+            assertThat(watcher.next(Application.TIMEOUT))
+                    .map(event -> ((WatchEvent.Put) event).entry().value())
+                    .contains("after");
+            // The client has made no call since the pause.
+            eventually().until(() -> client.clientStats().suspects() == 1);
+        }
+    }
+
+    @ParameterizedTest // C7
+    @Tag("real-dns")
+    @FieldSource(V3Clients.EACH_TRANSPORT)
+    void allEndpointsFail_srvRecordsAreReadAgain(String transport) {
+        try (EmbeddedEtcd etcd = EmbeddedEtcd.start(1);
+                Relay before = Relay.to(etcd.endpoints().get(0));
+                Relay after = Relay.to(etcd.endpoints().get(0));
+                NameServer names = NameServer.start(srvRecord(before));
+                EtcdClient direct = client(transport, etcd.endpoints().get(0).toString());
+                EtcdClient client = EtcdClient.builder()
+                        .transport(transport)
+                        .discover(SrvDiscovery.under("example.test")
+                                .withNameServer(names.address())
+                                .withTimeout(Application.TIMEOUT))
+                        .build()) {
+            Application application = Application.start(client);
+
+            NameServer changed = names.replace(srvRecord(after));
+            try (changed) {
+                before.switchTo();
+
+                application.assertCarriesOn(direct);
+                assertThat(client.endpoints()).containsExactly(URI.create("http://localhost:" + after.port()));
+            }
+        }
+    }
+
+    @Test // K4
+    @Tag("real-etcd")
+    void statusOfLearner_afterTokenHasExpiredThere_logsInAtVoter() throws IOException {
+        try (RealEtcd etcd = RealEtcd.startVersion(V3Clients.VERSION, 1, "--bcrypt-cost=4");
+                EtcdClient admin = client(V3Clients.TRANSPORT, etcd.endpoints());
+                EtcdClient client = V3Clients.builder()
+                        .endpoints(etcd.endpoints())
+                        .credentials("root", "secret")
+                        .build()) {
+            URI peer = URI.create("http://127.0.0.1:" + RealEtcd.freePorts(1).get(0));
+            admin.members().addLearner(peer.toString());
+            URI learner = etcd.join(peer, "--auth-token-ttl=2").endpoint();
+            admin.auth().roles().add("root");
+            admin.auth().users().add("root", "secret");
+            admin.auth().users().grant("root", "root");
+            admin.auth().enable();
+            eventually()
+                    .ignoreExceptions()
+                    .until(() -> client.maintenance().status(learner).isLearner());
+
+            // Any request to the learner would extend the token there.
+            eventually()
+                    .during(Duration.ofSeconds(4))
+                    .until(() -> client.kv().get("k").isEmpty());
+
+            assertThat(client.maintenance().status(learner).isLearner()).isTrue();
+        }
+    }
+
+    private static String srvRecord(Relay target) {
+        return "_etcd-client._tcp.example.test,localhost," + target.port() + ",1,1";
+    }
+
+    private static EtcdClient client(String transport, String... endpoints) {
+        return EtcdClient.builder().transport(transport).endpoints(endpoints).build();
+    }
+}

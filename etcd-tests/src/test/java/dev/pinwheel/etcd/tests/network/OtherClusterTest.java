@@ -1,0 +1,129 @@
+package dev.pinwheel.etcd.tests.network;
+
+import static dev.pinwheel.etcd.tests.network.Application.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.pinwheel.etcd.GapReason;
+import dev.pinwheel.etcd.WatchGapException;
+import dev.pinwheel.etcd.embedded.EmbeddedEtcd;
+import dev.pinwheel.etcd.tests.RealEtcd;
+import dev.pinwheel.etcd.tests.operations.ClientLog;
+import dev.pinwheel.etcd.tests.v3.V3Clients;
+import dev.pinwheel.etcd.v3.EtcdClient;
+import dev.pinwheel.etcd.v3.kv.Get;
+import dev.pinwheel.etcd.v3.kv.KeyRange;
+import dev.pinwheel.etcd.v3.lock.Lock;
+import dev.pinwheel.etcd.v3.watch.Mirror;
+import java.net.URI;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.FieldSource;
+
+/** Endpoints lead to another cluster (C10). That one is real, because all embedded clusters have the same id. */
+@Tag("real-etcd")
+@Execution(ExecutionMode.CONCURRENT)
+class OtherClusterTest {
+    private final EmbeddedEtcd ours = EmbeddedEtcd.start(3);
+    private final RealEtcd other = RealEtcd.startVersion(V3Clients.VERSION, 1);
+    private final URI foreign = other.members().get(0).endpoint();
+    private final List<Relay> relays = List.of(Relay.to(ours.endpoints().get(0)), Relay.to(), Relay.to());
+    private final ClientLog log = new ClientLog();
+    private final EtcdClient ofOurs =
+            V3Clients.builder().endpoints(ours.endpoints()).build();
+    private final EtcdClient ofOther =
+            V3Clients.builder().endpoints(other.endpoints()).build();
+
+    /** The other cluster has a longer history, so its revisions alone look right to a watch. */
+    @BeforeEach
+    void fillOtherCluster() {
+        for (int i = 0; i < 20; i++) {
+            ofOther.kv().exactlyOnce().put("watched/foreign", "");
+        }
+    }
+
+    @AfterEach
+    void close() {
+        ofOurs.close();
+        ofOther.close();
+        log.close();
+        relays.forEach(Relay::close);
+        other.close();
+        ours.close();
+    }
+
+    @ParameterizedTest
+    @FieldSource(V3Clients.EACH_TRANSPORT)
+    void memberStartsAnew_watchAndLockStayWithTheirCluster(String transport) {
+        try (EtcdClient client = client(transport)) {
+            Application application = startOnFirstMember(client);
+
+            relays.get(0).switchTo(foreign);
+
+            application.assertCarriesOn(ofOurs);
+            assertThat(client.locks().tryAcquire("job", Duration.ofMillis(100))).isEmpty();
+            assertThat(ofOther.kv().get(Get.prefix("job")).count()).isZero();
+            assertThat(client.health().isWhole()).isFalse();
+            awaitWarning(relays.get(0).endpoint(), idOf(ofOther));
+            assertThat(client.sync()).containsExactlyInAnyOrderElementsOf(ours.endpoints());
+        }
+    }
+
+    @ParameterizedTest
+    @FieldSource(V3Clients.EACH_TRANSPORT)
+    void clusterIsReplaced_watchHasGapAndLockIsLost(String transport) {
+        try (EtcdClient client = client(transport)) {
+            Application application = startOnFirstMember(client);
+            Mirror mirror = client.kv().mirror(KeyRange.prefix("watched/"));
+            // It outlasts the test, so only the change of the cluster can end it.
+            Lock lock = client.locks().withTtl(Duration.ofMinutes(10)).acquire("long");
+            AtomicInteger losses = new AtomicInteger();
+            lock.onLost(losses::incrementAndGet);
+
+            relays.forEach(relay -> relay.switchTo(foreign));
+
+            assertThatThrownBy(() -> application.watcher().next(Application.TIMEOUT))
+                    .isInstanceOfSatisfying(
+                            WatchGapException.class,
+                            gap -> assertThat(gap.reason()).isEqualTo(GapReason.OTHER_CLUSTER));
+            eventually().until(() -> losses.get() == 1 && !application.lease().isAlive());
+            assertThatThrownBy(lock::fencingToken).hasMessageContaining("another cluster");
+            awaitWarning("this client uses the cluster " + idOf(ofOther), "instead of " + idOf(ofOurs));
+            eventually().until(() -> mirror.get("watched/foreign").isPresent());
+            assertThat(mirror.entries()).hasSize(1);
+            assertThat(idOf(client)).isEqualTo(idOf(ofOther));
+        }
+    }
+
+    private Application startOnFirstMember(EtcdClient client) {
+        Application application = Application.start(client);
+        relays.get(1).sendTo(ours.endpoints().get(1));
+        relays.get(2).sendTo(ours.endpoints().get(2));
+        return application;
+    }
+
+    private void awaitWarning(String... parts) {
+        eventually()
+                .untilAsserted(() -> assertThat(log.lines())
+                        .anySatisfy(
+                                line -> assertThat(line).startsWith("WARNING").contains(parts)));
+    }
+
+    private static String idOf(EtcdClient client) {
+        return client.kv().get(Get.key("k")).header().clusterId();
+    }
+
+    private EtcdClient client(String transport) {
+        return EtcdClient.builder()
+                .transport(transport)
+                .endpoints(relays.stream().map(Relay::endpoint).toArray(String[]::new))
+                .build();
+    }
+}

@@ -1,0 +1,135 @@
+package dev.pinwheel.etcd.tests.network;
+
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.net.URI;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/** A TCP balancer without health checks. It gives each new connection to the next of its targets. */
+final class Relay implements AutoCloseable {
+    private final ServerSocket server;
+    private final Set<Socket> open = ConcurrentHashMap.newKeySet();
+    private final Set<Socket> forgotten = ConcurrentHashMap.newKeySet();
+    private final AtomicInteger accepted = new AtomicInteger();
+    private volatile List<URI> targets = List.of();
+
+    /** Listens at an address of loopback. It closes all connections until it has targets. */
+    Relay(String address, int port) throws IOException {
+        server = new ServerSocket(port, 50, InetAddress.getByName(address));
+        start(this::accept);
+    }
+
+    static Relay to(URI... targets) {
+        try {
+            Relay relay = new Relay("127.0.0.1", 0);
+            relay.sendTo(targets);
+            return relay;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    int port() {
+        return server.getLocalPort();
+    }
+
+    String endpoint() {
+        return "http://127.0.0.1:" + port();
+    }
+
+    /** Returns how many connections clients have opened. */
+    int accepted() {
+        return accepted.get();
+    }
+
+    /** Sets the targets of new connections. */
+    void sendTo(URI... next) {
+        targets = List.of(next);
+    }
+
+    /** Sets the targets, and closes the open connections. */
+    void switchTo(URI... next) {
+        sendTo(next);
+        open.forEach(Relay::close);
+    }
+
+    /** Drops all data of the open connections from now on, and tells neither side, like a NAT that has lost them. */
+    void forgetConnections() {
+        forgotten.addAll(open);
+    }
+
+    private void accept() {
+        try {
+            while (true) {
+                Socket near = server.accept();
+                open.add(near);
+                int number = accepted.getAndIncrement();
+                start(() -> connect(near, number));
+            }
+        } catch (IOException closed) {
+            open.forEach(Relay::close);
+        }
+    }
+
+    private void connect(Socket near, int number) {
+        List<URI> choice = targets;
+        if (choice.isEmpty()) {
+            close(near);
+            return;
+        }
+        URI target = choice.get(number % choice.size());
+        try {
+            Socket far = new Socket(target.getHost(), target.getPort());
+            open.add(far);
+            start(() -> pass(far, near));
+            pass(near, far);
+        } catch (IOException refused) {
+            close(near);
+        }
+    }
+
+    private void pass(Socket from, Socket to) {
+        byte[] buffer = new byte[16 * 1024];
+        try (from) {
+            to.setTcpNoDelay(true);
+            for (int count; (count = from.getInputStream().read(buffer)) >= 0; ) {
+                if (!forgotten.contains(from)) {
+                    to.getOutputStream().write(buffer, 0, count);
+                }
+            }
+        } catch (IOException ended) {
+            // The same as an orderly end.
+        }
+        if (!forgotten.contains(from)) {
+            close(to);
+        }
+        open.remove(from);
+    }
+
+    private static void start(Runnable task) {
+        Thread thread = new Thread(task, "relay");
+        thread.setDaemon(true);
+        thread.start();
+    }
+
+    private static void close(Closeable socket) {
+        try {
+            socket.close();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    @Override
+    public void close() {
+        close(server);
+        switchTo();
+    }
+}

@@ -1,0 +1,67 @@
+package dev.pinwheel.etcd.tests.network;
+
+import dev.pinwheel.etcd.embedded.EmbeddedEtcd;
+import dev.pinwheel.etcd.tests.v3.V3Clients;
+import dev.pinwheel.etcd.v3.EtcdClient;
+import java.net.URI;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.FieldSource;
+
+/** The client has one endpoint, and its connections fall silent while new ones would work (F19). */
+@Execution(ExecutionMode.CONCURRENT)
+class SilentConnectionTest {
+    private final EmbeddedEtcd etcd = EmbeddedEtcd.start(3);
+    private final List<URI> members = etcd.endpoints();
+    private final Relay balancer = Relay.to(members.get(1));
+    private final EtcdClient direct =
+            V3Clients.builder().endpoints(members.get(0).toString()).build();
+
+    @BeforeEach
+    void chooseLeader() {
+        etcd.members().get(0).becomeLeader(); // A new one would extend the leases.
+    }
+
+    @AfterEach
+    void close() {
+        direct.close();
+        balancer.close();
+        etcd.close();
+    }
+
+    @ParameterizedTest
+    @FieldSource(V3Clients.EACH_TRANSPORT)
+    void connectionsForgotten_watchLeaseAndLockCarryOn(String transport) {
+        try (EtcdClient client = client(transport)) {
+            Application application = Application.start(client);
+
+            balancer.forgetConnections();
+
+            application.assertCarriesOn(direct);
+        }
+    }
+
+    @ParameterizedTest
+    @FieldSource(V3Clients.EACH_TRANSPORT)
+    void memberBehindBalancerHangs_watchLeaseAndLockCarryOn(String transport) {
+        try (EtcdClient client = client(transport)) {
+            Application application = Application.start(client);
+
+            etcd.members().get(1).pause();
+            balancer.sendTo(members.toArray(URI[]::new)); // It does not know that one of them hangs.
+
+            application.assertCarriesOn(direct);
+        }
+    }
+
+    private EtcdClient client(String transport) {
+        return EtcdClient.builder()
+                .transport(transport)
+                .endpoints(balancer.endpoint())
+                .build();
+    }
+}
