@@ -42,6 +42,14 @@ public final class Callbacks implements Executor, AutoCloseable {
         return new Completions(this, isPastDeadline);
     }
 
+    /**
+     * Returns the executor for the signals of a subscription that the current thread starts. A callback may wait for
+     * them as it does for a future. They never leave a working executor of the application.
+     */
+    public Executor newSubscription() {
+        return executor.equals(own) && current() != null ? newOperation(() -> false) : this;
+    }
+
     void submit(Runnable action, @Nullable Completions operation) {
         Task task = new Task(action, operation, current);
         try {

@@ -2,6 +2,7 @@ package dev.pinwheel.etcd.internal.stream;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.pinwheel.etcd.internal.callback.Callbacks;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Flow;
 import java.util.function.Function;
@@ -16,6 +17,7 @@ public record EventPublisher<E>(Executor callbacks, Function<Source.Listener<E>,
 
     @Override
     public void subscribe(Flow.Subscriber<? super E> subscriber) {
-        new EventSubscription<E>(callbacks, opening, requireNonNull(subscriber, "subscriber")).start();
+        Executor signals = callbacks instanceof Callbacks client ? client.newSubscription() : callbacks;
+        new EventSubscription<E>(signals, opening, requireNonNull(subscriber, "subscriber")).start();
     }
 }

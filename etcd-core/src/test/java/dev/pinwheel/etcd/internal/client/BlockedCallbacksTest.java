@@ -95,6 +95,21 @@ class BlockedCallbacksTest {
     }
 
     @Test
+    void stagesThatWaitForASubscriber_allEnd() {
+        try (EtcdClient client = etcd.builder().maxConcurrentCalls(1).build()) {
+            client.kv().put("a", "1");
+            CompletableFuture<?> all = runStages(client, 100, () -> {
+                release.join();
+                subscribe(client.async().kv().scan(Get.prefix("a")), () -> {}).join();
+            });
+            await().atMost(SOON).until(() -> threads.size() >= 64);
+            release.complete(true);
+
+            assertThat(all).succeedsWithin(SOON);
+        }
+    }
+
+    @Test
     void subscribersThatWaitForAFuture_allEnd() {
         try (EtcdClient client = etcd.client()) {
             client.kv().put("a", "1");
