@@ -1,5 +1,7 @@
 package dev.pinwheel.etcd.internal.client;
 
+import dev.pinwheel.etcd.internal.runtime.ClientRuntime;
+import dev.pinwheel.etcd.internal.runtime.SystemRuntime;
 import dev.pinwheel.etcd.provider.ClientProvider;
 import dev.pinwheel.etcd.v2.EtcdV2Client;
 import dev.pinwheel.etcd.v3.EtcdClient;
@@ -14,11 +16,16 @@ public final class CoreClientProvider implements ClientProvider {
 
     @Override
     public EtcdV2Client.Builder newV2Builder() {
-        return new V2ClientBuilder();
+        return new V2ClientBuilder(new SystemRuntime());
     }
 
     @Override
     public EtcdClient.Builder newV3Builder() {
-        return new V3ClientBuilder();
+        return newV3Builder(new SystemRuntime());
+    }
+
+    /** Returns a builder whose clients have another clock and other threads, for tests. */
+    public static EtcdClient.Builder newV3Builder(ClientRuntime runtime) {
+        return new V3ClientBuilder(runtime);
     }
 }

@@ -15,17 +15,16 @@ import dev.pinwheel.etcd.internal.callback.Callbacks;
 import dev.pinwheel.etcd.internal.cluster.ClusterSettings;
 import dev.pinwheel.etcd.internal.cluster.SrvLookup;
 import dev.pinwheel.etcd.internal.engine.FirstResponse;
-import dev.pinwheel.etcd.internal.engine.NameService;
 import dev.pinwheel.etcd.internal.engine.Settings;
 import dev.pinwheel.etcd.internal.failover.EndpointRing;
 import dev.pinwheel.etcd.internal.failover.Endpoints;
 import dev.pinwheel.etcd.internal.failover.ProbeSettings;
 import dev.pinwheel.etcd.internal.failover.Rings;
+import dev.pinwheel.etcd.internal.runtime.ClientRuntime;
 import dev.pinwheel.etcd.spi.Capability;
 import dev.pinwheel.etcd.spi.TlsConfig;
 import dev.pinwheel.etcd.spi.TransportConfig;
 import dev.pinwheel.etcd.spi.TransportFactory;
-import java.net.InetAddress;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -34,7 +33,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -52,12 +50,12 @@ abstract class SharedClientBuilder<B extends ClientBuilder<B, C>, C extends Clus
     private static final int DEFAULT_BODY_LIMIT = 64 * 1024 * 1024;
     private static final int DEFAULT_CALLS = 256;
 
+    private final ClientRuntime runtime;
     private Supplier<FirstEndpoints> endpoints = SharedClientBuilder::noEndpoints;
     private Supplier<TransportFactory> transport = () -> TransportFactories.only(TransportFactories.onPath());
     private Optional<Duration> deadline = Optional.empty();
     private Duration responseTimeout = Duration.ofSeconds(2);
     private boolean isResponseTimeoutGiven;
-    private NameService.Resolver resolver = InetAddress::getAllByName;
     private ProbeSettings probes = ProbeSettings.usual();
     private int bodyLimit = DEFAULT_BODY_LIMIT;
     private int maxConcurrentCalls = DEFAULT_CALLS;
@@ -72,7 +70,12 @@ abstract class SharedClientBuilder<B extends ClientBuilder<B, C>, C extends Clus
     private final List<ClientListener> listeners = new ArrayList<>();
     private final List<CallObserver> observers = new ArrayList<>();
     private Consumer<TransportConfig.Builder> transportOptions = options -> {};
-    private RandomGenerator random = () -> ThreadLocalRandom.current().nextLong(); // Safe for many threads.
+    private RandomGenerator random;
+
+    SharedClientBuilder(ClientRuntime runtime) {
+        this.runtime = runtime;
+        this.random = runtime.random();
+    }
 
     /** The endpoints of a new client, and what finds them again. */
     private record FirstEndpoints(EndpointRing ring, Optional<Supplier<List<URI>>> discovery) {}
@@ -268,12 +271,6 @@ abstract class SharedClientBuilder<B extends ClientBuilder<B, C>, C extends Clus
         return self();
     }
 
-    /** Replaces the platform's name service, for tests. */
-    B resolver(NameService.Resolver other) {
-        resolver = other;
-        return self();
-    }
-
     /** Returns this builder, for its next method. */
     abstract B self();
 
@@ -285,7 +282,7 @@ abstract class SharedClientBuilder<B extends ClientBuilder<B, C>, C extends Clus
 
         TransportConfig.Builder options = TransportConfig.builder()
                 .connectTimeout(FirstResponse.connectTimeout(responseTimeout))
-                .threads(ClientConfig.daemons("etcd-" + factory.name()));
+                .threads(runtime.threads("etcd-" + factory.name()));
         if (tls != null) {
             options.tls(tls);
             serverName.ifPresent(options::serverName);
@@ -303,10 +300,10 @@ abstract class SharedClientBuilder<B extends ClientBuilder<B, C>, C extends Clus
                 ofTransport.serverName(),
                 factory.capabilities().contains(Capability.CALLER_RUNS),
                 factory.capabilities().contains(Capability.ROUTES),
-                new NameService(resolver, ClientConfig.daemons("etcd-lookup")),
+                runtime,
                 probes,
                 random,
-                new Callbacks(callbackExecutor, ClientConfig.daemons("etcd-callback")),
+                new Callbacks(callbackExecutor, runtime.threads("etcd-callback")),
                 List.copyOf(listeners),
                 List.copyOf(observers));
         return new ClientConfig(
@@ -322,6 +319,6 @@ abstract class SharedClientBuilder<B extends ClientBuilder<B, C>, C extends Clus
                         tls != null,
                         isHttpAllowed,
                         random),
-                ClientConfig.daemons("etcd-timer"));
+                runtime.threads("etcd-timer"));
     }
 }

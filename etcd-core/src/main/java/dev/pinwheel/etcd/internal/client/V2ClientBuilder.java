@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import dev.pinwheel.etcd.Credentials;
 import dev.pinwheel.etcd.internal.curl.CurlTransport;
 import dev.pinwheel.etcd.internal.failover.CallKind;
+import dev.pinwheel.etcd.internal.runtime.ClientRuntime;
 import dev.pinwheel.etcd.spi.Transport;
 import dev.pinwheel.etcd.v2.EtcdV2Client;
 import dev.pinwheel.etcd.v2.RedirectPolicy;
@@ -17,6 +18,10 @@ final class V2ClientBuilder extends SharedClientBuilder<EtcdV2Client.Builder, Et
     private RedirectPolicy redirectPolicy = RedirectPolicy.always();
     private CallKind unconditionalSets = CallKind.WRITE;
     private UnaryOperator<Transport> curl = UnaryOperator.identity();
+
+    V2ClientBuilder(ClientRuntime runtime) {
+        super(runtime);
+    }
 
     @Override
     EtcdV2Client.Builder self() {

@@ -1,6 +1,7 @@
 package dev.pinwheel.etcd.internal.client;
 
 import dev.pinwheel.etcd.Bytes;
+import dev.pinwheel.etcd.internal.runtime.ClientRuntime;
 import dev.pinwheel.etcd.internal.v3.kv.GuardKeys;
 import dev.pinwheel.etcd.spi.Http2;
 import dev.pinwheel.etcd.v3.EtcdClient;
@@ -14,6 +15,10 @@ final class V3ClientBuilder extends SharedClientBuilder<EtcdClient.Builder, Etcd
     private static final Duration DEFAULT_FIRST_DEADLINE = Duration.ofSeconds(20);
 
     private GuardKeys guards = new GuardKeys(Bytes.utf8("pinwheel/"));
+
+    V3ClientBuilder(ClientRuntime runtime) {
+        super(runtime);
+    }
 
     @Override
     EtcdClient.Builder self() {

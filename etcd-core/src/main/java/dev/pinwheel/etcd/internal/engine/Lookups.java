@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Pattern;
@@ -32,6 +33,7 @@ final class Lookups {
     private final Settings settings;
     private final Rings rings;
     private final Timer timer;
+    private final ThreadFactory threads;
     private final Queue<CompletableFuture<Boolean>> waiting = new ConcurrentLinkedQueue<>();
     private final AtomicInteger wanted = new AtomicInteger();
     private final AtomicBoolean isOld = new AtomicBoolean();
@@ -47,6 +49,7 @@ final class Lookups {
         this.settings = settings;
         this.rings = rings;
         this.timer = timer;
+        this.threads = settings.runtime().threads("etcd-lookup");
     }
 
     /** Sets what finds the endpoints again. It may block. */
@@ -115,7 +118,7 @@ final class Lookups {
     }
 
     private void startThread() {
-        Thread thread = settings.names().threads().newThread(this::runAll);
+        Thread thread = threads.newThread(this::runAll);
         running = Optional.of(thread);
         thread.start();
     }
@@ -137,8 +140,7 @@ final class Lookups {
         for (String name : isClosed ? List.<String>of() : names()) {
             Addresses before = rings.addressesOf(name);
             try {
-                found.put(
-                        name, before.update(List.of(settings.names().resolver().addressesOf(name)), settings.random()));
+                found.put(name, before.update(List.of(settings.runtime().addressesOf(name)), settings.random()));
             } catch (UnknownHostException unknown) {
                 found.put(name, before); // They may still work. If there are none, the transport reports the failure.
             }

@@ -4,6 +4,7 @@ import dev.pinwheel.etcd.CallObserver;
 import dev.pinwheel.etcd.ClientListener;
 import dev.pinwheel.etcd.Credentials;
 import dev.pinwheel.etcd.internal.failover.ProbeSettings;
+import dev.pinwheel.etcd.internal.runtime.ClientRuntime;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -38,7 +39,7 @@ public record Settings(
         Optional<String> serverName,
         boolean callerRuns,
         boolean hasRoutes,
-        NameService names,
+        ClientRuntime runtime,
         ProbeSettings probes,
         RandomGenerator random,
         Executor callbacks,

@@ -1,6 +1,7 @@
 package dev.pinwheel.etcd.internal.client;
 
 import dev.pinwheel.etcd.internal.client.ScriptedTransport.Reaction;
+import dev.pinwheel.etcd.internal.runtime.SystemRuntime;
 import dev.pinwheel.etcd.spi.Capability;
 import dev.pinwheel.etcd.spi.HttpRequest;
 import dev.pinwheel.etcd.spi.Transport;
@@ -31,8 +32,13 @@ final class FakeNetwork implements TransportFactory {
     }
 
     EtcdClient.Builder client(String... endpoints) {
-        return new V3ClientBuilder()
-                .resolver(this::addressesOf)
+        SystemRuntime runtime = new SystemRuntime() {
+            @Override
+            public InetAddress[] addressesOf(String host) throws UnknownHostException {
+                return lookUp(host);
+            }
+        };
+        return CoreClientProvider.newV3Builder(runtime)
                 .transport(this)
                 .endpoints(endpoints)
                 .random(ScriptedClients.inOrder());
@@ -56,7 +62,7 @@ final class FakeNetwork implements TransportFactory {
         return transport;
     }
 
-    private InetAddress[] addressesOf(String host) throws UnknownHostException {
+    private InetAddress[] lookUp(String host) throws UnknownHostException {
         List<String> addresses = names.get(host);
         if (addresses == null) {
             throw new UnknownHostException(host);

@@ -12,7 +12,6 @@ import dev.pinwheel.etcd.internal.engine.CallOptions;
 import dev.pinwheel.etcd.internal.engine.Engine;
 import dev.pinwheel.etcd.internal.engine.FailedAttempt;
 import dev.pinwheel.etcd.internal.engine.MessageStream;
-import dev.pinwheel.etcd.internal.engine.NameService;
 import dev.pinwheel.etcd.internal.engine.Protocol;
 import dev.pinwheel.etcd.internal.engine.Request;
 import dev.pinwheel.etcd.internal.engine.Settings;
@@ -20,12 +19,12 @@ import dev.pinwheel.etcd.internal.engine.Timer;
 import dev.pinwheel.etcd.internal.failover.EndpointRing;
 import dev.pinwheel.etcd.internal.failover.ProbeSettings;
 import dev.pinwheel.etcd.internal.failover.Rings;
+import dev.pinwheel.etcd.internal.runtime.SystemRuntime;
 import dev.pinwheel.etcd.internal.v2.Redirects;
 import dev.pinwheel.etcd.internal.v2.V2Protocol;
 import dev.pinwheel.etcd.internal.v2.members.MembersOperations;
 import dev.pinwheel.etcd.spi.Headers;
 import dev.pinwheel.etcd.v2.RedirectPolicy;
-import java.net.InetAddress;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
@@ -196,7 +195,7 @@ class PollProbesTest {
                 Optional.empty(),
                 false,
                 false,
-                new NameService(InetAddress::getAllByName, Thread::new),
+                new SystemRuntime(),
                 new ProbeSettings(livenessAfter, quorumInterval),
                 new Random(),
                 Runnable::run,

@@ -1,0 +1,80 @@
+package dev.pinwheel.etcd.internal.runtime;
+
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.time.Instant;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadFactory;
+import java.util.random.RandomGenerator;
+
+/**
+ * Everything by which two runs of a client can differ, apart from its transport. A test can replace it, and so run the
+ * client in virtual time. Thread-safe.
+ */
+public interface ClientRuntime {
+
+    /** The time for a wait without a limit. */
+    long FOR_EVER = Long.MAX_VALUE;
+
+    /** Returns a reading of a monotonic clock. */
+    long nanoTime();
+
+    /** Returns the time of day, for messages. */
+    Instant now();
+
+    /** Returns the generator for jitter and for the order of endpoints. */
+    RandomGenerator random();
+
+    /** Returns a number that no other client draws. */
+    long randomId();
+
+    /** Returns a factory of daemon threads, whose names are the prefix and a number. */
+    ThreadFactory threads(String prefix);
+
+    /**
+     * Blocks this thread until it is unparked or interrupted, or the time is over, as
+     * {@link java.util.concurrent.locks.LockSupport} does. It can also return without a reason.
+     */
+    void park(long nanos);
+
+    /** Ends the current or the next {@link #park} of a thread. */
+    void unpark(Thread thread);
+
+    /** Returns the addresses of a name, those of the preferred IP version first. May block. */
+    InetAddress[] addressesOf(String host) throws UnknownHostException;
+
+    /** Waits until a future has ended in any way. Returns false if the time is over before. */
+    default boolean await(CompletableFuture<?> future, long nanos) throws InterruptedException {
+        Thread thread = Thread.currentThread();
+        long start = nanoTime();
+        if (!future.isDone()) {
+            var unused = future.whenComplete((value, failure) -> unpark(thread));
+        }
+        while (!future.isDone()) {
+            if (Thread.interrupted()) {
+                throw new InterruptedException();
+            }
+            long left = nanos == FOR_EVER ? FOR_EVER : nanos - (nanoTime() - start);
+            if (left <= 0) {
+                return false;
+            }
+            park(left);
+        }
+        return true;
+    }
+
+    /** Waits until a future has ended in any way. An interrupt does not end the wait, so the work must have a limit. */
+    default void awaitEnd(CompletableFuture<?> future) {
+        boolean wasInterrupted = false;
+        while (!future.isDone()) {
+            try {
+                await(future, FOR_EVER);
+            } catch (InterruptedException interrupt) {
+                wasInterrupted = true;
+            }
+        }
+        if (wasInterrupted) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}
