@@ -205,8 +205,9 @@ public interface ClientBuilder<B extends ClientBuilder<B, C>, C extends ClusterC
      *
      * <p>The client never shuts your executor down. Its number of threads limits how many callbacks can block before
      * the others have to wait. Futures end in any case: a spare thread of the client completes a future, and runs its
-     * stages, if a blocked callback has started it or waits for it, or if its result has waited for a second. Spare
-     * threads also run what the executor refuses. Its {@code execute} must not block.
+     * stages, if a callback waits for it or for a future that may depend on it, or if its result still waits at the
+     * deadline of the call (after 1 s at the earliest and 30 s at the latest). Spare threads also run what the executor
+     * refuses. Its {@code execute} must not block.
      *
      * <p>With {@code Runnable::run} they run on the threads of the HTTP stack. That is fast, but then they must never
      * block.
