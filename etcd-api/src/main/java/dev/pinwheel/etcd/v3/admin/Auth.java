@@ -21,8 +21,8 @@ import java.util.List;
  *
  * <p>Every method can throw an {@link dev.pinwheel.etcd.EtcdException}: a {@link dev.pinwheel.etcd.RefusedException} if
  * etcd refuses, for example because a user does not exist, and others if no endpoint can serve the call in time. After
- * the outcome {@link dev.pinwheel.etcd.Outcome#UNKNOWN}, read the user or role before you repeat a change. A name that
- * is empty is an {@link IllegalArgumentException}. Thread-safe.
+ * the outcome {@link dev.pinwheel.etcd.Outcome#UNKNOWN}, a change can still be applied, also after a read that does not
+ * show it. A name that is empty is an {@link IllegalArgumentException}. Thread-safe.
  */
 public interface Auth {
 
