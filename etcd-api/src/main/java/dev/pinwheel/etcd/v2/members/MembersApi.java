@@ -10,8 +10,8 @@ import java.util.List;
  * before anything is sent. Thread-safe.
  *
  * <p>A change needs a quorum, and etcd may apply it after its own timeout. After an exception with the outcome
- * {@link dev.pinwheel.etcd.Outcome#UNKNOWN}, list the members before you repeat the change. A member that removes
- * itself may stop before it responds.
+ * {@link dev.pinwheel.etcd.Outcome#UNKNOWN}, the change can still be applied, also after a list of the members that
+ * does not show it. A member that removes itself may stop before it responds.
  */
 public interface MembersApi {
 

@@ -60,8 +60,8 @@ public record KeysDecoder(JsonFactory json, KeySpace space, RequestedKey asked) 
     private static ClusterException inDoubt(Request request, KeysException refused) {
         ClusterException inDoubt = new ClusterException(
                 request
-                        + " may have been applied: an attempt was not answered, and the next one was refused; read the key"
-                        + " before you repeat the call",
+                        + " may have been applied: an attempt was not answered, and the next one was refused; it can"
+                        + " still be applied after a read, so give such writes a condition, such as prevIndex",
                 List.of(),
                 Outcome.UNKNOWN);
         inDoubt.addSuppressed(refused);
