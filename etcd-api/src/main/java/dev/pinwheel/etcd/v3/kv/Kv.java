@@ -110,7 +110,10 @@ public interface Kv {
      * });
      * }</pre>
      *
-     * @param work can run several times, so it must have no other effects. If it throws, nothing is written.
+     * <p>If {@code work} has read a missing key and an attempt is not answered, that attempt can still be applied once
+     * the key is missing again, even after the call has ended. {@link #exactlyOnce} prevents that.
+     *
+     * @param work can run several times, so it must have no other effects. A run that throws writes nothing.
      * @return what {@code work} returned in its last run
      */
     <T> T transact(Function<Transaction, T> work);

@@ -1,6 +1,7 @@
 package dev.pinwheel.etcd.internal.v3.kv;
 
 import dev.pinwheel.etcd.DeadlineExceededException;
+import dev.pinwheel.etcd.EtcdException;
 import dev.pinwheel.etcd.Outcome;
 import dev.pinwheel.etcd.RefusedException;
 import dev.pinwheel.etcd.RefusedException.Reason;
@@ -16,6 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /** One call of {@code Kv.transact}: runs the work until its transaction succeeds. For one thread. */
 final class Transactions {
@@ -36,10 +38,10 @@ final class Transactions {
                 () -> calls.newDeadline().map(Deadline::left), view.services().turns())) {
             while (true) {
                 BufferedTransaction transaction = new BufferedTransaction(
-                        get -> calls.await(view.operations().get(get)));
+                        get -> ofWholeCall(() -> calls.await(view.operations().get(get))));
                 try {
                     T result = work.apply(transaction);
-                    Optional<WatchPosition> position = write(transaction);
+                    Optional<WatchPosition> position = ofWholeCall(() -> write(transaction));
                     if (position.isPresent()) {
                         return new Transacted<>(result, position.get());
                     }
@@ -55,6 +57,20 @@ final class Transactions {
                         .namespace()
                         .outside(transaction.firstRead().orElseThrow()));
             }
+        }
+    }
+
+    /** While a commit of an earlier run can still be applied, no failure proves that nothing is written. */
+    private <T> T ofWholeCall(Supplier<T> requests) {
+        try {
+            return requests.get();
+        } catch (EtcdException failure) {
+            if (open.isEmpty() || failure.outcome() == Outcome.UNKNOWN) {
+                throw failure;
+            }
+            String message = "the transaction may still be applied, outcome UNKNOWN: an attempt of an earlier run was"
+                    + " not answered, and then: " + Restatements.headline(failure);
+            throw Restatements.of(failure, message, Outcome.UNKNOWN);
         }
     }
 

@@ -27,7 +27,9 @@ sealed interface Answer {
         UNANSWERED,
         /** The guard is not in the history: the cluster was restored from a backup. */
         RESTORED,
-        /** The history that would tell was deleted. */
+        /** A tool has copied the guard from another cluster, so its revision says nothing. */
+        COPIED,
+        /** The history that would tell was deleted, or is that of another cluster. */
         COMPACTED
     }
 }

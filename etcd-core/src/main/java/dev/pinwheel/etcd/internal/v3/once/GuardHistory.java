@@ -34,7 +34,7 @@ final class GuardHistory implements Source.Listener<WatchEvent> {
                 calls.start(OPERATIONS.get(known)),
                 (found, failure) -> {
                     if (failure != null) {
-                        history.end(Refusals.is(failure, Reason.COMPACTED) ? Plain.COMPACTED : Plain.UNANSWERED);
+                        history.end(isMissing(failure) ? Plain.COMPACTED : Plain.UNANSWERED);
                     } else if (found.first()
                             .filter(entry -> entry.modRevision() == revision)
                             .isEmpty()) {
@@ -45,6 +45,13 @@ final class GuardHistory implements Source.Listener<WatchEvent> {
                 },
                 history.answer::completeExceptionally);
         return history.answer;
+    }
+
+    /** The last answer had a later revision. So only another cluster can say that this one is in the future. */
+    private static boolean isMissing(Throwable failure) {
+        return Refusals.is(failure, Reason.COMPACTED)
+                || (Refusals.is(failure, Reason.OTHER)
+                        && String.valueOf(failure.getMessage()).contains("required revision is a future revision"));
     }
 
     private void watch(Calls calls, Watches watches, String guard, long revision) {

@@ -187,7 +187,8 @@ final class OnceFailures {
     /** The client cannot find out whether the write was applied. */
     Ending unknown(CompletableFuture<Boolean> wasApplied, String guard) {
         String text = subject + " may have been applied, outcome UNKNOWN: its guard " + guard
-                + " was deleted, and the cluster has compacted the revisions that would show it; do not delete keys below "
+                + " was deleted, and the cluster has compacted the revisions that would show it, or the client has"
+                + " moved to another cluster; do not delete keys below "
                 + guards.prefix().utf8();
         return () -> {
             throw new ClusterException(text, wasApplied);

@@ -118,10 +118,17 @@ record OnceRequests(KvOperations view, Txn txn, LockConditions locks, Object sub
         Mark mark = Mark.of(last.valueBytes());
         if (last.modRevision() == known) {
             return new Changed(now, Mark.MISSING);
+        } else if (isCopy(last)) {
+            return Answer.Plain.COPIED;
         }
         return last.modRevision() > known && mark != Mark.MADE
                 ? new FirstChange(last.modRevision(), mark)
                 : new Found(now, last.modRevision(), mark);
+    }
+
+    /** A guard keeps its lease, also in a backup. Tools such as etcdctl make-mirror copy only keys and values. */
+    private static boolean isCopy(KeyValue guard) {
+        return guard.leaseId() == 0 && Mark.of(guard.valueBytes()) != Mark.MADE;
     }
 
     private static Put put(String guard, Mark mark) {
@@ -164,6 +171,9 @@ record OnceRequests(KvOperations view, Txn txn, LockConditions locks, Object sub
             return new Changed(revision, isOtherwise ? Mark.APPLIED_OTHERWISE : mark);
         }
         Optional<KeyValue> guard = result.own().get(0).first();
+        if (guard.filter(OnceRequests::isCopy).isPresent()) {
+            return Answer.Plain.COPIED;
+        }
         return guard.map(entry -> new Found(revision, entry.modRevision(), Mark.of(entry.valueBytes())))
                 .orElseGet(() -> new Found(revision, 0, Mark.MISSING));
     }

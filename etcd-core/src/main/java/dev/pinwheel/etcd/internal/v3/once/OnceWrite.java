@@ -1,5 +1,6 @@
 package dev.pinwheel.etcd.internal.v3.once;
 
+import dev.pinwheel.etcd.CallCancelledException;
 import dev.pinwheel.etcd.EtcdException;
 import dev.pinwheel.etcd.internal.engine.CallExceptions;
 import dev.pinwheel.etcd.internal.engine.Caller;
@@ -154,6 +155,11 @@ final class OnceWrite implements PendingWrite {
     }
 
     private void failed(Throwable failure) {
+        Throwable thrown = failure instanceof CallCancelledException ? failure.getCause() : null;
+        if (thrown != null && failures.broke(thrown)) { // The client has failed within the call (E14).
+            Futures.log(thrown);
+            isStopped = true;
+        }
         if (failure instanceof EtcdException known) {
             replied(Reply.failed(known));
         } else {

@@ -97,11 +97,12 @@ final class WriteResult {
         forCaller.complete(failures.unsettled(settled, calls));
     }
 
-    /** The client cannot find out whether the write was applied, because the history of its guard was compacted. */
+    /** The client cannot find out whether the write was applied, because the history of its guard is missing. */
     void unknown(String guard) {
         settled.completeExceptionally(
                 new IllegalStateException("this client cannot find out whether the write was applied: its guard "
-                        + guard + " was deleted, and the cluster has compacted the revisions that would show it"));
+                        + guard + " was deleted, and the cluster has compacted the revisions that would show it,"
+                        + " or the client has moved to another cluster"));
         forCaller.complete(failures.unknown(settled, guard));
     }
 

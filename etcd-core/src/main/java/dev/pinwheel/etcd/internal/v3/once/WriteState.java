@@ -42,6 +42,7 @@ record WriteState(WriteTask task, long guard, boolean isOpen, Cause cause) {
             case OUT_OF_SPACE -> outOfSpace();
             case UNANSWERED -> new WriteState(task, guard, isOpen || task == Request.WRITE, cause);
             case RESTORED -> notApplied(0);
+            case COPIED -> isOpen ? end(new Unknown(), 0) : notApplied(0);
             case COMPACTED -> end(new Unknown(), 0);
         };
     }

@@ -25,7 +25,7 @@ sealed interface WriteTask {
 
     /**
      * The client cannot find out whether the write was applied, because the cluster has compacted the history that
-     * shows it. The write cannot be applied later.
+     * shows it, or is only a copy of the one that has that history. The write cannot be applied later in this cluster.
      */
     record Unknown() implements WriteTask {}
 
