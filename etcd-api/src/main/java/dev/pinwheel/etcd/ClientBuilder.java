@@ -184,7 +184,7 @@ public interface ClientBuilder<B extends ClientBuilder<B, C>, C extends ClusterC
      * Off by default.
      *
      * <p>This does not show what other clients have written since. For that, read with a quorum. After a restore from a
-     * backup, the client accepts the older state as soon as a member that has confirmed a quorum shows it.
+     * backup, the client accepts the older state as soon as a read with a quorum shows it.
      */
     B monotonicReads();
 
