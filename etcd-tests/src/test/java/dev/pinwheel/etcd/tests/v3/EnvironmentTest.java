@@ -34,6 +34,7 @@ class EnvironmentTest {
                     variables,
                     Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                     "-XX:TieredStopAtLevel=1",
+                    "-Detcd.v3.transport=" + V3Clients.TRANSPORT,
                     "-cp",
                     System.getProperty("java.class.path"),
                     EnvironmentTest.class.getName());

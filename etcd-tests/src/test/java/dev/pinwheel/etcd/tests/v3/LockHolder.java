@@ -18,6 +18,7 @@ final class LockHolder {
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-XX:TieredStopAtLevel=1",
+                "-Detcd.v3.transport=" + V3Clients.TRANSPORT,
                 "-cp",
                 System.getProperty("java.class.path"),
                 LockHolder.class.getName(),
@@ -44,8 +45,15 @@ final class LockHolder {
      */
     public static void main(String... arguments) {
         String[] endpoints = Arrays.copyOfRange(arguments, 1, arguments.length);
-        try (EtcdClient client = V3Clients.builder().endpoints(endpoints).build();
-                Lock lock = client.locks().withTtl(Duration.ofSeconds(3)).acquire(arguments[0])) {
+        try (EtcdClient client = V3Clients.builder().endpoints(endpoints).build()) {
+            // On a busy machine, a new JVM needs longer for its first lock than the short lease lives.
+            client.locks().withTtl(Duration.ofMinutes(1)).acquire("warm-up").close();
+            hold(client, arguments[0]);
+        }
+    }
+
+    private static void hold(EtcdClient client, String name) {
+        try (Lock lock = client.locks().withTtl(Duration.ofSeconds(3)).acquire(name)) {
             while (lock.isHeld()) {
                 System.out.println("held");
                 LockSupport.parkNanos(Duration.ofMillis(1).toNanos());

@@ -154,7 +154,8 @@ class ProgramsTest {
     /** The class path of an application with one transport. */
     private static String classPath() {
         return Arrays.stream(System.getProperty("java.class.path").split(File.pathSeparator, -1))
-                .filter(entry -> !entry.matches(".*(etcd-transport-(apache|okhttp|jdk)|/(apache|okhttp))\\b.*"))
+                .filter(entry ->
+                        !entry.contains("etcd-transport-") || entry.contains("etcd-transport-" + V3Clients.TRANSPORT))
                 .collect(Collectors.joining(File.pathSeparator));
     }
 
