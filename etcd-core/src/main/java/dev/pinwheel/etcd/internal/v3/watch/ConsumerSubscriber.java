@@ -4,6 +4,7 @@ import dev.pinwheel.etcd.internal.engine.CallFuture;
 import dev.pinwheel.etcd.internal.engine.ClientEvents;
 import dev.pinwheel.etcd.internal.engine.Futures;
 import dev.pinwheel.etcd.v3.watch.WatchEvent;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Flow;
 import java.util.function.Consumer;
@@ -22,6 +23,7 @@ final class ConsumerSubscriber implements Flow.Subscriber<WatchEvent> {
     private final ClientEvents events;
     private final CallFuture<Void> future = new CallFuture<>(this::cancel);
     private volatile Flow.Subscription subscription = NONE;
+    private volatile boolean isCancelled;
 
     ConsumerSubscriber(Consumer<WatchEvent> consumer, ClientEvents events) {
         this.consumer = consumer;
@@ -34,13 +36,15 @@ final class ConsumerSubscriber implements Flow.Subscriber<WatchEvent> {
     }
 
     private void cancel() {
+        isCancelled = true;
         subscription.cancel();
+        future.fail(new CancellationException()); // It is still open if only a derived future has ended.
     }
 
     @Override
     public void onSubscribe(Flow.Subscription started) {
         subscription = started;
-        if (future.isDone()) {
+        if (isCancelled) {
             started.cancel();
         } else {
             started.request(1);
