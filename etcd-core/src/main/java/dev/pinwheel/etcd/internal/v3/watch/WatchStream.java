@@ -37,7 +37,7 @@ final class WatchStream {
     private boolean isOpening;
     private boolean hasBegun;
     private boolean hasEnded;
-    private boolean wasSilent;
+    private int silentChecks;
 
     private WatchStream(Watches watches, GrpcStreams streams, boolean isOwn, Runnable whenEnded) {
         this.watches = watches;
@@ -147,8 +147,8 @@ final class WatchStream {
     /** A probe can take another connection or reach another member, so a silent stream also has to answer a ping. */
     private void check() {
         boolean hasResponded = responses.takeSignOfLife();
-        boolean isDeaf = !hasResponded && (isOwn || wasSilent);
-        wasSilent = !hasResponded;
+        silentChecks = hasResponded ? 0 : silentChecks + 1;
+        boolean isDeaf = isOwn ? !hasResponded : watches.patience().isOver(silentChecks);
         ifOpen(open -> {
             if (isDeaf || (!isOwn && members.isEmpty()) || !streams.endpoints().contains(open.endpoint())) {
                 close();

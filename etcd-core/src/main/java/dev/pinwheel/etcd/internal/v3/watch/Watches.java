@@ -55,6 +55,7 @@ public final class Watches implements AutoCloseable {
     private final AtomicReference<@Nullable WatchStream> current = new AtomicReference<>();
     private final Semaphore ownStreams = new Semaphore(OWN_STREAMS);
     private final RevisionReads revisions = new RevisionReads();
+    private final Patience patience = new Patience();
 
     /** How many streams have ended in a row before a member responded. */
     private final AtomicInteger failures = new AtomicInteger();
@@ -209,6 +210,10 @@ public final class Watches implements AutoCloseable {
     /** Reads the revision of the store. */
     CompletableFuture<RangeRead> readRevision(RangeReader reader) {
         return revisions.start(reader);
+    }
+
+    Patience patience() {
+        return patience;
     }
 
     boolean isClosed() {

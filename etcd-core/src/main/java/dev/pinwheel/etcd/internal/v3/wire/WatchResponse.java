@@ -105,6 +105,9 @@ public record WatchResponse(
                 default -> reader.skip();
             }
         }
+        if (header == null && isCreated && isCanceled) {
+            header = Header.of(0, 0, 0, 0); // etcd grpc-proxy refuses a range without keys in this way.
+        }
         return new WatchResponse(
                 HeaderMessages.require(header),
                 id,

@@ -73,6 +73,11 @@ public final class FakeWatches {
         return message(response(-1, 1).flag(3, true).flag(4, true).text(6, reason));
     }
 
+    /** How {@code etcd grpc-proxy} refuses a range without keys. */
+    public static byte[] refusedWithoutHeader() {
+        return message(new ProtoWriter().number(2, -1).flag(3, true).flag(4, true));
+    }
+
     /** All watches of the stream, or one with this id, have come so far. */
     public static byte[] progress(long id, long revision) {
         return message(response(id, revision));
@@ -87,6 +92,12 @@ public final class FakeWatches {
     public static byte[] status(String version) {
         ProtoWriter header = new ProtoWriter().number(1, CLUSTER).number(2, 8).number(3, 1);
         return new ProtoWriter().message(1, header).text(2, version).toGrpcMessage();
+    }
+
+    /** The response to a read that finds nothing, with gRPC's prefix. */
+    public static byte[] nothingFound(long cluster, long revision) {
+        ProtoWriter header = new ProtoWriter().number(1, cluster).number(2, 8).number(3, revision);
+        return new ProtoWriter().message(1, header).toGrpcMessage();
     }
 
     /** One key was written at each of the revisions. */

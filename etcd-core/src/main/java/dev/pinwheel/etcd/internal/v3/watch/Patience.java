@@ -1,0 +1,33 @@
+package dev.pinwheel.etcd.internal.v3.watch;
+
+/**
+ * Decides how long the shared streams of a client may leave a ping unanswered. Has no I/O or clock. Thread-safe.
+ *
+ * <p>A member sends nothing on a stream while it prepares a long response, and begins again for each new stream. So the
+ * time doubles whenever it is over, or else such a response would never arrive.
+ */
+final class Patience {
+    private static final int MOST_CHECKS = 64;
+    private static final int CHECKS_TO_RECOVER = 120;
+
+    private int allowed = 1;
+    private int answered;
+
+    /**
+     * A stream was checked. Returns whether it has to be replaced.
+     *
+     * @param silent how many checks in a row have found no message. The first of them has sent the ping
+     */
+    synchronized boolean isOver(int silent) {
+        if (silent > allowed) {
+            allowed = Math.min(2 * allowed, MOST_CHECKS);
+            answered = 0;
+            return true;
+        }
+        if (silent == 0 && ++answered == CHECKS_TO_RECOVER) {
+            allowed = 1;
+            answered = 0;
+        }
+        return false;
+    }
+}

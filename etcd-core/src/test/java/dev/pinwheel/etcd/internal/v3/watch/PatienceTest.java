@@ -1,0 +1,33 @@
+package dev.pinwheel.etcd.internal.v3.watch;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+class PatienceTest {
+    private final Patience patience = new Patience();
+
+    /** Plays a stream that answers once, and then no more. Returns how many checks the ping has had. */
+    private int checksUntilReplaced() {
+        int silent = 0;
+        while (!patience.isOver(silent)) {
+            silent++;
+        }
+        return silent - 1;
+    }
+
+    @Test // V1
+    void eachReplacedStream_doublesTheTimeUpToALimit() {
+        assertThat(IntStream.generate(this::checksUntilReplaced).limit(8)).containsExactly(1, 2, 4, 8, 16, 32, 64, 64);
+    }
+
+    @Test // V1
+    void streamThatAnswersForLong_restoresTheShortestTime() {
+        checksUntilReplaced();
+        for (int i = 0; i < 120; i++) {
+            assertThat(patience.isOver(0)).isFalse();
+        }
+        assertThat(checksUntilReplaced()).isEqualTo(1);
+    }
+}
