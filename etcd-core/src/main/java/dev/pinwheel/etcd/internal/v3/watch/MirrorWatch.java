@@ -9,6 +9,7 @@ import dev.pinwheel.etcd.internal.engine.Futures;
 import dev.pinwheel.etcd.internal.engine.Timer;
 import dev.pinwheel.etcd.v3.watch.WatchOptions;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -39,6 +40,17 @@ final class MirrorWatch {
     private final Set<Waiter> waiters = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean isComparing = new AtomicBoolean();
     private volatile long confirmedAt;
+    private volatile Optional<Confirmation> confirmation = Optional.empty();
+
+    /** The last wait for a position that a read has found. */
+    private record Confirmation(WatchPosition present, CompletableFuture<Void> waiter) {
+        /** Gives up if a later read has found a restored cluster, or another: the watch may never get there. */
+        void giveUpUnlessIncludedIn(WatchPosition later) {
+            if (!WatchState.includes(later, present)) {
+                waiter.complete(null);
+            }
+        }
+    }
 
     /** Waits until the copy includes a revision. Not a record, because two of them are never equal. */
     private static final class Waiter extends CompletableFuture<Void> {
@@ -117,10 +129,9 @@ final class MirrorWatch {
      */
     private void confirm() {
         long askedAt = System.nanoTime();
+        WatchPosition before = watch.position();
         Futures.whenDone(
-                reader.start(false)
-                        .thenCompose(present -> whenReached(present.position().revision()))
-                        .thenRun(() -> confirmedAt = askedAt),
+                reader.start(false).thenCompose(present -> confirm(before, present.position(), askedAt)),
                 (done, failure) -> {
                     if (failure != null) {
                         readFailed(failure);
@@ -128,6 +139,20 @@ final class MirrorWatch {
                     confirmAfter(INTERVAL.minusNanos(System.nanoTime() - askedAt));
                 },
                 watch::broke);
+    }
+
+    /** A read of a restored cluster, or of another, says nothing about the copy. */
+    private CompletableFuture<Void> confirm(WatchPosition before, WatchPosition present, long askedAt) {
+        if (!WatchState.includes(present, before)) {
+            return CompletableFuture.completedFuture(null);
+        }
+        CompletableFuture<Void> waiter = whenReached(present.revision());
+        confirmation = Optional.of(new Confirmation(present, waiter));
+        return waiter.thenRun(() -> {
+            if (WatchState.includes(watch.position(), present)) {
+                confirmedAt = askedAt;
+            }
+        });
     }
 
     /** A mirror waits for the cluster as long as it takes, but not for a right or for a fault of the client. */
@@ -188,13 +213,17 @@ final class MirrorWatch {
         if (isComparing.getAndSet(true)) {
             return;
         }
+        Optional<Confirmation> earlier = confirmation;
         Futures.whenDone(
                 reader.modifiedAfter(now.revision()),
                 (found, failure) -> {
                     isComparing.set(false);
                     if (failure != null) {
                         readFailed(failure);
-                    } else if (found.entries().isEmpty()
+                        return;
+                    }
+                    earlier.ifPresent(one -> one.giveUpUnlessIncludedIn(found.position()));
+                    if (found.entries().isEmpty()
                             && found.count() == now.entries().size()) {
                         watch.skipTo(found.position(), () -> copy.isAt(now));
                     }

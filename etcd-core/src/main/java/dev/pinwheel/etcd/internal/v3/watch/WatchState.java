@@ -73,7 +73,16 @@ record WatchState(WatchOptions options, String clusterId, long next, int deliver
     }
 
     private boolean isAnother(String cluster) {
-        return !clusterId.isEmpty() && !known(cluster).isEmpty() && !clusterId.equals(cluster);
+        return differ(clusterId, cluster);
+    }
+
+    /** Returns whether a position is the same as an earlier one, or after it in the same cluster. */
+    static boolean includes(WatchPosition position, WatchPosition earlier) {
+        return position.revision() >= earlier.revision() && !differ(position.clusterId(), earlier.clusterId());
+    }
+
+    private static boolean differ(String cluster, String other) {
+        return !known(cluster).isEmpty() && !known(other).isEmpty() && !cluster.equals(other);
     }
 
     /** Returns the id of a cluster, or an empty text if the server has not said it, as {@code etcd grpc-proxy} does. */
