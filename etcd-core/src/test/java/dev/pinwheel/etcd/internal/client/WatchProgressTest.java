@@ -7,6 +7,7 @@ import static dev.pinwheel.etcd.internal.v3.wire.FakeWatches.FIRST;
 import static dev.pinwheel.etcd.internal.v3.wire.FakeWatches.compacted;
 import static dev.pinwheel.etcd.internal.v3.wire.FakeWatches.created;
 import static dev.pinwheel.etcd.internal.v3.wire.FakeWatches.progress;
+import static dev.pinwheel.etcd.internal.v3.wire.FakeWatches.puts;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -90,7 +91,7 @@ class WatchProgressTest {
             client.kv().delete("a");
             mirror.await(at(written + 1));
 
-            server.send(put(FIRST, written), FakeWatches.puts(FIRST, "b", 1, List.of(written + 2)));
+            server.send(put(FIRST, written), puts(FIRST, "b", 1, List.of(written + 2)));
             mirror.await(at(written + 2));
             assertThat(mirror.get("a")).isEmpty();
         }
@@ -147,6 +148,19 @@ class WatchProgressTest {
             assertThat(next(server)).isEqualTo(new Request(Kind.CREATE, start));
             server.send(created(FIRST, 9), put(FIRST, start), put(FIRST, after + 1));
             assertThat(nextRevision(watcher)).isEqualTo(after + 1);
+        }
+    }
+
+    @Test // V1
+    void proxyThatMaySkipChanges_isAskedAgainUntilNothingIsNew() throws InterruptedException {
+        etcd.version("3.4.23");
+        try (Watcher watcher = watch(4)) {
+            ScriptedStream proxy = requested(etcd).send(created(0, 5000), puts(0, "a", 1, List.of(5L), 5000));
+            assertThat(nextRevision(watcher)).isEqualTo(5);
+            assertThat(next(proxy)).isEqualTo(new Request(Kind.CANCEL, 0));
+            assertThat(next(proxy)).isEqualTo(new Request(Kind.CREATE, 5));
+            proxy.send(created(1, 5000), puts(1, "a", 1, List.of(5L), 5000), put(1, 5001));
+            assertThat(nextRevision(watcher)).isEqualTo(5001);
         }
     }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pinwheel.etcd.InvalidResponseException;
 import dev.pinwheel.etcd.v3.EtcdClient;
+import dev.pinwheel.etcd.v3.kv.Delete;
 import dev.pinwheel.etcd.v3.kv.KeyRange;
 import dev.pinwheel.etcd.v3.kv.Kv;
 import dev.pinwheel.etcd.v3.watch.Mirror;
@@ -14,6 +15,8 @@ import dev.pinwheel.etcd.v3.watch.Watcher;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -21,6 +24,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Watches behind etcd's own proxy, which merges those of a range, and says neither the cluster nor how far they are.
@@ -88,6 +93,32 @@ class WatchesThroughProxyTest {
                 }
             } finally {
                 watchers.forEach(Watcher::close);
+            }
+        }
+    }
+
+    @ParameterizedTest // V1: A member sends 1,000 revisions at a time. After these, the proxy merges the two watches.
+    @ValueSource(booleans = {true, false})
+    void watchThatCatchesUpBesideAnother_getsEveryChange(boolean wantsPuts) {
+        String key = "long/" + wantsPuts;
+        Kv direct = SERVER.client().kv();
+        long before = direct.put(key, "").header().revision();
+        for (int round = 0; round < 11; round++) {
+            Stream.generate(() -> SERVER.client().async().kv().put(key, "old"))
+                    .limit(100)
+                    .toList()
+                    .forEach(CompletableFuture::join);
+        }
+        long deleted = direct.delete(Delete.key(key)).header().revision();
+        WatchOptions options = WatchOptions.after(before);
+        try (Watcher present = client.kv().watch(KeyRange.key(key))) {
+            direct.put(key, "new");
+            assertThat(value(present)).isEqualTo("new");
+            try (Watcher late = client.kv().watch(KeyRange.key(key), wantsPuts ? options : options.withoutPuts())) {
+                for (long revision = wantsPuts ? before + 1 : deleted; revision <= deleted; revision++) {
+                    assertThat(late.next(SOON).map(event -> event.position().revision()))
+                            .contains(revision);
+                }
             }
         }
     }

@@ -1,10 +1,15 @@
 package dev.pinwheel.etcd.internal.v3.watch;
 
 import dev.pinwheel.etcd.internal.v3.wire.WatchRequests;
+import dev.pinwheel.etcd.v3.watch.WatchOptions;
 
 /** What a member keeps for a watch, on one stream. Thread-safe. */
 final class MemberWatch {
+    /** A member sends the changes of at most so many revisions at a time. */
+    private static final int REVISIONS_OF_A_RESPONSE = 1000;
+
     private final Watch watch;
+    private final WatchOptions options;
     private final long next;
     private final boolean isCut;
     private volatile boolean isEarly;
@@ -14,13 +19,15 @@ final class MemberWatch {
     /**
      * Nothing has been sent yet.
      *
+     * @param options say which changes the member should send
      * @param id the one that the request asks for
      * @param next the first revision whose changes the watch needs
      * @param isEarly whether to start one revision before that on any member
      * @param isCut whether the member has to cut long responses
      */
-    MemberWatch(Watch watch, long id, long next, boolean isEarly, boolean isCut) {
+    MemberWatch(Watch watch, WatchOptions options, long id, long next, boolean isEarly, boolean isCut) {
         this.watch = watch;
+        this.options = options;
         this.id = id;
         this.next = next;
         this.isEarly = isEarly;
@@ -44,7 +51,12 @@ final class MemberWatch {
     byte[] request(MemberVersion version) {
         isEarly |= version.losesDeletions();
         WatchedRange range = watch.range();
-        return WatchRequests.create(id, range.namespace(), range.keys(), watch.options(), start(), isCut);
+        return WatchRequests.create(id, range.namespace(), range.keys(), options, start(), isCut);
+    }
+
+    /** Returns whether the member leaves out a kind of changes. */
+    boolean isFiltered() {
+        return !options.hasPuts() || !options.hasDeletes();
     }
 
     /** Returns the first revision that the request has asked for. */
@@ -55,6 +67,11 @@ final class MemberWatch {
     /** Returns whether a compaction at this revision has taken only the revision that the watch starts early with. */
     boolean survives(long compaction, MemberVersion version) {
         return start() < compaction && compaction <= next && !version.losesDeletions();
+    }
+
+    /** Returns whether the member may have had more changes up to its revision than fitted into a response. */
+    boolean mayHaveMore(long lastChange, long revision) {
+        return lastChange >= next && lastChange < revision && revision - start() >= REVISIONS_OF_A_RESPONSE;
     }
 
     /** The member has created the watch. Proxies choose another id. */

@@ -43,6 +43,7 @@ final class Watch implements EventSource {
 
     // Only steps use the fields below.
     private WatchState state;
+    private WatchOptions optionsOfMember;
     private boolean hasBegun;
     private boolean isBehind;
     private boolean opensEarly;
@@ -61,6 +62,7 @@ final class Watch implements EventSource {
         this.watches = watches;
         this.range = range;
         this.options = options;
+        this.optionsOfMember = options;
         this.listener = listener;
         this.backlog = watches.newBacklog(listener);
         this.state = WatchState.of(options);
@@ -102,10 +104,6 @@ final class Watch implements EventSource {
 
     WatchedRange range() {
         return range;
-    }
-
-    WatchOptions options() {
-        return options;
     }
 
     @Override
@@ -174,7 +172,7 @@ final class Watch implements EventSource {
         } else if (task instanceof WatchTask.ReportGap gap) {
             endNow(() -> WatchExceptions.gap(range, gap));
         } else {
-            MemberWatch created = watches.request(this, state.next(), opensEarly);
+            MemberWatch created = watches.request(this, optionsOfMember, state.next(), opensEarly);
             WatchStream stream = watches.stream(isBehind);
             isBehind = false;
             opensEarly = false;
@@ -291,8 +289,12 @@ final class Watch implements EventSource {
      */
     void received(MemberWatch by, List<WatchedChange> changes, boolean isFragment, int size) {
         backlog.reserve(size);
-        steps.addIfCurrent(by, () -> advance(state.received(changes, isFragment, range::hides)));
+        steps.addIfCurrent(by, () -> advance(state.received(changes, isFragment, this::hides)));
         steps.addCleanUp(() -> backlog.release(size));
+    }
+
+    private boolean hides(WatchedChange change) {
+        return range.hides(change) || !(change.isDelete() ? options.hasDeletes() : options.hasPuts());
     }
 
     /** All changes up to the revision were sent before. */
@@ -308,6 +310,13 @@ final class Watch implements EventSource {
     /** The watch has to start at a revision that the member has reached, so that other watches get reports. */
     void reopenEarly(MemberWatch by) {
         steps.addIfCurrent(by, () -> opensEarly = true);
+        interrupted(by);
+    }
+
+    /** The watch has to get changes of all kinds, and drop those that its listener does not want. */
+    void reopenUnfiltered(MemberWatch by) {
+        WatchOptions all = WatchOptions.fromNow();
+        steps.addIfCurrent(by, () -> optionsOfMember = options.hasPrevious() ? all.withPrevious() : all);
         interrupted(by);
     }
 

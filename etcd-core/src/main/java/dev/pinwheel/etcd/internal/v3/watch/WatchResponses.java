@@ -85,6 +85,8 @@ final class WatchResponses implements GrpcStream.Listener {
             refused(one, response);
         } else if (one.isCancelled()) {
             stream.cancel(one);
+        } else if (one.isFiltered() && members.isProxy()) {
+            one.watch().reopenUnfiltered(one); // proxyMaySkip has to see every response.
         } else {
             one.watch().created(one, response.header());
         }
@@ -115,12 +117,23 @@ final class WatchResponses implements GrpcStream.Listener {
             List<WatchedChange> changes = response.changes()
                     .read(watch.range().namespace(), watch.range().keys());
             watch.received(one, changes, response.isFragment(), size);
+            if (!response.isFragment() && proxyMaySkip(one, changes.get(changes.size() - 1), response)) {
+                watch.interrupted(one);
+            }
         } catch (MalformedMessageException malformed) {
             stream.ifOpen(open -> watch.ended(
                     one,
                     new GrpcStream.End(
                             GrpcStream.End.Kind.REFUSED, open.invalid(malformed).exception())));
         }
+    }
+
+    /**
+     * {@code etcd grpc-proxy} believes that a watch has reached the revision of its last response. It then merges the
+     * watch with another of the same range, and the changes that were still to come are lost.
+     */
+    private boolean proxyMaySkip(MemberWatch one, WatchedChange last, WatchResponse response) {
+        return one.mayHaveMore(last.revision(), response.header().revision()) && members.isProxy();
     }
 
     /** A token stays that of the stream, so after a new login the watch needs another stream. */

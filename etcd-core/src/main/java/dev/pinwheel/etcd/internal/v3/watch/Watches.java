@@ -150,8 +150,8 @@ public final class Watches implements AutoCloseable {
     }
 
     /** Returns what a watch requests of a member, with an id of its own. */
-    MemberWatch request(Watch watch, long next, boolean isEarly) {
-        return new MemberWatch(watch, lastId.incrementAndGet(), next, isEarly, areResponsesCut);
+    MemberWatch request(Watch watch, WatchOptions options, long next, boolean isEarly) {
+        return new MemberWatch(watch, options, lastId.incrementAndGet(), next, isEarly, areResponsesCut);
     }
 
     /** Lets the writes that the client begins from now on wait for a read. */

@@ -102,7 +102,12 @@ public final class FakeWatches {
 
     /** One key was written at each of the revisions. */
     public static byte[] puts(long id, String key, int valueLength, List<Long> revisions) {
-        ProtoWriter response = response(id, revisions.get(revisions.size() - 1));
+        return puts(id, key, valueLength, revisions, revisions.get(revisions.size() - 1));
+    }
+
+    /** One key was written at each of the revisions, and the store has come further. */
+    public static byte[] puts(long id, String key, int valueLength, List<Long> revisions, long present) {
+        ProtoWriter response = response(id, present);
         for (long revision : revisions) {
             ProtoWriter entry = new ProtoWriter()
                     .text(1, key)
