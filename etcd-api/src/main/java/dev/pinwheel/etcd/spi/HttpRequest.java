@@ -2,6 +2,7 @@ package dev.pinwheel.etcd.spi;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.pinwheel.etcd.spi.support.HttpUris;
 import java.net.URI;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -94,9 +95,12 @@ public final class HttpRequest {
             this.uri = requireNonNull(uri, "uri");
         }
 
-        /** Changes the URI, for example to follow a redirect. The route stays: set another one if the host changes. */
+        /** Changes the URI, for example to follow a redirect. With another host, the route loses its address. */
         public Builder uri(URI uri) {
-            this.uri = requireNonNull(uri, "uri");
+            if (!HttpUris.host(requireNonNull(uri, "uri")).equalsIgnoreCase(HttpUris.host(this.uri))) {
+                route = new Route(Optional.empty(), route.generation());
+            }
+            this.uri = uri;
             return this;
         }
 

@@ -6,12 +6,14 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import dev.pinwheel.etcd.Tls;
 import dev.pinwheel.etcd.spi.TransportException.Kind;
 import dev.pinwheel.etcd.spi.support.ServerNames;
+import java.net.InetAddress;
 import java.net.URI;
 import java.util.Optional;
 import javax.net.ssl.SNIHostName;
 import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class ProofsAndNamesTest {
@@ -31,6 +33,18 @@ class ProofsAndNamesTest {
                 .isTrue();
         assertThat(new TransportException(Kind.CANCELLED, false, "x", null).provesUnprocessed())
                 .isFalse();
+    }
+
+    /** A transport that wraps another one, and maps hosts, may have been written without knowledge of routes. */
+    @ParameterizedTest
+    @CsvSource({"http://other:2379/, false", "http://etcd_1:2379/, false", "https://ETCD_0:1/other, true", "/x, false"})
+    void changedUri_keepsAddressOnlyForItsHost(URI changed, boolean isKept) {
+        Route route = new Route(Optional.of(InetAddress.getLoopbackAddress()), 7);
+        HttpRequest request = HttpRequest.builder("GET", URI.create("http://etcd_0:2379/"))
+                .route(route)
+                .build();
+        assertThat(request.toBuilder().uri(changed).build().route())
+                .isEqualTo(isKept ? route : new Route(Optional.empty(), 7));
     }
 
     @Test
