@@ -4,19 +4,21 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.Socket;
-import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.LinkedBlockingQueue;
+import java.nio.ByteBuffer;
+import java.util.concurrent.BlockingDeque;
+import java.util.concurrent.LinkedBlockingDeque;
 
 /** A connection to a script whose bytes travel on HTTP/2 streams, one after the other. */
 final class StreamSocket extends Socket {
-    private static final int END = -1;
+    private static final ByteBuffer END = ByteBuffer.allocate(0);
 
     private final Http2Gateway gateway;
-    private final BlockingQueue<Integer> arriving = new LinkedBlockingQueue<>();
+    private final BlockingDeque<ByteBuffer> arriving = new LinkedBlockingDeque<>(); // Only END is empty.
     private final ResponseTranslator response;
     private volatile int stream;
     private volatile boolean isIdle;
     private volatile boolean isReset;
+    private volatile boolean isEnded;
 
     StreamSocket(Http2Gateway gateway) {
         this.gateway = gateway;
@@ -28,9 +30,7 @@ final class StreamSocket extends Socket {
         isIdle = false;
         stream = newStream;
         response.begin(newStream, request[0] == 'H');
-        for (byte next : request) {
-            arriving.add(next & 0xff);
-        }
+        arriving.add(ByteBuffer.wrap(request));
     }
 
     /** Whether the script has answered its last request, and can take another. */
@@ -42,6 +42,7 @@ final class StreamSocket extends Socket {
     void endByClient() {
         isIdle = false;
         gateway.forget(this);
+        isEnded = true;
         arriving.add(END);
     }
 
@@ -50,28 +51,37 @@ final class StreamSocket extends Socket {
         return new InputStream() {
             @Override
             public int read() throws IOException {
-                try {
-                    int next = arriving.take();
-                    if (next == END) {
-                        arriving.add(END);
-                    }
-                    return next;
-                } catch (InterruptedException closed) {
-                    Thread.currentThread().interrupt();
-                    throw new IOException("the server is closed", closed);
-                }
+                byte[] one = new byte[1];
+                return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
             }
 
             @Override
             public int read(byte[] into, int start, int length) throws IOException {
-                int next = length == 0 ? 0 : read();
-                if (length == 0 || next == END) {
-                    return next;
+                if (length == 0) {
+                    return 0;
                 }
-                into[start] = (byte) next;
-                return 1;
+                ByteBuffer next = take();
+                if (!next.hasRemaining()) {
+                    arriving.addFirst(END);
+                    return -1;
+                }
+                int count = Math.min(length, next.remaining());
+                next.get(into, start, count);
+                if (next.hasRemaining()) {
+                    arriving.addFirst(next);
+                }
+                return count;
             }
         };
+    }
+
+    private ByteBuffer take() throws IOException {
+        try {
+            return arriving.take();
+        } catch (InterruptedException closed) {
+            Thread.currentThread().interrupt();
+            throw new IOException("the server is closed", closed);
+        }
     }
 
     @Override
@@ -84,7 +94,7 @@ final class StreamSocket extends Socket {
 
             @Override
             public void write(byte[] bytes, int start, int length) throws IOException {
-                if (arriving.contains(END)) {
+                if (isEnded) {
                     throw new IOException("the client has ended the stream");
                 }
                 isIdle = response.add(bytes, start, length);

@@ -1,0 +1,27 @@
+package dev.pinwheel.etcd.tck.server;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.io.InputStream;
+import java.net.Socket;
+import org.junit.jupiter.api.Test;
+
+class StreamSocketTest {
+    /** Byte by byte, a large request would take as long as the delay that T6.7 looks for. */
+    @Test
+    void request_isReadInBlocks() throws Exception {
+        try (Socket unconnected = new Socket()) {
+            StreamSocket socket = new StreamSocket(new Http2Gateway(unconnected, script -> {}, () -> {}));
+            byte[] request = new byte[70_000];
+            request[0] = (byte) 0xff;
+            socket.begin(1, request);
+            socket.endByClient();
+            InputStream in = socket.getInputStream();
+            assertEquals(0xff, in.read());
+            assertEquals(60_000, in.read(new byte[60_000]));
+            assertEquals(9_999, in.read(new byte[60_000]));
+            assertEquals(-1, in.read(new byte[1]));
+            assertEquals(-1, in.read());
+        }
+    }
+}
