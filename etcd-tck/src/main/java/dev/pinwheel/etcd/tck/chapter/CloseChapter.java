@@ -34,6 +34,7 @@ public abstract class CloseChapter {
     private static final Duration THREADS_END = Duration.ofSeconds(8); // Five, and some for a busy machine.
     private static final int MOMENTS = 20;
     private static final int BURST = 50;
+    private static final int ROUNDS = 3;
 
     @Test
     @Certifies(Rule.T4_6)
@@ -79,7 +80,7 @@ public abstract class CloseChapter {
         fixture.execute(transport, get(server.uri("/"))).awaitBody();
         transport.close();
         open.awaitEnd();
-        awaitEndOf(threads::alive, fixture);
+        assertEquals(List.of(), survivors(threads::alive, fixture), "threads that outlive their transport");
     }
 
     /** Some stacks start threads of their own only when many connections are made at once. */
@@ -89,11 +90,17 @@ public abstract class CloseChapter {
         RawServer server = fixture.plain(silent());
         Optional<BlackHole> hole = BlackHole.openFilled();
         hole.ifPresent(fixture::closing);
-        // Some stacks have a pool of threads for all transports, which is now larger than the test needs.
+        // Some stacks have a pool of threads for all transports. It grows now, and later only if a busy machine holds
+        // more of its threads up than ever before. A transport that leaks threads does so in each round.
         closeDuringManyExchanges(fixture, server, hole, 3);
-        NewThreads started = new NewThreads();
-        closeDuringManyExchanges(fixture, server, hole, 1);
-        awaitEndOf(started::alive, fixture);
+        List<String> left;
+        int round = 0;
+        do {
+            NewThreads started = new NewThreads();
+            closeDuringManyExchanges(fixture, server, hole, 1);
+            left = survivors(started::alive, fixture);
+        } while (!left.isEmpty() && ++round < ROUNDS);
+        assertEquals(List.of(), left, "threads that outlive their transport");
     }
 
     private static void closeDuringManyExchanges(
@@ -113,15 +120,14 @@ public abstract class CloseChapter {
         all.forEach(Transport::close);
     }
 
-    private static void awaitEndOf(Supplier<List<Thread>> threads, Fixture fixture) throws InterruptedException {
+    /** Waits for the end of the threads, and returns the names of those that are still alive. */
+    private static List<String> survivors(Supplier<List<Thread>> threads, Fixture fixture) throws InterruptedException {
         long started = System.nanoTime();
         long limit = fixture.timeouts().scaled(THREADS_END).toNanos();
         while (!threads.get().isEmpty() && System.nanoTime() - started < limit) {
             fixture.timeouts().pause(Duration.ofMillis(20));
         }
-        List<String> names =
-                threads.get().stream().map(Thread::getName).distinct().toList();
-        assertEquals(List.of(), names, "threads that outlive their transport");
+        return threads.get().stream().map(Thread::getName).distinct().toList();
     }
 
     @Test
