@@ -2,6 +2,7 @@ package dev.pinwheel.etcd.tck.chapter;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.pinwheel.etcd.spi.HttpRequest;
 import dev.pinwheel.etcd.spi.Route;
 import dev.pinwheel.etcd.spi.Transport;
 import dev.pinwheel.etcd.spi.TransportException.Kind;
@@ -9,10 +10,12 @@ import dev.pinwheel.etcd.tck.fixture.Fixture;
 import dev.pinwheel.etcd.tck.fixture.RecordingListener;
 import dev.pinwheel.etcd.tck.rule.Certifies;
 import dev.pinwheel.etcd.tck.rule.Rule;
+import dev.pinwheel.etcd.tck.server.RawServer;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -115,6 +118,29 @@ public abstract class RouteChapter {
         old.awaitBody("1");
         server.awaitOpenConnections(1);
         assertEquals(newest, connectionOf(generation(1), server, mode, transport, fixture), "connection");
+    }
+
+    /** As when the client moves a watch away from a silent connection. */
+    @Test
+    @Certifies(Rule.T9_3)
+    void cancelledStreamsOfOlderGenerations_leaveOneConnection(Fixture fixture) throws Exception {
+        Transport transport = Mode.HTTP_2.transport(fixture);
+        RawServer server = Grpc.server(fixture, peer -> {
+            peer.head(peer.awaitRequest(), 0);
+            peer.stall();
+        });
+        HttpRequest watch = Grpc.stream(server.uri("/"));
+        RecordingListener old = fixture.execute(transport, watch);
+        old.awaitHead();
+        for (int i = 1; i <= GENERATIONS; i++) {
+            RecordingListener next = fixture.execute(
+                    transport, watch.toBuilder().route(generation(i)).build());
+            next.awaitHead();
+            old.exchange().cancel();
+            old.awaitFailure(Kind.CANCELLED);
+            old = next;
+        }
+        fixture.timeouts().await(() -> server.openConnections() == 1, "only the newest connection is open");
     }
 
     @ParameterizedTest

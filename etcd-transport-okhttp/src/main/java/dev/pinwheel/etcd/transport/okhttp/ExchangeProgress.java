@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import okhttp3.Call;
 import okhttp3.Connection;
 import okhttp3.EventListener;
@@ -22,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 final class ExchangeProgress extends EventListener {
     private final Duration connectTimeout;
     private final ScheduledExecutorService timer;
+    private final AtomicReference<@Nullable StreamLimit> taken = new AtomicReference<>();
     private volatile boolean connecting;
     private volatile boolean handshaking;
     private volatile boolean sent;
@@ -63,18 +65,24 @@ final class ExchangeProgress extends EventListener {
         return http2;
     }
 
-    /** Notes that the exchange counts in the limit of a connection, until {@link #end}. */
+    /** Notes that the exchange counts in the limit of a connection, until {@link #releaseStream}. */
     void tookStream(Http2Input input) {
         http2 = input;
+        taken.set(input.limit());
     }
 
-    /** Called once, when OkHttp is done with the exchange. */
+    /** Gives the stream back, if the exchange has one. */
+    void releaseStream() {
+        StreamLimit limit = taken.getAndSet(null);
+        if (limit != null) {
+            limit.release();
+        }
+    }
+
+    /** Called when OkHttp is done with the exchange. */
     void end() {
         settle();
-        Http2Input input = http2;
-        if (input != null) {
-            input.limit().release();
-        }
+        releaseStream();
     }
 
     synchronized boolean isTimedOut() {

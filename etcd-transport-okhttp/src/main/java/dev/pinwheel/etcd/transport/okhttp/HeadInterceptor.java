@@ -52,6 +52,7 @@ final class HeadInterceptor implements Interceptor {
 
     /** Sends the request over HTTP/2, unless the connection has as many streams as the server allows. */
     private static Response proceedOnHttp2(Chain chain, Socket socket, ExchangeProgress progress) throws IOException {
+        progress.releaseStream(); // The interceptor of a customizer may repeat the request.
         // Ours return their input even after the end. Those of a customizer would throw.
         boolean isOurs = socket instanceof TcpSocket || socket instanceof TlsSocket;
         if (isOurs && socket.getInputStream() instanceof Http2Input input) {

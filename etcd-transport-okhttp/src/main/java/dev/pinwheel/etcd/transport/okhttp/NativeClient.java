@@ -105,6 +105,7 @@ final class NativeClient {
         Optional<InetAddress> address = target.route().address().filter(any -> isDirect);
         EventListener lookups = address.isEmpty() ? dns : EventListener.NONE;
         EventListener connects = isHttp2Known ? new ConnectQueue() : EventListener.NONE;
+        LateReleases late = new LateReleases();
         EventListener.Factory theirs = shared.eventListenerFactory();
         OkHttpClient.Builder own = shared.newBuilder()
                 .dns(new RouteDns(address, dns))
@@ -113,7 +114,8 @@ final class NativeClient {
                                 call.request().tag(ExchangeProgress.class), "a request that is not ours"),
                         connects,
                         theirs.create(call),
-                        lookups));
+                        lookups,
+                        late));
         if (shared.connectionPool().equals(ownPool)) {
             own.connectionPool(pool(config.connectionIdleTimeout()));
         }
@@ -121,7 +123,7 @@ final class NativeClient {
             own.socketFactory(
                     sockets.connectingTo(address.get())); // OkHttp does not look up a host that is an address.
         }
-        return new RouteClient(own.build(), new ConnectionPermits(config.maxConnectionsPerEndpoint()));
+        return new RouteClient(own.build(), new ConnectionPermits(config.maxConnectionsPerEndpoint()), late);
     }
 
     private OkHttpClient secure() {

@@ -8,7 +8,7 @@ import okhttp3.OkHttpClient;
  *
  * @param client shares no connection with that of another route
  */
-record RouteClient(OkHttpClient client, ConnectionPermits permits) implements RoutePools.Pool {
+record RouteClient(OkHttpClient client, ConnectionPermits permits, LateReleases late) implements RoutePools.Pool {
 
     @Override
     public void closeIdle() {
@@ -17,6 +17,7 @@ record RouteClient(OkHttpClient client, ConnectionPermits permits) implements Ro
 
     @Override
     public void close() {
+        late.evictFrom(client.connectionPool());
         closeIdle();
     }
 }
