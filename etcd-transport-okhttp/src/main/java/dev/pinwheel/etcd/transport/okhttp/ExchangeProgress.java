@@ -5,6 +5,7 @@ import dev.pinwheel.etcd.spi.support.Timeouts;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Proxy;
+import java.net.Socket;
 import java.time.Duration;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
@@ -21,9 +22,11 @@ import org.jspecify.annotations.Nullable;
  * OkHttp's own covers only TCP. Safe for use by many threads.
  */
 final class ExchangeProgress extends EventListener {
+    private static final int BLOCKED_MILLIS = 800; // A cancelled exchange must end within a second.
+
     private final Duration connectTimeout;
     private final ScheduledExecutorService timer;
-    private final AtomicReference<@Nullable StreamLimit> taken = new AtomicReference<>();
+    private final AtomicReference<@Nullable TakenStream> taken = new AtomicReference<>();
     private volatile boolean connecting;
     private volatile boolean handshaking;
     private volatile boolean sent;
@@ -66,16 +69,31 @@ final class ExchangeProgress extends EventListener {
     }
 
     /** Notes that the exchange counts in the limit of a connection, until {@link #releaseStream}. */
-    void tookStream(Http2Input input) {
+    void tookStream(Http2Input input, Call call, @Nullable Socket tcp) {
         http2 = input;
-        taken.set(input.limit());
+        taken.set(new TakenStream(input.limit(), call, tcp));
     }
 
     /** Gives the stream back, if the exchange has one. */
     void releaseStream() {
-        StreamLimit limit = taken.getAndSet(null);
-        if (limit != null) {
-            limit.release();
+        TakenStream stream = taken.getAndSet(null);
+        if (stream != null) {
+            stream.release();
+        }
+    }
+
+    /** Sees to it that a cancelled exchange ends, even if its thread is blocked in a write to a shared connection. */
+    @SuppressWarnings("FutureReturnValueIgnored") // After the end of the exchange, the task does nothing.
+    void aborted() {
+        if (taken.get() != null) {
+            timer.schedule(this::unblock, BLOCKED_MILLIS, TimeUnit.MILLISECONDS);
+        }
+    }
+
+    private void unblock() {
+        TakenStream stream = taken.get();
+        if (stream != null && !stream.closeIfAbandoned()) {
+            aborted();
         }
     }
 

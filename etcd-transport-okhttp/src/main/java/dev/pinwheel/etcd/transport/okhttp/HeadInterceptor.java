@@ -59,7 +59,10 @@ final class HeadInterceptor implements Interceptor {
             if (!input.limit().acquire(chain.call())) {
                 throw new StaleConnectionException();
             }
-            progress.tookStream(input);
+            progress.tookStream(input, chain.call(), socket instanceof TlsSocket tls ? tls.tcp() : socket);
+            if (chain.call().isCanceled()) { // Too early for the exchange to see the stream.
+                throw new IOException("cancelled before the request was sent");
+            }
         }
         return chain.proceed(chain.request());
     }

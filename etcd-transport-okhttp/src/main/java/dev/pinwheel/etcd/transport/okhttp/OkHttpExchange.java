@@ -141,6 +141,7 @@ final class OkHttpExchange implements SerialExchange.Stack {
         aborted = true;
         call.cancel();
         thread.execute(this::giveUp); // In case the exchange waits for its permit or for demand, not for the network.
+        progress.aborted();
     }
 
     private void giveUp() {

@@ -2,9 +2,10 @@ package dev.pinwheel.etcd.transport.okhttp;
 
 import java.io.IOException;
 import java.io.InterruptedIOException;
+import java.util.HashSet;
+import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import okhttp3.Call;
 
 /**
@@ -16,7 +17,8 @@ final class StreamLimit {
     private static final int CANCEL_CHECK_MILLIS = 100;
 
     private final CountDownLatch known = new CountDownLatch(1);
-    private final AtomicInteger streams = new AtomicInteger();
+    private final Set<Call> streams = new HashSet<>(); // Guarded by this, like the next one.
+    private boolean isGivenUp;
     private volatile int limit = 1; // The first stream does not wait for the server's settings.
 
     /** Sets the limit, which is at least 1. */
@@ -27,7 +29,7 @@ final class StreamLimit {
 
     /** Takes a stream, and waits for the server's settings if necessary. Returns false if the connection is full. */
     boolean acquire(Call call) throws IOException {
-        if (tryAcquire()) {
+        if (tryAcquire(call)) {
             return true;
         }
         try {
@@ -35,11 +37,11 @@ final class StreamLimit {
                 if (call.isCanceled()) {
                     throw new IOException("cancelled before the server had sent its settings");
                 }
-                if (tryAcquire()) {
+                if (tryAcquire(call)) {
                     return true;
                 }
             }
-            if (tryAcquire()) {
+            if (tryAcquire(call)) {
                 return true;
             }
             Thread.sleep(1); // OkHttp learns the limit on another thread, and offers this connection until then.
@@ -50,16 +52,17 @@ final class StreamLimit {
         }
     }
 
-    private boolean tryAcquire() {
-        for (int open = streams.get(); open < limit; open = streams.get()) {
-            if (streams.compareAndSet(open, open + 1)) {
-                return true;
-            }
-        }
-        return false;
+    private synchronized boolean tryAcquire(Call call) {
+        return !isGivenUp && streams.size() < limit && streams.add(call);
     }
 
-    void release() {
-        streams.decrementAndGet();
+    synchronized void release(Call call) {
+        streams.remove(call);
+    }
+
+    /** Allows no more streams if there are some, and all are cancelled. Returns whether that is so. */
+    synchronized boolean giveUpIfAbandoned() {
+        isGivenUp |= !streams.isEmpty() && streams.stream().allMatch(Call::isCanceled);
+        return isGivenUp;
     }
 }

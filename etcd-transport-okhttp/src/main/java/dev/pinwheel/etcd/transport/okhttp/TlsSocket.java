@@ -25,6 +25,12 @@ final class TlsSocket extends SSLSocket {
         this.tcp = tcp;
     }
 
+    /** Returns the socket below, which can be closed during a blocked write. Null if it is a customizer's. */
+    @Nullable
+    TcpSocket tcp() {
+        return tcp;
+    }
+
     /** Returns the same input each time; OkHttp first asks for it after the handshake. */
     @Override
     public synchronized InputStream getInputStream() throws IOException {
