@@ -65,8 +65,9 @@ public abstract sealed class EtcdException extends RuntimeException
         }
         return outcome == Outcome.NOT_APPLIED
                 ? CompletableFuture.completedFuture(false)
-                : CompletableFuture.failedFuture(new IllegalStateException(
-                        "the client cannot find out whether this write was applied, because etcd does not record which"
-                                + " request has written a value; read the key, or write with exactlyOnce()"));
+                : CompletableFuture.failedFuture(
+                        new IllegalStateException(
+                                "the client cannot find out whether this write was applied, because etcd does not record which"
+                                        + " request has written a value; write with exactlyOnce(), or with a condition that the write makes false"));
     }
 }
