@@ -1,0 +1,87 @@
+package dev.pinwheel.etcd.tests.simulation.world;
+
+import dev.pinwheel.etcd.internal.runtime.ClientRuntime;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.random.RandomGenerator;
+
+/** The process of one client: its clock, its threads and its random numbers. */
+final class Application implements ClientRuntime {
+    private static final Instant START = Instant.parse("2030-01-01T00:00:00Z");
+
+    private final String name;
+    private final Scheduler scheduler;
+    private final RandomGenerator random;
+    private final RandomGenerator ids;
+    private final long clockOffset;
+    private long pausedUntil;
+
+    Application(String name, Scheduler scheduler, Dice dice) {
+        this.name = name;
+        this.scheduler = scheduler;
+        this.random = dice.split().generator();
+        this.ids = dice.split().generator();
+        this.clockOffset = dice.generator().nextLong(); // A monotonic clock may begin anywhere, also below zero.
+    }
+
+    String name() {
+        return name;
+    }
+
+    long pausedUntil() {
+        return pausedUntil;
+    }
+
+    void pause(Duration time) {
+        pausedUntil = Math.max(pausedUntil, scheduler.nanos() + time.toNanos());
+    }
+
+    Thread thread(String threadName, Runnable task) {
+        return new SimulatedThread(scheduler, this, threadName, task);
+    }
+
+    @Override
+    public long nanoTime() {
+        return scheduler.nanos() + clockOffset;
+    }
+
+    @Override
+    public Instant now() {
+        return START.plus(scheduler.now());
+    }
+
+    @Override
+    public RandomGenerator random() {
+        return random;
+    }
+
+    @Override
+    public long randomId() {
+        return ids.nextLong();
+    }
+
+    @Override
+    public ThreadFactory threads(String prefix) {
+        AtomicInteger count = new AtomicInteger();
+        return task -> thread(prefix + "-" + count.incrementAndGet(), task);
+    }
+
+    @Override
+    public void park(long nanos) {
+        scheduler.park(nanos);
+    }
+
+    @Override
+    public void unpark(Thread thread) {
+        scheduler.unpark(thread);
+    }
+
+    @Override
+    public InetAddress[] addressesOf(String host) throws UnknownHostException {
+        return Access.addressesOf(host);
+    }
+}

@@ -1,0 +1,196 @@
+package dev.pinwheel.etcd.tests.simulation.world;
+
+import dev.pinwheel.etcd.embedded.state.Bytes;
+import dev.pinwheel.etcd.embedded.state.v3.Compaction;
+import dev.pinwheel.etcd.embedded.state.v3.DeleteRange;
+import dev.pinwheel.etcd.embedded.state.v3.LeaseGrant;
+import dev.pinwheel.etcd.embedded.state.v3.LeaseRevocation;
+import dev.pinwheel.etcd.embedded.state.v3.Put;
+import dev.pinwheel.etcd.embedded.state.v3.Store;
+import dev.pinwheel.etcd.embedded.state.v3.StoreRequest;
+import dev.pinwheel.etcd.embedded.wire.proto.ProtoWriter.Content;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.OptionalInt;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+
+/** The members, what can happen to them, and the writes of other programs. Members are numbered from 0. */
+public final class Cluster {
+    private static final long ID = 0xC1;
+    private static final long MIN_LEASE_SECONDS = 2;
+
+    private final WorldOptions options;
+    private final Scheduler scheduler;
+    private final Dice dice;
+    private final History history;
+    private final List<Member> members;
+    private final Raft raft;
+    private final Tokens tokens;
+    private final List<Consumer<Member>> stopListeners = new ArrayList<>();
+    private boolean isDiskFull;
+
+    Cluster(WorldOptions options, Scheduler scheduler, Dice dice) {
+        this.options = options;
+        this.scheduler = scheduler;
+        this.dice = dice;
+        this.history = new History(scheduler, newStore());
+        this.members = IntStream.range(0, options.members())
+                .mapToObj(index -> new Member(index, scheduler, newStore()))
+                .toList();
+        this.raft = new Raft(scheduler, dice.split(), history, members);
+        this.tokens = new Tokens(options.needsLogin());
+    }
+
+    public int size() {
+        return members.size();
+    }
+
+    /** Returns the leader that has a quorum. */
+    public OptionalInt leader() {
+        return raft.leader().stream().mapToInt(Member::index).findFirst();
+    }
+
+    /** Kills a member. It keeps its data, and its connections are reset. */
+    public void stop(int member) {
+        change(member, "stops", Member::stop);
+        stopListeners.forEach(listener -> listener.accept(members.get(member)));
+    }
+
+    public void start(int member) {
+        change(member, "starts", Member::start);
+    }
+
+    /** Suspends a member. It still accepts connections, and reads their requests when it thaws. */
+    public void freeze(int member) {
+        change(member, "freezes", Member::freeze);
+    }
+
+    public void thaw(int member) {
+        change(member, "thaws", Member::thaw);
+    }
+
+    /** Cuts a member off from the others, if there are any. Clients still reach it. */
+    public void cutOff(int member) {
+        change(member, "is cut off", one -> one.isCutOff = size() > 1);
+    }
+
+    public void reconnect(int member) {
+        change(member, "is reconnected", one -> one.isCutOff = false);
+    }
+
+    /** Lets a member apply each commit this much later. Zero lets it catch up. */
+    public void lag(int member, Duration lag) {
+        change(member, "lags by " + lag, one -> one.lag = lag);
+    }
+
+    /** Begins a new term within 300 ms. It commits some of the writes that are under way, and drops the others. */
+    public void newTerm() {
+        scheduler.trace().add("the term ends");
+        raft.depose();
+    }
+
+    /** Lets the members refuse puts and grants, or accept them again. */
+    public void fillDisk(boolean isFull) {
+        scheduler.trace().add(isFull ? "the disk is full" : "the disk has space");
+        isDiskFull = isFull;
+    }
+
+    public void expireTokens() {
+        members.forEach(member -> expireTokens(member.index()));
+    }
+
+    public void expireTokens(int member) {
+        scheduler.trace().add("tokens expire on member " + member);
+        tokens.expire(member);
+    }
+
+    /** Commits a write of another program at once, even without a quorum. */
+    public Commit execute(StoreRequest<?> operation) {
+        return raft.commit(new Cause.Others(), withChosenValues(operation));
+    }
+
+    public void put(String key, String value) {
+        execute(Put.of(Bytes.utf8(key), Bytes.utf8(value)));
+    }
+
+    public void delete(String key) {
+        execute(new DeleteRange(Bytes.utf8(key), Bytes.EMPTY, false));
+    }
+
+    public void revoke(long lease) {
+        execute(new LeaseRevocation(lease));
+    }
+
+    /** Compacts at the current revision. */
+    public void compact() {
+        execute(new Compaction(history.revision()));
+    }
+
+    void heal() {
+        isDiskFull = false;
+        for (Member member : members) {
+            member.start();
+            member.isCutOff = false;
+            member.lag = Duration.ZERO;
+            member.thaw();
+        }
+        raft.update();
+    }
+
+    void onStop(Consumer<Member> listener) {
+        stopListeners.add(listener);
+    }
+
+    /** Chooses the id of a lease by the seed, where the store would choose any. */
+    StoreRequest<?> withChosenValues(StoreRequest<?> operation) {
+        return operation instanceof LeaseGrant grant && grant.id() == 0
+                ? new LeaseGrant(dice.generator().nextLong(1, Long.MAX_VALUE), grant.ttl())
+                : operation;
+    }
+
+    Content header(Member member, long revision) {
+        long term = member.term;
+        return header ->
+                header.number(1, ID).number(2, member.id()).number(3, revision).number(4, term);
+    }
+
+    WorldOptions options() {
+        return options;
+    }
+
+    Dice dice() {
+        return dice;
+    }
+
+    History history() {
+        return history;
+    }
+
+    List<Member> members() {
+        return members;
+    }
+
+    Raft raft() {
+        return raft;
+    }
+
+    Tokens tokens() {
+        return tokens;
+    }
+
+    boolean isDiskFull() {
+        return isDiskFull;
+    }
+
+    private void change(int member, String what, Consumer<Member> change) {
+        scheduler.trace().add("member " + member + " " + what);
+        change.accept(members.get(member));
+        raft.update();
+    }
+
+    private Store newStore() {
+        return new Store(options.version(), MIN_LEASE_SECONDS);
+    }
+}

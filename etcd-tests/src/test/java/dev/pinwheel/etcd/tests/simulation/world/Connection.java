@@ -1,0 +1,82 @@
+package dev.pinwheel.etcd.tests.simulation.world;
+
+import java.util.ArrayDeque;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Queue;
+import java.util.Set;
+
+/** A connection of one client to one member. */
+final class Connection {
+    private final String client;
+    private final Member member;
+    private final Set<Relay> relays = new LinkedHashSet<>();
+    private final Queue<Runnable> stalled = new ArrayDeque<>();
+    private boolean isSilent;
+    private boolean acceptsExchanges = true;
+
+    Connection(String client, Member member) {
+        this.client = client;
+        this.member = member;
+    }
+
+    String client() {
+        return client;
+    }
+
+    Member member() {
+        return member;
+    }
+
+    boolean acceptsExchanges() {
+        return acceptsExchanges;
+    }
+
+    boolean isSilent() {
+        return isSilent;
+    }
+
+    List<Relay> relays() {
+        return List.copyOf(relays);
+    }
+
+    void add(Relay relay) {
+        relays.add(relay);
+    }
+
+    void remove(Relay relay) {
+        relays.remove(relay);
+    }
+
+    /** Delivers something in either direction, now or when the silence ends. */
+    void carry(Runnable delivery) {
+        if (isSilent) {
+            stalled.add(delivery);
+        } else {
+            delivery.run();
+        }
+    }
+
+    void silence() {
+        isSilent = true;
+    }
+
+    /** Ends the silence without a loss, as TCP does after a short outage. */
+    void resume() {
+        isSilent = false;
+        while (!isSilent && !stalled.isEmpty()) {
+            stalled.remove().run();
+        }
+    }
+
+    void goAway() {
+        acceptsExchanges = false;
+    }
+
+    /** Ends all exchanges. Requests that are under way may still arrive. */
+    void reset() {
+        acceptsExchanges = false;
+        relays().forEach(Relay::reset);
+        resume();
+    }
+}

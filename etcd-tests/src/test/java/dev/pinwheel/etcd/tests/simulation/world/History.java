@@ -1,0 +1,144 @@
+package dev.pinwheel.etcd.tests.simulation.world;
+
+import dev.pinwheel.etcd.embedded.state.Bytes;
+import dev.pinwheel.etcd.embedded.state.v3.Compaction;
+import dev.pinwheel.etcd.embedded.state.v3.Event;
+import dev.pinwheel.etcd.embedded.state.v3.KeyValue;
+import dev.pinwheel.etcd.embedded.state.v3.Lease;
+import dev.pinwheel.etcd.embedded.state.v3.RequestError;
+import dev.pinwheel.etcd.embedded.state.v3.RequestException;
+import dev.pinwheel.etcd.embedded.state.v3.Store;
+import dev.pinwheel.etcd.embedded.state.v3.StoreRequest;
+import dev.pinwheel.etcd.embedded.state.v3.WatchMessage;
+import dev.pinwheel.etcd.embedded.state.v3.WatchQueue;
+import dev.pinwheel.etcd.embedded.state.v3.WatchRequest;
+import dev.pinwheel.etcd.embedded.state.v3.Watches;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/** Everything that the cluster has committed. A compaction removes nothing from it. */
+public final class History {
+    private static final long FIRST_REVISION = 2;
+    private static final Bytes ALL = new Bytes("\0");
+
+    private final Scheduler scheduler;
+    private final Store store;
+    private final Watches watches;
+    private final WatchQueue changes;
+    private final List<Commit> commits = new ArrayList<>();
+    private final List<Commit> revisions = new ArrayList<>();
+    private final Map<Integer, RequestError> refusals = new HashMap<>();
+    private long compacted;
+
+    History(Scheduler scheduler, Store store) {
+        this.scheduler = scheduler;
+        this.store = store;
+        this.watches = new Watches(store);
+        this.changes = watches.open();
+        changes.create(new WatchRequest(ALL, ALL, 0, 0, false, false, true, false, false));
+        var unused = changes.poll(); // Says that the watch was created.
+    }
+
+    /** Returns the whole log, also grants, compactions, and operations that have changed nothing. */
+    public List<Commit> commits() {
+        return List.copyOf(commits);
+    }
+
+    /** Returns the commits that have changed keys. */
+    public List<Commit> revisions() {
+        return List.copyOf(revisions);
+    }
+
+    public long revision() {
+        return store.revision();
+    }
+
+    /** Returns the revision of the last compaction; 0 for none. */
+    public long compacted() {
+        return compacted;
+    }
+
+    /** Returns the keys as they were at a revision. */
+    public SortedMap<Bytes, KeyValue> at(long revision) {
+        SortedMap<Bytes, KeyValue> keys = new TreeMap<>();
+        for (long next = FIRST_REVISION; next <= revision; next++) {
+            for (Event change : changesOf(next)) {
+                keys.compute(change.keyValue().key(), (key, old) -> change.isDeletion() ? null : change.keyValue());
+            }
+        }
+        return keys;
+    }
+
+    public SortedMap<Bytes, KeyValue> current() {
+        return at(revision());
+    }
+
+    /** Returns the leases that exist now, in the order of their ids. */
+    public List<Lease> leases() {
+        return store.leases().stream()
+                .sorted(Comparator.comparingLong(Lease::id))
+                .toList();
+    }
+
+    /** Returns the leases that some clients have granted, and that still exist. */
+    List<Long> leasesOf(List<String> clients) {
+        return commits.stream()
+                .filter(commit -> commit.cause() instanceof Cause.Client by
+                        && clients.contains(by.request().client()))
+                .flatMap(commit -> commit.result().stream())
+                .flatMap(result -> result instanceof Lease lease ? store.lease(lease.id()).stream() : Stream.empty())
+                .map(Lease::id)
+                .distinct()
+                .toList();
+    }
+
+    List<Bytes> keysOf(long lease) {
+        return store.keysOf(lease);
+    }
+
+    List<Event> changesOf(long revision) {
+        return revision < FIRST_REVISION
+                ? List.of()
+                : revisions.get((int) (revision - FIRST_REVISION)).changes();
+    }
+
+    int size() {
+        return commits.size();
+    }
+
+    Commit get(int index) {
+        return commits.get(index);
+    }
+
+    Optional<RequestError> refusalOf(Commit commit) {
+        return Optional.ofNullable(refusals.get(commit.index()));
+    }
+
+    Commit append(Cause cause, StoreRequest<?> operation) {
+        Optional<Object> result = Optional.empty();
+        try {
+            result = Optional.of(operation.applyTo(store));
+        } catch (RequestException refused) {
+            refusals.put(size(), refused.error());
+        }
+        watches.publish();
+        List<Event> events = changes.poll().map(WatchMessage::events).orElse(List.of());
+        Commit commit = new Commit(size(), revision(), scheduler.now(), cause, operation, result, events);
+        commits.add(commit);
+        if (!events.isEmpty()) {
+            revisions.add(commit);
+        }
+        if (result.isPresent() && operation instanceof Compaction compaction) {
+            compacted = compaction.revision();
+        }
+        scheduler.trace().add("commit " + Descriptions.of(commit));
+        return commit;
+    }
+}

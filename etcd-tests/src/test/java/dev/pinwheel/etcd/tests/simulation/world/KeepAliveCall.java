@@ -1,0 +1,78 @@
+package dev.pinwheel.etcd.tests.simulation.world;
+
+import dev.pinwheel.etcd.embedded.state.v3.RequestError;
+import dev.pinwheel.etcd.embedded.version.EtcdVersion;
+import dev.pinwheel.etcd.embedded.wire.grpc.GrpcStatus;
+import dev.pinwheel.etcd.spi.Headers;
+import java.util.ArrayDeque;
+import java.util.Optional;
+import java.util.Queue;
+
+/** Renews the leases of one stream, one after the other. */
+final class KeepAliveCall extends ServerCall {
+    private final Queue<Request> renewals = new ArrayDeque<>();
+    private boolean isFinished;
+
+    KeepAliveCall(Cluster cluster, Member member, Headers headers, Output output) {
+        super(cluster, member, headers, output);
+    }
+
+    @Override
+    void handle(Request request) {
+        renewals.add(request);
+        if (renewals.size() == 1) {
+            renewNext();
+        }
+    }
+
+    @Override
+    void finish() {
+        isFinished = true;
+        if (renewals.isEmpty()) {
+            end(GrpcStatus.OK);
+        }
+    }
+
+    @Override
+    void memberChanged() {
+        super.memberChanged();
+        checkLeader();
+    }
+
+    private void renewNext() {
+        Optional<GrpcStatus> refusal = tokenRefusal().filter(status -> isAtLeast(EtcdVersion.V3_5));
+        if (refusal.isPresent()) {
+            end(refusal.get());
+            return;
+        }
+        Request request = renewals.element();
+        boolean reachesLeader = cluster.raft().reachesLeader(member);
+        if (!reachesLeader) {
+            after(REQUEST_TIMEOUT, () -> {
+                if (renewals.contains(request)) {
+                    fail(RequestError.NO_LEADER);
+                }
+            });
+        }
+        // A renewal that was forwarded to a lost leader gets no answer.
+        if (reachesLeader || member.knownLeader.isEmpty()) {
+            withLeader(() -> renew(request.message().number(1)));
+        }
+    }
+
+    private void renew(long id) {
+        long ttl = cluster.raft().leases().renew(id);
+        after(cluster.dice().latency(), () -> {
+            send(
+                    member.store().revision(),
+                    Long.toHexString(id) + " lives " + ttl + " s",
+                    fields -> fields.number(2, id).number(3, ttl));
+            renewals.remove();
+            if (!renewals.isEmpty()) {
+                renewNext();
+            } else if (isFinished) {
+                end(GrpcStatus.OK);
+            }
+        });
+    }
+}

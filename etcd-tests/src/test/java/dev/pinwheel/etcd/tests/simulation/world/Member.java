@@ -1,0 +1,151 @@
+package dev.pinwheel.etcd.tests.simulation.world;
+
+import dev.pinwheel.etcd.embedded.state.v3.Compaction;
+import dev.pinwheel.etcd.embedded.state.v3.RequestException;
+import dev.pinwheel.etcd.embedded.state.v3.Store;
+import dev.pinwheel.etcd.embedded.state.v3.StoreRequest;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.Set;
+
+/** One member: its copy of the store, what it knows of the leader, and the calls that it serves. */
+final class Member {
+    private final int index;
+    private final Scheduler scheduler;
+    private final Store store;
+    private final Set<ServerCall> calls = new LinkedHashSet<>();
+    private final Queue<Runnable> frozenWork = new ArrayDeque<>();
+    private int starts;
+    private boolean isRunning = true;
+    private boolean isFrozen;
+    private int applied;
+    private long compacted;
+
+    // Raft and Cluster set these.
+    boolean isCutOff;
+    Duration lag = Duration.ZERO;
+    long term;
+    Optional<Member> knownLeader = Optional.empty();
+
+    Member(int index, Scheduler scheduler, Store store) {
+        this.index = index;
+        this.scheduler = scheduler;
+        this.store = store;
+    }
+
+    int index() {
+        return index;
+    }
+
+    long id() {
+        return 0xA1L + index;
+    }
+
+    Store store() {
+        return store;
+    }
+
+    /** Returns how many entries of the log this member has applied. */
+    int applied() {
+        return applied;
+    }
+
+    long compacted() {
+        return compacted;
+    }
+
+    boolean isRunning() {
+        return isRunning;
+    }
+
+    boolean isFrozen() {
+        return isFrozen;
+    }
+
+    /** Returns whether this member can exchange messages with others. */
+    boolean isUp() {
+        return isRunning && !isFrozen && !isCutOff;
+    }
+
+    /** Runs a task now, or after a freeze. A member that has stopped drops it. */
+    void run(Runnable task) {
+        if (isFrozen) {
+            frozenWork.add(task);
+        } else if (isRunning) {
+            task.run();
+        }
+    }
+
+    /** Runs a task later, unless the member stops before. */
+    void after(Duration delay, Runnable task) {
+        int start = starts;
+        scheduler.after(delay, () -> {
+            if (start == starts) {
+                run(task);
+            }
+        });
+    }
+
+    void add(ServerCall call) {
+        calls.add(call);
+    }
+
+    void remove(ServerCall call) {
+        calls.remove(call);
+    }
+
+    /** Applies the log up to this size. */
+    void apply(History history, int size) {
+        while (applied < size) {
+            Commit commit = history.get(applied++);
+            if (commit.result().isPresent()) {
+                apply(commit.operation());
+            }
+            changed();
+        }
+    }
+
+    /** Tells the calls that the store or the leader has changed. */
+    void changed() {
+        List.copyOf(calls).forEach(ServerCall::memberChanged);
+    }
+
+    void stop() {
+        isRunning = false;
+        isFrozen = false;
+        starts++;
+        knownLeader = Optional.empty();
+        frozenWork.clear();
+        List.copyOf(calls).forEach(ServerCall::close);
+    }
+
+    void start() {
+        isRunning = true;
+    }
+
+    void freeze() {
+        isFrozen = isRunning;
+    }
+
+    void thaw() {
+        isFrozen = false;
+        while (!isFrozen && !frozenWork.isEmpty()) {
+            frozenWork.remove().run();
+        }
+    }
+
+    private void apply(StoreRequest<?> operation) {
+        try {
+            operation.applyTo(store);
+        } catch (RequestException refused) {
+            throw new IllegalStateException("member " + index + " refuses what the cluster has accepted", refused);
+        }
+        if (operation instanceof Compaction compaction) {
+            compacted = compaction.revision();
+        }
+    }
+}

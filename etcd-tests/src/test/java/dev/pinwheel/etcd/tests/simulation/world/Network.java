@@ -1,0 +1,166 @@
+package dev.pinwheel.etcd.tests.simulation.world;
+
+import dev.pinwheel.etcd.embedded.wire.proto.ProtoMessage;
+import dev.pinwheel.etcd.spi.HttpRequest;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
+
+/** The connections between clients and members, and what can happen to them. */
+public final class Network {
+    private final Scheduler scheduler;
+    private final Dice dice;
+    private final Cluster cluster;
+    private final List<Connection> connections = new ArrayList<>();
+    private final Set<String> cutOff = new HashSet<>();
+    private final List<Request> requests = new ArrayList<>();
+    private final List<Runnable> held = new ArrayList<>();
+    private Function<Request, Mishap> mishaps = request -> Mishap.NONE;
+    private long lastArrival;
+
+    Network(Scheduler scheduler, Dice dice, Cluster cluster) {
+        this.scheduler = scheduler;
+        this.dice = dice;
+        this.cluster = cluster;
+        cluster.onStop(member -> change(one -> one.member().equals(member) && !one.isSilent(), Connection::reset));
+    }
+
+    /** Lets the open connections of a client fall silent, as after the loss of a NAT's state. New ones work. */
+    public void silenceConnections(String client) {
+        change(client, "fall silent", Connection::silence);
+    }
+
+    public void resetConnections(String client) {
+        change(client, "are reset", Connection::reset);
+    }
+
+    /** Lets the open connections of a client accept no more exchanges, and resets them after 7 s. */
+    public void goAway(String client) {
+        change(client, "go away", connection -> {
+            connection.goAway();
+            scheduler.after(Duration.ofSeconds(7), connection::reset);
+        });
+    }
+
+    /** Lets the connections of a client fall silent, and its attempts to connect time out. */
+    public void cutOff(String client) {
+        cutOff.add(client);
+        change(client, "are cut off", Connection::silence);
+    }
+
+    /** Ends {@link #cutOff}. Silent connections deliver what they were given meanwhile. */
+    public void reconnect(String client) {
+        cutOff.remove(client);
+        change(client, "work again", connection -> {
+            if (connection.member().isRunning()) {
+                connection.resume();
+            } else {
+                connection.reset();
+            }
+        });
+    }
+
+    Scheduler scheduler() {
+        return scheduler;
+    }
+
+    Dice dice() {
+        return dice;
+    }
+
+    Cluster cluster() {
+        return cluster;
+    }
+
+    boolean isCutOff(String client) {
+        return cutOff.contains(client);
+    }
+
+    /** Returns a new connection; empty if it is refused. */
+    Optional<Connection> connect(String client, HttpRequest request) {
+        Optional<Connection> connection = Access.targets(request, cluster.members(), dice).stream()
+                .filter(Member::isRunning)
+                .findFirst()
+                .map(member -> new Connection(client, member));
+        connections.removeIf(old ->
+                !old.acceptsExchanges() && !old.isSilent() && old.relays().isEmpty());
+        connection.ifPresent(connections::add);
+        return connection;
+    }
+
+    void mishaps(Function<Request, Mishap> hook) {
+        mishaps = hook;
+    }
+
+    List<Request> requests() {
+        return List.copyOf(requests);
+    }
+
+    Request record(Connection connection, String method, byte[] bytes) {
+        ProtoMessage message = new ProtoMessage(bytes);
+        Request request = new Request(
+                requests.size(),
+                connection.client(),
+                method,
+                connection.member().index(),
+                scheduler.now(),
+                Request.decode(method, message),
+                message);
+        requests.add(request);
+        scheduler.trace().mix(Arrays.hashCode(bytes));
+        return request;
+    }
+
+    Mishap mishapOf(Request request) {
+        Mishap mishap = mishaps.apply(request);
+        scheduler.trace().add(request + (mishap == Mishap.NONE ? "" : " MISHAP " + mishap));
+        return mishap;
+    }
+
+    /** Schedules the arrival of something at a member. */
+    void arriveAt(long time, Runnable arrival) {
+        lastArrival = Math.max(lastArrival, time);
+        scheduler.at(time, arrival);
+    }
+
+    /** Returns how long it takes until all that is under way has arrived. */
+    Duration untilLastArrival() {
+        return Duration.ofNanos(Math.max(0, lastArrival - scheduler.nanos()));
+    }
+
+    void hold(Runnable arrival) {
+        held.add(arrival);
+    }
+
+    void releaseHeld() {
+        held.forEach(arrival -> arriveAt(scheduler.nanos() + dice.latency().toNanos(), arrival));
+        held.clear();
+    }
+
+    void heal() {
+        mishaps = request -> Mishap.NONE;
+        cutOff.clear();
+        change(Connection::isSilent, Connection::reset);
+        change(
+                all -> true,
+                connection ->
+                        connection.relays().stream().filter(Relay::isSilent).forEach(Relay::reset));
+        releaseHeld();
+    }
+
+    private void change(String client, String what, Consumer<Connection> change) {
+        scheduler.trace().add("the connections of " + client + " " + what);
+        change(connection -> connection.client().equals(client), change);
+    }
+
+    private void change(Predicate<Connection> selection, Consumer<Connection> change) {
+        connections.stream().filter(selection).toList().forEach(change);
+    }
+}

@@ -1,0 +1,161 @@
+package dev.pinwheel.etcd.tests.simulation.world;
+
+import dev.pinwheel.etcd.embedded.state.v3.StoreRequest;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/** Decides who leads and which proposals are committed, and sends the log to the members. */
+final class Raft {
+    private final Scheduler scheduler;
+    private final Dice dice;
+    private final History history;
+    private final List<Member> members;
+    private final LeaseClock leases;
+    private final List<Proposal> undecided = new ArrayList<>();
+    private final Set<Member> missingLeader = new HashSet<>();
+    private Optional<Member> leader = Optional.empty();
+    private long term = 1;
+    private boolean isElectionDue;
+
+    /**
+     * A write that is not committed yet.
+     *
+     * @param hasSpread whether other members may have it, so that they can commit it without its own member
+     * @param waitsUntil until when it waits for a leader; zero if its member knew one
+     */
+    private record Proposal(Member member, boolean hasSpread, Duration waitsUntil, Runnable commit) {}
+
+    Raft(Scheduler scheduler, Dice dice, History history, List<Member> members) {
+        this.scheduler = scheduler;
+        this.dice = dice;
+        this.history = history;
+        this.members = members;
+        this.leases = new LeaseClock(scheduler, dice.split(), this);
+    }
+
+    LeaseClock leases() {
+        return leases;
+    }
+
+    /** Returns the leader that has a quorum. */
+    Optional<Member> leader() {
+        return leader.filter(one -> one.isUp() && hasQuorum());
+    }
+
+    boolean reachesLeader(Member member) {
+        return member.isUp() && leader().isPresent();
+    }
+
+    boolean isSettled() {
+        return leader().isPresent()
+                && undecided.isEmpty()
+                && members.stream().allMatch(member -> member.applied() == history.size());
+    }
+
+    /** Commits a write soon, or after an election, or never. */
+    void propose(Member member, Cause cause, StoreRequest<?> operation, Consumer<Commit> onCommit) {
+        Duration waitsUntil =
+                member.knownLeader.isPresent() ? Duration.ZERO : scheduler.now().plus(ServerCall.REQUEST_TIMEOUT);
+        Proposal proposal = new Proposal(
+                member, reachesLeader(member), waitsUntil, () -> onCommit.accept(commit(cause, operation)));
+        long proposedIn = term;
+        scheduler.after(dice.latency(), () -> {
+            if (reachesLeader(member) && term == proposedIn) {
+                proposal.commit().run();
+            } else {
+                undecided.add(proposal);
+                decideProposals();
+            }
+        });
+    }
+
+    Commit commit(Cause cause, StoreRequest<?> operation) {
+        Commit commit = history.append(cause, operation);
+        leases.follow(commit);
+        members.stream().filter(this::reachesLeader).forEach(this::replicate);
+        return commit;
+    }
+
+    /** Ends the term. The next one begins after a short election. */
+    void depose() {
+        leader = Optional.empty();
+        scheduler.after(dice.millis(1, 300), this::elect);
+    }
+
+    /** Acts on a change in the condition of a member. */
+    void update() {
+        leader = leader.filter(Member::isRunning);
+        boolean keepsLead = members.size() == 1 && leader.isPresent(); // No other member misses it.
+        if (leader().isEmpty() && !isElectionDue && !keepsLead) {
+            isElectionDue = true;
+            scheduler.after(dice.millis(1_000, 2_000), () -> {
+                isElectionDue = false;
+                elect();
+            });
+        }
+        decideProposals();
+        for (Member member : members) {
+            if (reachesLeader(member)) {
+                member.term = term;
+                member.knownLeader = leader;
+                replicate(member);
+                member.changed();
+            } else if (!keepsLead && missingLeader.add(member)) {
+                scheduler.after(dice.millis(1_000, 2_000), () -> forgetLeader(member));
+            }
+        }
+    }
+
+    /** Elects a leader, unless there is one or there is no quorum. */
+    void elect() {
+        if (leader().isPresent()) {
+            return;
+        }
+        leader = Optional.empty();
+        if (hasQuorum()) {
+            leader =
+                    Optional.of(dice.oneOf(members.stream().filter(Member::isUp).toList()));
+            term++;
+            scheduler.trace().add("member " + leader.get().index() + " leads in term " + term);
+            leases.restart();
+            update();
+        }
+    }
+
+    private void forgetLeader(Member member) {
+        missingLeader.remove(member);
+        if (!reachesLeader(member) && !member.isFrozen()) {
+            member.knownLeader = Optional.empty();
+            member.changed();
+        }
+    }
+
+    private void decideProposals() {
+        for (Proposal proposal : List.copyOf(undecided)) {
+            if (proposal.hasSpread() ? leader().isPresent() : reachesLeader(proposal.member())) {
+                undecided.remove(proposal);
+                if (proposal.waitsUntil().isZero()
+                        ? dice.oneIn(2)
+                        : scheduler.now().compareTo(proposal.waitsUntil()) < 0) {
+                    proposal.commit().run();
+                }
+            }
+        }
+    }
+
+    private void replicate(Member member) {
+        int size = history.size();
+        if (member.applied() < size) {
+            member.after(member.lag.plus(dice.latency()), () -> member.apply(history, size));
+        }
+    }
+
+    private boolean hasQuorum() {
+        return members.stream().filter(Member::isUp).count() > members.size() / 2;
+    }
+}

@@ -1,0 +1,281 @@
+package dev.pinwheel.etcd.tests.simulation.world;
+
+import dev.pinwheel.etcd.embedded.api.v3.status.EtcdError;
+import dev.pinwheel.etcd.embedded.state.v3.RequestError;
+import dev.pinwheel.etcd.embedded.wire.grpc.GrpcStatus;
+import dev.pinwheel.etcd.spi.TransportException;
+import dev.pinwheel.etcd.spi.TransportException.Kind;
+import dev.pinwheel.etcd.tests.simulation.world.Mishap.Symptom;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+
+/** Carries one exchange between a client and a member, and applies the mishaps of its requests. */
+final class Relay implements ServerCall.Output {
+    private static final int PREFIX_LENGTH = 5;
+
+    private final Network network;
+    private final Scheduler scheduler;
+    private final Cluster cluster;
+    private final Dice dice;
+    private final Connection connection;
+    private final Member member;
+    private final SimulatedExchange exchange;
+    private final String method;
+    private final ServerCall call;
+    private final List<Request> requests = new ArrayList<>();
+    private Symptom instead = Symptom.NONE;
+    private long lastToMember;
+    private long lastToClient;
+    private boolean isCut;
+    private boolean isSilent;
+    private boolean isReset;
+    private boolean losesRequests;
+
+    Relay(Network network, Connection connection, SimulatedExchange exchange) {
+        this.network = network;
+        this.scheduler = network.scheduler();
+        this.cluster = network.cluster();
+        this.dice = network.dice();
+        this.connection = connection;
+        this.member = connection.member();
+        this.exchange = exchange;
+        this.method = exchange.method();
+        this.call = ServerCall.of(method, cluster, member, exchange.request().headers(), this);
+        connection.add(this);
+        if (exchange.request().hasOpenBody()) {
+            toMember(Duration.ZERO, call::open);
+        }
+    }
+
+    /** Sends whole gRPC messages. */
+    void send(byte[] data, boolean isLast) {
+        ByteBuffer rest = ByteBuffer.wrap(data);
+        while (rest.hasRemaining()) {
+            rest.get();
+            byte[] message = new byte[rest.getInt()];
+            rest.get(message);
+            send(network.record(connection, method, message));
+        }
+        if (isLast && !isCut && exchange.request().hasOpenBody()) {
+            toMember(Duration.ZERO, call::finish);
+        }
+    }
+
+    /** Tells the member that the client has ended the exchange. Earlier requests still arrive. */
+    void close() {
+        isCut = true;
+        connection.remove(this);
+        toMember(Duration.ZERO, call::close);
+    }
+
+    void reset() {
+        if (!isReset) {
+            isReset = true;
+            losesRequests = dice.oneIn(2);
+            fail(new TransportException(Kind.CONNECTION_LOST, false, "connection reset", null));
+        }
+    }
+
+    boolean isSilent() {
+        return isSilent;
+    }
+
+    @Override
+    public void message(byte[] message, String description) {
+        byte[] framed = ByteBuffer.allocate(PREFIX_LENGTH + message.length)
+                .put((byte) 0)
+                .putInt(message.length)
+                .put(message)
+                .array();
+        if (instead == Symptom.HALF_RESPONSE && !isCut) {
+            toClient(() -> exchange.data(Arrays.copyOf(framed, framed.length / 2)));
+        }
+        if (passes()) {
+            scheduler.trace().mix(Arrays.hashCode(message));
+            int cut = dice.oneIn(4) ? dice.below(framed.length) : 0;
+            if (cut > 0) {
+                toClient(() -> exchange.data(Arrays.copyOf(framed, cut)));
+            }
+            toClient(() -> {
+                trace(description);
+                exchange.data(Arrays.copyOfRange(framed, cut, framed.length));
+            });
+        }
+    }
+
+    @Override
+    public void end(GrpcStatus status) {
+        if (passes()) {
+            endWith(status);
+        }
+    }
+
+    private void send(Request request) {
+        requests.add(request);
+        Mishap mishap = network.mishapOf(request);
+        if (isCut) {
+            return;
+        }
+        Runnable arrival = () -> {
+            if (!exchange.request().hasOpenBody()) {
+                call.open();
+            }
+            call.receive(request);
+        };
+        switch (mishap.arrival()) {
+            case NEVER -> {}
+            case IN_TIME -> toMember(Duration.ZERO, arrival);
+            case LATE -> toMember(dice.lateness(), arrival);
+            case BEFORE_SYMPTOM ->
+                toMember(Duration.ZERO, () -> {
+                    instead = mishap.symptom();
+                    arrival.run();
+                });
+            case LATE_AFTER_SYMPTOM ->
+                network.arriveAt(scheduler.nanos() + dice.lateness().toNanos(), () -> arriveAlone(request));
+            case HELD -> network.hold(() -> arriveAlone(request));
+        }
+        if (mishap.arrival() != Mishap.Arrival.BEFORE_SYMPTOM) {
+            show(mishap.symptom());
+        }
+    }
+
+    /** Lets a request arrive whose exchange has ended. */
+    private void arriveAlone(Request request) {
+        member.run(() -> {
+            scheduler.trace().add("#" + request.number() + " arrives late");
+            ServerCall alone =
+                    ServerCall.of(method, cluster, member, exchange.request().headers(), this);
+            alone.open();
+            alone.receive(request);
+            alone.close();
+        });
+    }
+
+    /** Shows the symptom that has waited for the member's next message. Returns whether the message goes on. */
+    private boolean passes() {
+        Symptom symptom = instead;
+        instead = Symptom.NONE;
+        if (!isCut) {
+            show(symptom);
+        }
+        return !isCut;
+    }
+
+    private void show(Symptom symptom) {
+        int index = member.index();
+        switch (symptom) {
+            case NONE -> {}
+            case LATE_RESPONSE ->
+                lastToClient = Math.max(
+                        lastToClient, scheduler.nanos() + dice.lateness().toNanos());
+            case RESET, HALF_RESPONSE -> resetConnection();
+            case NOT_SENT -> refuse(new TransportException(Kind.CONNECT_FAILED, true, "connection refused", null));
+            case GOAWAY -> {
+                connection.goAway();
+                refuse(TransportException.afterGoAway("GOAWAY", null));
+            }
+            case REFUSED_STREAM -> refuse(new TransportException(Kind.UNPROCESSED, true, "REFUSED_STREAM", null));
+            case SILENT_EXCHANGE -> {
+                isCut = true;
+                isSilent = true;
+            }
+            case SILENT_CONNECTION -> {
+                isCut = true;
+                isSilent = true;
+                connection.silence();
+            }
+            case NO_STATUS -> endWithout("no status", 200);
+            case BAD_GATEWAY -> endWithout("bad gateway", 502);
+            case NO_LEADER -> endWith(ServerCall.status(RequestError.NO_LEADER));
+            case TIMEOUT -> endWith(ServerCall.status(RequestError.TIMEOUT));
+            case TOO_MANY_REQUESTS ->
+                endWith(
+                        last().isWrite()
+                                ? new GrpcStatus(GrpcStatus.UNKNOWN, "etcdserver: too many requests")
+                                : ServerCall.status(RequestError.NO_LEADER));
+            case NO_SPACE ->
+                endWith(
+                        last().operation().filter(UnaryCall::needsSpace).isPresent()
+                                ? EtcdError.NO_SPACE.exception().status()
+                                : ServerCall.status(RequestError.TIMEOUT));
+            case NEW_TERM -> cluster.newTerm();
+            case MEMBER_STOPS -> {
+                isCut = true;
+                forAWhile(() -> cluster.stop(index), () -> cluster.start(index));
+            }
+            case MEMBER_CUT_OFF -> forAWhile(() -> cluster.cutOff(index), () -> cluster.reconnect(index));
+            case MEMBER_FREEZES -> forAWhile(() -> cluster.freeze(index), () -> cluster.thaw(index));
+        }
+    }
+
+    private void forAWhile(Runnable fault, Runnable repair) {
+        scheduler.after(Duration.ZERO, fault);
+        scheduler.after(dice.lateness(), repair);
+    }
+
+    private void resetConnection() {
+        isCut = true;
+        toClient(connection::reset);
+    }
+
+    private void refuse(TransportException failure) {
+        if (requests.size() > 1) {
+            resetConnection();
+        } else {
+            fail(failure);
+        }
+    }
+
+    private void fail(TransportException failure) {
+        close();
+        toClient(() -> {
+            trace(failure.getMessage());
+            exchange.fail(failure);
+        });
+    }
+
+    private void endWith(GrpcStatus status) {
+        isCut = true;
+        toClient(() -> {
+            if (status.code() != 0) {
+                trace(status.message());
+            }
+            exchange.end(status);
+        });
+    }
+
+    private void endWithout(String description, int httpStatus) {
+        isCut = true;
+        toClient(() -> {
+            trace(description);
+            exchange.endWithoutStatus(httpStatus);
+        });
+    }
+
+    private void toMember(Duration delay, Runnable arrival) {
+        lastToMember = Math.max(
+                lastToMember, scheduler.nanos() + dice.latency().plus(delay).toNanos());
+        network.arriveAt(lastToMember, () -> connection.carry(() -> member.run(losesRequests ? call::close : arrival)));
+    }
+
+    private void toClient(Runnable arrival) {
+        lastToClient = Math.max(lastToClient, scheduler.nanos() + dice.latency().toNanos());
+        scheduler.at(lastToClient, () -> connection.carry(arrival));
+    }
+
+    private Request last() {
+        return requests.get(requests.size() - 1);
+    }
+
+    /** A stream has the number of its first request. */
+    private void trace(String response) {
+        if (!exchange.hasEnded()) {
+            String number = requests.isEmpty() ? method : "#" + requests.get(0).number();
+            scheduler.trace().add(number + " " + connection.client() + " gets: " + response);
+        }
+    }
+}

@@ -1,0 +1,219 @@
+package dev.pinwheel.etcd.tests.simulation.world;
+
+import dev.pinwheel.etcd.embedded.wire.grpc.GrpcStatus;
+import dev.pinwheel.etcd.spi.Exchange;
+import dev.pinwheel.etcd.spi.Headers;
+import dev.pinwheel.etcd.spi.HttpRequest;
+import dev.pinwheel.etcd.spi.ResponseHead;
+import dev.pinwheel.etcd.spi.ResponseListener;
+import dev.pinwheel.etcd.spi.TransportException;
+import dev.pinwheel.etcd.spi.TransportException.Kind;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.Optional;
+import java.util.Queue;
+
+/** The client's side of one exchange. It signals the listener in order, and as far as it has asked for data. */
+final class SimulatedExchange implements Exchange {
+    private static final int MAX_CHUNK = 65_536;
+    private static final Headers GRPC = Headers.of("content-type", "application/grpc");
+
+    private final Scheduler scheduler;
+    private final Dice dice;
+    private final Application owner;
+    private final HttpRequest request;
+    private final ResponseListener listener;
+    private final Optional<Thread> caller;
+    private final Queue<Signal> signals = new ArrayDeque<>();
+    private Optional<Relay> relay = Optional.empty();
+    private long demand;
+    private boolean hasSent;
+    private boolean isBodyComplete;
+    private boolean hasHeaders;
+    private boolean isEnding;
+    private boolean hasEnded;
+    private boolean isSignalling;
+
+    private enum Type {
+        HEADERS,
+        DATA,
+        LAST
+    }
+
+    private record Signal(Type type, Runnable action) {}
+
+    /** Creates an exchange. If it has a caller, only that thread signals. */
+    SimulatedExchange(
+            Network network,
+            Application owner,
+            HttpRequest request,
+            ResponseListener listener,
+            Optional<Thread> caller) {
+        this.scheduler = network.scheduler();
+        this.dice = network.dice();
+        this.owner = owner;
+        this.request = request;
+        this.listener = listener;
+        this.caller = caller;
+    }
+
+    HttpRequest request() {
+        return request;
+    }
+
+    /** Returns a name such as {@code KV/Put}. */
+    String method() {
+        String path = request.uri().getPath();
+        return path.substring(path.indexOf('.') + 1);
+    }
+
+    boolean hasEnded() {
+        return hasEnded;
+    }
+
+    /** Starts the exchange. Without a relay it waits for a failure. */
+    void start(Optional<Relay> way) {
+        relay = way;
+        signals.add(new Signal(Type.HEADERS, () -> listener.onStart(this)));
+        signal();
+        if (!request.hasOpenBody()) {
+            send(request.body().orElse(new byte[0]), true);
+        }
+    }
+
+    /** Signals on this thread until the exchange has ended. */
+    void runOnCaller() {
+        for (signal(); !hasEnded; signal()) {
+            if (Thread.currentThread().isInterrupted()) {
+                abort(Kind.CANCELLED, null);
+            } else {
+                scheduler.park(Scheduler.NEVER);
+            }
+        }
+    }
+
+    @Override
+    public void request(long chunks) {
+        if (chunks < 1) {
+            abort(Kind.LISTENER, null);
+        } else {
+            demand = demand + chunks < 0 ? Long.MAX_VALUE : demand + chunks;
+            signalSoon();
+        }
+    }
+
+    @Override
+    public void cancel() {
+        abort(Kind.CANCELLED, null);
+    }
+
+    @Override
+    public void send(byte[] data, boolean isLast) {
+        if (!isEnding && !isBodyComplete && relay.isPresent()) {
+            hasSent = true;
+            isBodyComplete = isLast;
+            relay.get().send(data, isLast);
+        }
+    }
+
+    void data(byte[] data) {
+        head(200, GRPC);
+        for (int from = 0; from < data.length; from += MAX_CHUNK) {
+            ByteBuffer chunk = ByteBuffer.wrap(data, from, Math.min(MAX_CHUNK, data.length - from));
+            add(Type.DATA, () -> listener.onData(chunk));
+        }
+    }
+
+    void end(GrpcStatus status) {
+        String code = Integer.toString(status.code());
+        if (hasHeaders) {
+            add(
+                    Type.HEADERS,
+                    () -> listener.onTrailers(Headers.of("grpc-status", code, "grpc-message", status.message())));
+        } else {
+            head(200, GRPC.with("grpc-status", code).with("grpc-message", status.message()));
+        }
+        add(Type.LAST, listener::onComplete);
+    }
+
+    void endWithoutStatus(int httpStatus) {
+        head(httpStatus, httpStatus == 200 ? GRPC : Headers.none());
+        add(Type.LAST, listener::onComplete);
+    }
+
+    /** Fails the exchange. Data for which there is no demand is lost. */
+    void fail(TransportException failure) {
+        if (!isEnding) {
+            signals.clear();
+            add(Type.LAST, () -> listener.onFailure(failure));
+        }
+    }
+
+    /** Ends the exchange on the client's side. Transports may signal that within the call, or later. */
+    void abort(Kind kind, Throwable cause) {
+        if (!hasEnded) {
+            TransportException failure = new TransportException(kind, !hasSent, kind.name(), cause);
+            signals.clear();
+            isEnding = false;
+            add(Type.LAST, () -> listener.onFailure(failure));
+            if (caller.isEmpty() && dice.oneIn(2)) {
+                signal();
+            }
+        }
+    }
+
+    private void head(int status, Headers headers) {
+        if (!hasHeaders) {
+            hasHeaders = true;
+            add(Type.HEADERS, () -> listener.onHeaders(new ResponseHead(status, "HTTP/2.0", headers)));
+        }
+    }
+
+    private void add(Type type, Runnable action) {
+        if (!isEnding) {
+            signals.add(new Signal(type, action));
+            isEnding = type == Type.LAST;
+            if (isEnding) {
+                relay.ifPresent(Relay::close);
+                relay = Optional.empty();
+            }
+            signalSoon();
+        }
+    }
+
+    private void signalSoon() {
+        if (isSignalling || signals.isEmpty()) {
+            return;
+        }
+        if (caller.isPresent()) {
+            scheduler.unpark(caller.get());
+        } else {
+            scheduler.at(owner.pausedUntil(), () -> {
+                if (owner.pausedUntil() > scheduler.nanos()) {
+                    signalSoon();
+                } else {
+                    signal();
+                }
+            });
+        }
+    }
+
+    private void signal() {
+        if (isSignalling) {
+            return;
+        }
+        isSignalling = true;
+        while (!signals.isEmpty() && (demand > 0 || signals.element().type() != Type.DATA)) {
+            Signal next = signals.remove();
+            demand -= next.type() == Type.DATA ? 1 : 0;
+            hasEnded = next.type() == Type.LAST;
+            try {
+                next.action().run();
+            } catch (Throwable failure) {
+                scheduler.report(failure);
+                abort(Kind.LISTENER, failure);
+            }
+        }
+        isSignalling = false;
+    }
+}

@@ -1,0 +1,60 @@
+package dev.pinwheel.etcd.tests.simulation.world;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Supplier;
+
+/** What has happened in a world, in order. Two runs with the same options and scenario have the same trace. */
+public final class Trace {
+    private final Supplier<Duration> clock;
+    private final List<Line> lines = new ArrayList<>();
+    private long digest;
+    private boolean isClosed;
+
+    private record Line(Duration time, String text) {
+        @Override
+        public String toString() {
+            return "%4d.%06d %s".formatted(time.toSeconds(), time.toNanosPart() / 1_000, text);
+        }
+    }
+
+    Trace(Supplier<Duration> clock) {
+        this.clock = clock;
+    }
+
+    /** Adds a line. It must not contain anything that differs between runs, such as an identity hash. */
+    public void add(String text) {
+        if (!isClosed) {
+            lines.add(new Line(clock.get(), text));
+            mix(text.hashCode());
+        }
+    }
+
+    /** Returns the lines, each with its virtual time in seconds. */
+    public List<String> lines() {
+        return last(lines.size());
+    }
+
+    public List<String> last(int count) {
+        return lines.subList(Math.max(0, lines.size() - count), lines.size()).stream()
+                .map(Line::toString)
+                .toList();
+    }
+
+    /** Returns a hash of the lines, of the bytes of all messages, and of the order in which the threads ran. */
+    public long digest() {
+        return digest;
+    }
+
+    void mix(long value) {
+        if (!isClosed) {
+            digest = Long.rotateLeft((digest ^ value) * 0x9E3779B97F4A7C15L, 23)
+                    + clock.get().toNanos();
+        }
+    }
+
+    void close() {
+        isClosed = true;
+    }
+}

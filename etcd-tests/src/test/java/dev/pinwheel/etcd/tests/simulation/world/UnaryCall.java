@@ -1,0 +1,196 @@
+package dev.pinwheel.etcd.tests.simulation.world;
+
+import dev.pinwheel.etcd.embedded.api.v3.KvCodec;
+import dev.pinwheel.etcd.embedded.api.v3.status.EtcdError;
+import dev.pinwheel.etcd.embedded.state.v3.Lease;
+import dev.pinwheel.etcd.embedded.state.v3.LeaseGrant;
+import dev.pinwheel.etcd.embedded.state.v3.Put;
+import dev.pinwheel.etcd.embedded.state.v3.RequestError;
+import dev.pinwheel.etcd.embedded.state.v3.RequestException;
+import dev.pinwheel.etcd.embedded.state.v3.StoreRequest;
+import dev.pinwheel.etcd.embedded.state.v3.Transaction;
+import dev.pinwheel.etcd.embedded.state.v3.TxnOperationResult;
+import dev.pinwheel.etcd.embedded.version.EtcdVersion;
+import dev.pinwheel.etcd.embedded.wire.grpc.GrpcStatus;
+import dev.pinwheel.etcd.embedded.wire.proto.ProtoMessage;
+import dev.pinwheel.etcd.embedded.wire.proto.ProtoWriter;
+import dev.pinwheel.etcd.embedded.wire.proto.ProtoWriter.Content;
+import dev.pinwheel.etcd.spi.Headers;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Answers a call with one request and one response. */
+final class UnaryCall extends ServerCall {
+
+    UnaryCall(Cluster cluster, Member member, Headers headers, Output output) {
+        super(cluster, member, headers, output);
+    }
+
+    /** Returns whether a full disk makes a member refuse an operation. */
+    static boolean needsSpace(StoreRequest<?> operation) {
+        return operation instanceof Put
+                || operation instanceof LeaseGrant
+                || (operation instanceof Transaction txn
+                        && Stream.concat(txn.success().stream(), txn.failure().stream())
+                                .anyMatch(UnaryCall::needsSpace));
+    }
+
+    @Override
+    void handle(Request request) {
+        boolean checksToken = !request.method().equals("Auth/Authenticate")
+                && (request.method().startsWith("KV/") || isAtLeast(EtcdVersion.V3_5));
+        Optional<GrpcStatus> refusal = tokenRefusal().filter(status -> checksToken);
+        if (refusal.isPresent()) {
+            end(refusal.get());
+        } else if (request.operation().isPresent()) {
+            execute(request, request.operation().get());
+        } else {
+            answer(request);
+        }
+    }
+
+    private void execute(Request request, StoreRequest<?> operation) {
+        try {
+            operation.validate(cluster.options().version());
+        } catch (RequestException refused) {
+            fail(refused.error());
+            return;
+        }
+        if (operation.isWrite()) {
+            write(request, cluster.withChosenValues(operation));
+        } else if (operation.isSerializable()) {
+            read(operation);
+        } else {
+            whenCurrent(() -> read(operation));
+        }
+    }
+
+    private void write(Request request, StoreRequest<?> operation) {
+        if (cluster.isDiskFull() && needsSpace(operation)) {
+            end(EtcdError.NO_SPACE.exception().status());
+            return;
+        }
+        long term = member.term;
+        after(
+                REQUEST_TIMEOUT,
+                () -> fail(member.term == term ? RequestError.TIMEOUT : RequestError.TIMEOUT_AFTER_LEADER_FAILURE));
+        cluster.raft()
+                .propose(
+                        member,
+                        new Cause.Client(request),
+                        operation,
+                        commit -> when(() -> member.applied() > commit.index(), () -> respond(commit)));
+    }
+
+    private void respond(Commit commit) {
+        Object result = commit.result().orElse(null);
+        if (result == null) {
+            fail(cluster.history().refusalOf(commit).orElseThrow());
+        } else if (result instanceof TxnOperationResult ofKeys) {
+            respond(ofKeys);
+        } else if (result instanceof Lease lease) {
+            respond(commit.revision(), fields -> fields.number(2, lease.id()).number(3, lease.ttl()));
+        } else {
+            respond(commit.revision(), fields -> {});
+        }
+    }
+
+    private void read(StoreRequest<?> operation) {
+        try {
+            respond((TxnOperationResult) operation.applyTo(member.store()));
+        } catch (RequestException refused) {
+            fail(refused.error());
+        }
+    }
+
+    /** Waits until the member has applied all that was committed when it asked the leader. */
+    private void whenCurrent(Runnable action) {
+        long term = member.term;
+        after(REQUEST_TIMEOUT, () -> fail(RequestError.TIMEOUT));
+        withLeader(() -> {
+            int size = cluster.history().size();
+            if (member.term == term) {
+                when(() -> member.applied() >= size, action);
+            } else {
+                fail(RequestError.LEADER_CHANGED);
+            }
+        });
+    }
+
+    private void answer(Request request) {
+        ProtoMessage message = request.message();
+        switch (request.method()) {
+            case "Lease/LeaseTimeToLive" -> {
+                after(REQUEST_TIMEOUT, () -> fail(RequestError.NO_LEADER));
+                withLeader(() -> respond(fields -> timeToLive(fields, message.number(1), message.flag(2))));
+            }
+            case "Lease/LeaseLeases" ->
+                respond(fields -> member.store()
+                        .leases()
+                        .forEach(lease -> fields.message(2, item -> item.number(1, lease.id()))));
+            case "Cluster/MemberList" -> {
+                if (message.flag(1) && isAtLeast(EtcdVersion.V3_5)) {
+                    whenCurrent(() -> respond(0, this::members));
+                } else {
+                    respond(0, this::members);
+                }
+            }
+            case "Maintenance/Status" -> respond(this::status);
+            case "Auth/Authenticate" -> {
+                if (cluster.options().needsLogin()) {
+                    whenCurrent(() ->
+                            respond(fields -> fields.text(2, cluster.tokens().issue())));
+                } else {
+                    end(EtcdError.AUTH_NOT_ENABLED.exception().status());
+                }
+            }
+            default -> end(new GrpcStatus(GrpcStatus.UNIMPLEMENTED, "unknown method " + request.method()));
+        }
+    }
+
+    private void timeToLive(ProtoWriter fields, long id, boolean wantsKeys) {
+        LeaseClock leases = cluster.raft().leases();
+        fields.number(2, id).number(3, leases.remaining(id)).number(4, leases.granted(id));
+        if (wantsKeys) {
+            cluster.history().keysOf(id).forEach(key -> fields.item(5, key));
+        }
+    }
+
+    private void members(ProtoWriter fields) {
+        for (Member one : cluster.members()) {
+            fields.message(
+                    2,
+                    item -> item.number(1, one.id())
+                            .text(2, "member-" + one.index())
+                            .item(4, Access.url(one.index()).toString()));
+        }
+    }
+
+    private void status(ProtoWriter fields) {
+        fields.text(2, cluster.options().version().release())
+                .number(4, member.knownLeader.map(Member::id).orElse(0L))
+                .number(5, member.applied())
+                .number(6, member.term)
+                .number(7, member.applied());
+        if (member.knownLeader.isEmpty()) {
+            fields.item(8, RequestError.NO_LEADER.text());
+        }
+        if (cluster.isDiskFull()) {
+            fields.item(8, "memberID:" + member.id() + " alarm:NOSPACE");
+        }
+    }
+
+    private void respond(TxnOperationResult result) {
+        send("at " + result.revision(), KvCodec.response(cluster.header(member, result.revision()), result));
+        end(GrpcStatus.OK);
+    }
+
+    private void respond(Content fields) {
+        respond(member.store().revision(), fields);
+    }
+
+    private void respond(long revision, Content fields) {
+        send(revision, "at " + revision, fields);
+        end(GrpcStatus.OK);
+    }
+}

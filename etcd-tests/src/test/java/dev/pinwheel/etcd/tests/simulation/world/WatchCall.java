@@ -1,0 +1,188 @@
+package dev.pinwheel.etcd.tests.simulation.world;
+
+import dev.pinwheel.etcd.embedded.state.v3.Event;
+import dev.pinwheel.etcd.embedded.state.v3.WatchMessage;
+import dev.pinwheel.etcd.embedded.version.EtcdVersion;
+import dev.pinwheel.etcd.embedded.wire.grpc.GrpcStatus;
+import dev.pinwheel.etcd.embedded.wire.proto.ProtoMessage;
+import dev.pinwheel.etcd.spi.Headers;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Serves the watches of one stream. {@link WatchSender} decides the order in which their messages leave. */
+final class WatchCall extends ServerCall {
+    private static final long ALL = -1;
+    private static final int MAX_REVISIONS = 1_000;
+
+    private final Dice dice;
+    private final boolean isRough;
+    private final WatchSender sender;
+    private final Map<Long, MemberWatch> watches = new LinkedHashMap<>();
+    private long nextId;
+    private boolean notifiesProgress;
+
+    WatchCall(Cluster cluster, Member member, Headers headers, Output output) {
+        super(cluster, member, headers, output);
+        this.dice = cluster.dice().split();
+        this.isRough = cluster.options().hasRoughWatches();
+        this.sender = new WatchSender(this, dice, isRough);
+    }
+
+    @Override
+    void handle(Request request) {
+        ProtoMessage message = request.message();
+        switch (message.oneOf(1, 3)) {
+            case 1 -> create(message.message(1));
+            case 2 -> cancel(message.message(2).number(1));
+            default -> reportProgress();
+        }
+    }
+
+    @Override
+    void memberChanged() {
+        checkLeader();
+        for (MemberWatch watch : watches.values()) {
+            if (watch.isBehind || watch.next > revision()) {
+                continue;
+            }
+            if (isRough && dice.oneIn(8)) {
+                // After a snapshot, 3.4.23 sends events again.
+                watch.next -= !isAtLeast(EtcdVersion.V3_5) && dice.oneIn(4) && watch.next > member.compacted() ? 1 : 0;
+                fallBehind(watch);
+            } else {
+                sendEvents(watch, watch.read(cluster.history(), revision(), member.compacted()));
+            }
+        }
+    }
+
+    private void create(ProtoMessage request) {
+        Optional<GrpcStatus> refusal = tokenRefusal();
+        long wanted = request.number(7);
+        if (refusal.isPresent()) {
+            String code = refusal.get().code() == 3 ? "InvalidArgument" : "Unauthenticated";
+            refuse("rpc error: code = " + code + " desc = " + refusal.get().message());
+        } else if (MemberWatch.interval(request).isEmpty()) {
+            refuse("mvcc: watcher range is empty");
+        } else if (wanted != 0 && watches.containsKey(wanted)) {
+            refuse("mvcc: duplicate watch ID provided on the WatchStream");
+        } else {
+            start(new MemberWatch(wanted == 0 ? freeId() : wanted, request, revision()));
+        }
+    }
+
+    private void start(MemberWatch watch) {
+        watches.put(watch.id(), watch);
+        sender.addControl(new WatchMessage(revision(), watch.id(), true, false, 0, "", false, List.of()));
+        if (watch.next <= revision()) {
+            fallBehind(watch);
+        }
+        if (watch.wantsProgress() && !notifiesProgress) {
+            notifiesProgress = true;
+            notifyProgressLater();
+        }
+    }
+
+    private void refuse(String reason) {
+        sender.addControl(new WatchMessage(revision(), ALL, true, true, 0, reason, false, List.of()));
+    }
+
+    private void cancel(long id) {
+        if (watches.remove(id) != null) {
+            sender.addControl(new WatchMessage(revision(), id, false, true, 0, "", false, List.of()));
+        }
+    }
+
+    private void reportProgress() {
+        boolean isQueueFull = isRough && dice.oneIn(16);
+        if (!isAtLeast(EtcdVersion.V3_5)) {
+            sender.addControl(message(ALL, List.of(), false));
+        } else if (!isQueueFull
+                && !watches.isEmpty()
+                && watches.values().stream().allMatch(this::isCurrent)) {
+            sender.addEvents(List.of(message(ALL, List.of(), false)));
+        }
+    }
+
+    private void notifyProgressLater() {
+        after(isRough ? Duration.ofSeconds(2) : Duration.ofMinutes(10), () -> {
+            for (MemberWatch watch : watches.values()) {
+                if (watch.wantsProgress() && watch.isQuiet && isCurrent(watch)) {
+                    sender.addEvents(List.of(message(watch.id(), List.of(), false)));
+                }
+                watch.isQuiet = true;
+            }
+            notifyProgressLater();
+        });
+    }
+
+    /** Only 3.4.23 also reports the progress of a watch that starts in the future. */
+    private boolean isCurrent(MemberWatch watch) {
+        return !watch.isBehind && (watch.start() <= revision() || !isAtLeast(EtcdVersion.V3_5));
+    }
+
+    /** A member looks after the watches that are behind every 100 ms. */
+    private void fallBehind(MemberWatch watch) {
+        watch.isBehind = true;
+        after(dice.millis(0, isRough && dice.oneIn(4) ? 1_000 : 100), () -> {
+            if (watch.equals(watches.get(watch.id()))) {
+                catchUp(watch);
+            }
+        });
+    }
+
+    private void catchUp(MemberWatch watch) {
+        long compacted = member.compacted();
+        if (watch.next < compacted) {
+            // The watch stays behind until the client cancels it. A busy member says this more than once.
+            sender.addEvents(List.of(new WatchMessage(0, watch.id(), false, true, compacted, "", false, List.of())));
+            if (isRough && dice.oneIn(4)) {
+                fallBehind(watch);
+            }
+            return;
+        }
+        long last = Math.min(revision(), watch.next + (isRough && dice.oneIn(2) ? dice.below(8) : MAX_REVISIONS - 1));
+        List<Event> events = watch.read(cluster.history(), last, compacted);
+        // A compaction of 3.4.23 removes the deletions of its own revision. No client can help it if an open watch
+        // lags.
+        if (!isAtLeast(EtcdVersion.V3_5) && watch.start() == compacted) {
+            events.removeIf(event -> event.isDeletion() && event.keyValue().modRevision() == compacted);
+        }
+        sendEvents(watch, events);
+        watch.isBehind = false;
+        if (watch.next <= revision()) {
+            fallBehind(watch);
+        }
+    }
+
+    private void sendEvents(MemberWatch watch, List<Event> events) {
+        List<WatchMessage> fragments = new ArrayList<>();
+        for (int from = 0; from < events.size(); ) {
+            int to = isRough && watch.acceptsFragments() ? from + 1 + dice.below(events.size() - from) : events.size();
+            fragments.add(message(watch.id(), events.subList(from, to), to < events.size()));
+            from = to;
+        }
+        if (!fragments.isEmpty()) {
+            watch.isQuiet = false;
+            sender.addEvents(fragments);
+        }
+    }
+
+    private WatchMessage message(long id, List<Event> events, boolean isFragment) {
+        return new WatchMessage(revision(), id, false, false, 0, "", isFragment, events);
+    }
+
+    private long freeId() {
+        while (watches.containsKey(nextId)) {
+            nextId++;
+        }
+        return nextId++;
+    }
+
+    private long revision() {
+        return member.store().revision();
+    }
+}

@@ -1,0 +1,106 @@
+package dev.pinwheel.etcd.tests.simulation.world;
+
+import dev.pinwheel.etcd.embedded.api.v3.KvCodec;
+import dev.pinwheel.etcd.embedded.state.v3.Event;
+import dev.pinwheel.etcd.embedded.state.v3.WatchMessage;
+import dev.pinwheel.etcd.embedded.wire.proto.ProtoWriter.Content;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.Set;
+
+/**
+ * Sends the messages of a watch stream as etcd does: from a control queue and an event queue, which each keep their
+ * order, and overtake each other. The messages of a watch are held back until its {@code created} has left.
+ */
+final class WatchSender {
+    private final ServerCall call;
+    private final Dice dice;
+    private final boolean isRough;
+    private final Queue<WatchMessage> controlQueue = new ArrayDeque<>();
+    private final Queue<List<WatchMessage>> eventQueue = new ArrayDeque<>();
+    private final Set<Long> announced = new HashSet<>();
+    private final Map<Long, List<WatchMessage>> heldBack = new HashMap<>();
+    private boolean isScheduled;
+
+    WatchSender(ServerCall call, Dice dice, boolean isRough) {
+        this.call = call;
+        this.dice = dice;
+        this.isRough = isRough;
+    }
+
+    void addControl(WatchMessage message) {
+        controlQueue.add(message);
+        schedule();
+    }
+
+    /** Adds one message, or its fragments. */
+    void addEvents(List<WatchMessage> fragments) {
+        eventQueue.add(fragments);
+        schedule();
+    }
+
+    /** A rough stream stalls now and then, so that both queues fill. */
+    private void schedule() {
+        if (!isScheduled && !(controlQueue.isEmpty() && eventQueue.isEmpty())) {
+            isScheduled = true;
+            call.after(
+                    isRough && dice.oneIn(4)
+                            ? dice.millis(0, 300)
+                            : dice.latency().dividedBy(10),
+                    () -> {
+                        isScheduled = false;
+                        sendNext();
+                        schedule();
+                    });
+        }
+    }
+
+    private void sendNext() {
+        if (eventQueue.isEmpty() || (!controlQueue.isEmpty() && dice.oneIn(2))) {
+            sendControl(controlQueue.remove());
+            return;
+        }
+        List<WatchMessage> fragments = eventQueue.remove();
+        long id = fragments.get(0).watchId();
+        if (id < 0 || announced.contains(id)) {
+            fragments.forEach(this::send);
+        } else {
+            heldBack.computeIfAbsent(id, first -> new ArrayList<>()).addAll(fragments);
+        }
+    }
+
+    private void sendControl(WatchMessage message) {
+        send(message);
+        if (message.isCanceled()) {
+            announced.remove(message.watchId());
+        } else if (message.isCreated()) {
+            announced.add(message.watchId());
+            Optional.ofNullable(heldBack.remove(message.watchId())).ifPresent(held -> held.forEach(this::send));
+        }
+    }
+
+    private void send(WatchMessage message) {
+        call.send(message.revision(), Descriptions.of(message), fields -> {
+            fields.number(2, message.watchId())
+                    .flag(3, message.isCreated())
+                    .flag(4, message.isCanceled())
+                    .number(5, message.compactRevision())
+                    .text(6, message.cancelReason())
+                    .flag(7, message.isFragment());
+            message.events().forEach(event -> fields.message(11, encode(event)));
+        });
+    }
+
+    private static Content encode(Event event) {
+        return fields -> {
+            fields.flag(1, event.isDeletion()).message(2, KvCodec.keyValue(event.keyValue()));
+            event.previous().ifPresent(previous -> fields.message(3, KvCodec.keyValue(previous)));
+        };
+    }
+}

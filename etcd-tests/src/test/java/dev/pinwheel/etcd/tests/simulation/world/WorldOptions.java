@@ -1,0 +1,70 @@
+package dev.pinwheel.etcd.tests.simulation.world;
+
+import dev.pinwheel.etcd.embedded.version.EtcdVersion;
+import java.util.List;
+
+/**
+ * What a world is like.
+ *
+ * @param members 1 or 3
+ * @param hasRoughWatches whether watches fall behind, their streams stall, and progress is reported every 2 s
+ * @param callerRuns whether the transport declares {@code CALLER_RUNS}
+ * @param needsLogin whether the members want a token. The clients of the world have the password
+ */
+public record WorldOptions(
+        long seed,
+        int members,
+        Access access,
+        EtcdVersion version,
+        boolean hasRoughWatches,
+        boolean callerRuns,
+        boolean needsLogin) {
+
+    public WorldOptions {
+        if (members != 1 && members != 3) {
+            throw new IllegalArgumentException("members is " + members + "; give 1 or 3");
+        }
+    }
+
+    /** Returns three members of etcd 3.6 with an endpoint each, and everything else off. */
+    public static WorldOptions of(long seed) {
+        return new WorldOptions(seed, 3, Access.MEMBERS, EtcdVersion.V3_6, false, false, false);
+    }
+
+    /** Lets the seed decide all options. */
+    public static WorldOptions random(long seed) {
+        Dice dice = new Dice(~seed);
+        return new WorldOptions(
+                seed,
+                dice.oneIn(5) ? 1 : 3,
+                dice.oneOf(List.of(Access.values())),
+                dice.oneIn(4) ? EtcdVersion.V3_4 : EtcdVersion.V3_6,
+                dice.oneIn(2),
+                dice.oneIn(2),
+                dice.oneIn(4));
+    }
+
+    public WorldOptions withMembers(int count) {
+        return new WorldOptions(seed, count, access, version, hasRoughWatches, callerRuns, needsLogin);
+    }
+
+    public WorldOptions withAccess(Access other) {
+        return new WorldOptions(seed, members, other, version, hasRoughWatches, callerRuns, needsLogin);
+    }
+
+    public WorldOptions withVersion(EtcdVersion other) {
+        return new WorldOptions(seed, members, access, other, hasRoughWatches, callerRuns, needsLogin);
+    }
+
+    public WorldOptions withRoughWatches(boolean isOn) {
+        return new WorldOptions(seed, members, access, version, isOn, callerRuns, needsLogin);
+    }
+
+    public WorldOptions withCallerRuns(boolean isOn) {
+        return new WorldOptions(seed, members, access, version, hasRoughWatches, isOn, needsLogin);
+    }
+
+    public WorldOptions withLogin(boolean isOn) {
+        return new WorldOptions(seed, members, access, version, hasRoughWatches, callerRuns, isOn);
+    }
+}
