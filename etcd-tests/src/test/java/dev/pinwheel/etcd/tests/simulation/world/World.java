@@ -1,6 +1,7 @@
 package dev.pinwheel.etcd.tests.simulation.world;
 
 import dev.pinwheel.etcd.internal.client.CoreClientProvider;
+import dev.pinwheel.etcd.spi.TransportFactory;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -223,6 +224,10 @@ public final class World {
     /** Returns what one application has left open. Its leases are those that it has granted. */
     public Remains remains(String client) {
         return remainsOf(List.of(client));
+    }
+
+    TransportFactory transports(String client) {
+        return participant(client).transports();
     }
 
     private Remains remainsOf(List<String> names) {

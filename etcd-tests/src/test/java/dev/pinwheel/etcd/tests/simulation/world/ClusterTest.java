@@ -1,0 +1,112 @@
+package dev.pinwheel.etcd.tests.simulation.world;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pinwheel.etcd.embedded.state.Bytes;
+import dev.pinwheel.etcd.embedded.state.v3.LeaseGrant;
+import dev.pinwheel.etcd.embedded.state.v3.Put;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** What the simulated members do, seen without a client. */
+class ClusterTest {
+    private static final Duration SECOND = Duration.ofSeconds(1);
+    private static final long LEASE = 7;
+
+    @Test
+    void lease_withoutRenewal_expiresWithItsKeys() {
+        World.run(WorldOptions.of(1), world -> {
+            world.cluster().execute(new LeaseGrant(LEASE, 10));
+            world.cluster().execute(new Put(Bytes.utf8("key"), Bytes.EMPTY, LEASE, false, false, false));
+            world.sleep(Duration.ofSeconds(5));
+            RawCall renewals = RawCall.stream(world, 0, "Lease/LeaseKeepAlive");
+            renewals.send(renewal -> renewal.number(1, LEASE));
+            world.sleep(Duration.ofSeconds(20));
+            renewals.send(renewal -> renewal.number(1, LEASE));
+            world.sleep(SECOND);
+
+            Commit expiry = world.history().revisions().get(1);
+            assertThat(expiry.cause()).isInstanceOf(Cause.Expiry.class);
+            assertThat(expiry.time()).isBetween(Duration.ofSeconds(15), Duration.ofMillis(15_510));
+            assertThat(world.history().current()).isEmpty();
+            assertThat(world.history().at(2)).containsOnlyKeys(Bytes.utf8("key"));
+            assertThat(renewals.messages()).map(response -> response.number(3)).containsExactly(10L, 0L);
+        });
+    }
+
+    @Test
+    void lease_withoutQuorum_startsAgainInTheNextTerm() {
+        World.run(WorldOptions.of(1), world -> {
+            world.cluster().execute(new LeaseGrant(LEASE, 10));
+            world.cluster().stop(0);
+            world.cluster().freeze(1);
+            world.sleep(Duration.ofMinutes(1));
+            world.settle();
+
+            world.sleep(Duration.ofSeconds(9));
+            assertThat(world.history().leases()).hasSize(1);
+            world.sleep(Duration.ofSeconds(2));
+            assertThat(world.history().leases()).isEmpty();
+        });
+    }
+
+    @Test
+    void memberThatLags_servesOldOrLateReads() {
+        World.run(WorldOptions.of(1), world -> {
+            world.cluster().lag(0, Duration.ofSeconds(2));
+            world.cluster().put("key", "value");
+            RawCall serializable = RawCall.unary(
+                    world, 0, "KV/Range", get -> get.text(1, "key").flag(7, true));
+            RawCall linearizable = RawCall.unary(world, 0, "KV/Range", get -> get.text(1, "key"));
+
+            world.sleep(SECOND);
+            assertThat(serializable.messages())
+                    .map(response -> response.number(4))
+                    .containsExactly(0L);
+            assertThat(linearizable.messages()).isEmpty();
+            world.sleep(Duration.ofSeconds(2));
+            assertThat(linearizable.messages())
+                    .map(response -> response.number(4))
+                    .containsExactly(1L);
+        });
+    }
+
+    @Test
+    void leaderThatIsCutOff_isReplacedAndEndsItsStreams() {
+        World.run(WorldOptions.of(1), world -> {
+            int old = world.cluster().leader().orElseThrow();
+            RawCall watch = RawCall.stream(world, old, "Watch/Watch");
+            world.cluster().cutOff(old);
+            world.sleep(Duration.ofSeconds(6));
+            RawCall refused = RawCall.put(world, old);
+            RawCall accepted = RawCall.put(world, (old + 1) % 3);
+            world.sleep(SECOND);
+
+            assertThat(world.cluster().leader().orElseThrow()).isNotEqualTo(old);
+            assertThat(List.of(watch.outcome(), refused.outcome())).containsOnly("status 14 etcdserver: no leader");
+            assertThat(accepted.messages())
+                    .map(response -> response.message(1).number(4))
+                    .containsExactly(3L);
+        });
+    }
+
+    @Test
+    void put_afterFault_isRefused() {
+        World.run(WorldOptions.of(1), world -> {
+            world.cluster().stop(0);
+            world.cluster().fillDisk(true);
+            RawCall stopped = RawCall.put(world, 0);
+            RawCall full = RawCall.put(world, 1);
+            world.sleep(SECOND);
+            world.network().cutOff("raw");
+            RawCall cutOff = RawCall.put(world, 1);
+            world.sleep(Duration.ofMinutes(1));
+
+            assertThat(stopped.outcome()).isEqualTo("CONNECT_FAILED proved");
+            assertThat(full.outcome()).endsWith("database space exceeded");
+            assertThat(cutOff.outcome()).isEqualTo("CONNECT_TIMEOUT proved");
+            assertThat(world.history().commits()).isEmpty();
+        });
+    }
+}
