@@ -9,6 +9,7 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.PackageMatcher;
 import com.tngtech.archunit.core.domain.TryCatchBlock;
@@ -21,6 +22,7 @@ import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.nio.channels.FileChannel;
 import java.util.List;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
@@ -41,6 +43,11 @@ class ArchitectureTest {
     private static final String ENGINE = ROOT + ".internal.engine..";
     private static final List<String> SHARED_CORE = List.of(
             ENGINE, FAILOVER, ROOT + ".internal.cluster..", ROOT + ".internal.explain..", ROOT + ".internal.stream..");
+    private static final String RUNTIME = ROOT + ".internal.runtime..";
+    private static final Pattern OF_THE_RUNTIME = Pattern.compile("java.lang.(System.nanoTime|Thread.(<init>|sleep))"
+            + "|java.util.concurrent.(locks.LockSupport.(un)?park|locks.Condition|ThreadLocalRandom|Executors"
+            + "|ThreadPoolExecutor.<init>|CompletableFuture.(delayedExecutor|orTimeout|completeOnTimeout))"
+            + "|java.util.UUID.randomUUID");
     private static final String EMBEDDED = ROOT + ".embedded..";
     private static final String ADAPTERS = ROOT + ".transport..";
     private static final String TCK = ROOT + ".tck..";
@@ -125,6 +132,15 @@ class ArchitectureTest {
                                 .orShould()
                                 .accessField(System.class, "err")
                                 .as("libraries print nothing"),
+                        noClasses()
+                                .that(resideInAnyPackage(CORE).and(not(resideInAnyPackage(RUNTIME))))
+                                .should()
+                                .callCodeUnitWhere(DescribedPredicate.describe(
+                                        "uses the platform's clock, threads or random numbers",
+                                        call -> OF_THE_RUNTIME
+                                                .matcher(call.getTarget().getFullName())
+                                                .lookingAt()))
+                                .as("the core has its clock, threads, waiting and random numbers from its runtime"),
                         slices().matching(ROOT + ".internal.(*)..").should().beFreeOfCycles())
                 .map(rule -> DynamicTest.dynamicTest(rule.getDescription(), () -> rule.check(CLASSES)));
     }

@@ -1,5 +1,6 @@
 package dev.pinwheel.etcd.internal.callback;
 
+import dev.pinwheel.etcd.internal.runtime.ClientRuntime;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
@@ -19,16 +20,22 @@ public final class Callbacks implements Executor, AutoCloseable {
     @SuppressWarnings("ThreadLocalUsage") // Each client has its own tasks.
     private final ThreadLocal<@Nullable Task> current = new ThreadLocal<>();
 
+    private final ClientRuntime runtime;
     private final ThreadPool own;
     private final Executor executor;
     private final SpareThreads spare;
 
     /** Has no thread until there is a task. */
-    public Callbacks(Optional<Executor> given, ThreadFactory threads) {
-        this.own = new ThreadPool(MOST_THREADS, threads);
+    public Callbacks(Optional<Executor> given, ClientRuntime runtime) {
+        ThreadFactory threads = runtime.threads("etcd-callback");
+        this.runtime = runtime;
+        this.own = new ThreadPool(MOST_THREADS, threads, runtime);
         this.executor = given.orElse(own);
         this.spare = new SpareThreads(
-                threads, given.isPresent(), () -> executor instanceof ExecutorService service && service.isShutdown());
+                threads,
+                runtime,
+                given.isPresent(),
+                () -> executor instanceof ExecutorService service && service.isShutdown());
     }
 
     /** Runs a callback. It waits for the executor as long as that takes, unless the executor is shut down. */
@@ -51,7 +58,7 @@ public final class Callbacks implements Executor, AutoCloseable {
     }
 
     void submit(Runnable action, @Nullable Completions operation) {
-        Task task = new Task(action, operation, current);
+        Task task = new Task(action, operation, current, runtime.nanoTime());
         try {
             if (runsOnCallerIfFull()) {
                 executeElsewhere(task);

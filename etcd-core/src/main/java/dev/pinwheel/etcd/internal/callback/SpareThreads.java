@@ -1,18 +1,18 @@
 package dev.pinwheel.etcd.internal.callback;
 
+import dev.pinwheel.etcd.internal.runtime.ClientRuntime;
+import dev.pinwheel.etcd.internal.runtime.OrderedSet;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -38,6 +38,7 @@ final class SpareThreads implements AutoCloseable {
     private static final int MOST_FOR_AWAITED = 128;
     private static final int MOST_FOR_BLOCKED = 512;
 
+    private final ClientRuntime runtime;
     private final ThreadPool monitor;
     private final ThreadPool forBlocked;
     private final ThreadPool forAwaited;
@@ -45,7 +46,7 @@ final class SpareThreads implements AutoCloseable {
     private final boolean isExecutorGiven;
     private final BooleanSupplier isExecutorShutDown;
     private final Queue<Watched> watched = new ConcurrentLinkedQueue<>();
-    private final Set<Task> helped = ConcurrentHashMap.newKeySet();
+    private final Set<Task> helped = new OrderedSet<>();
     private final AtomicBoolean isMonitoring = new AtomicBoolean();
     private final AtomicBoolean hasWarned = new AtomicBoolean();
     private volatile boolean isClosed;
@@ -61,11 +62,13 @@ final class SpareThreads implements AutoCloseable {
         }
     }
 
-    SpareThreads(ThreadFactory threads, boolean isExecutorGiven, BooleanSupplier isExecutorShutDown) {
-        this.monitor = new ThreadPool(1, threads);
-        this.forBlocked = new ThreadPool(MOST_FOR_BLOCKED, threads);
-        this.forAwaited = new ThreadPool(MOST_FOR_AWAITED, threads);
-        this.forOthers = new ThreadPool(MOST_FOR_OTHERS, threads);
+    SpareThreads(
+            ThreadFactory threads, ClientRuntime runtime, boolean isExecutorGiven, BooleanSupplier isExecutorShutDown) {
+        this.runtime = runtime;
+        this.monitor = new ThreadPool(1, threads, runtime);
+        this.forBlocked = new ThreadPool(MOST_FOR_BLOCKED, threads, runtime);
+        this.forAwaited = new ThreadPool(MOST_FOR_AWAITED, threads, runtime);
+        this.forOthers = new ThreadPool(MOST_FOR_OTHERS, threads, runtime);
         this.isExecutorGiven = isExecutorGiven;
         this.isExecutorShutDown = isExecutorShutDown;
     }
@@ -109,7 +112,7 @@ final class SpareThreads implements AutoCloseable {
     }
 
     private void checkAfterInterval() {
-        LockSupport.parkNanos(this, INTERVAL);
+        runtime.park(INTERVAL);
         try {
             check();
         } finally {
@@ -125,8 +128,8 @@ final class SpareThreads implements AutoCloseable {
     }
 
     private void check() {
-        long now = System.nanoTime();
-        Map<Task, List<Task>> byWaiter = new HashMap<>();
+        long now = runtime.nanoTime();
+        Map<Task, List<Task>> byWaiter = new LinkedHashMap<>();
         watched.removeIf(one -> {
             Completions operation = one.task.operation();
             long age = one.task.ageInNanos(now);

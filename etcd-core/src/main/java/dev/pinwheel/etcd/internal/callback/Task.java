@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 final class Task implements Runnable {
     private final ThreadLocal<@Nullable Task> current;
     private final AtomicReference<@Nullable Runnable> action;
-    private final long createdAt = System.nanoTime();
+    private final long createdAt;
     private volatile @Nullable Completions operation;
     private volatile @Nullable Thread runner;
 
@@ -22,7 +22,8 @@ final class Task implements Runnable {
      * @param operation whose future it completes; null for a callback
      * @param current holds this task while it runs
      */
-    Task(Runnable action, @Nullable Completions operation, ThreadLocal<@Nullable Task> current) {
+    Task(Runnable action, @Nullable Completions operation, ThreadLocal<@Nullable Task> current, long createdAt) {
+        this.createdAt = createdAt;
         this.action = new AtomicReference<>(action);
         this.operation = operation;
         this.current = current;

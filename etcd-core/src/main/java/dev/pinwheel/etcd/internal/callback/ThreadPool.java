@@ -1,5 +1,6 @@
 package dev.pinwheel.etcd.internal.callback;
 
+import dev.pinwheel.etcd.internal.runtime.ClientRuntime;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -8,7 +9,6 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
@@ -19,9 +19,10 @@ import org.jspecify.annotations.Nullable;
  * takes a task and leaves others, it wakes the next one first. The thread that became idle last is woken first, so that
  * the others can end. The executors of the JDK that queue tasks wake a thread for each, and all in turn.
  */
-final class ThreadPool implements Executor, AutoCloseable {
+public final class ThreadPool implements Executor, AutoCloseable {
     private static final Duration LONGEST_IDLE = Duration.ofSeconds(5);
 
+    private final ClientRuntime runtime;
     private final int most;
     private final ThreadFactory factory;
     private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
@@ -36,7 +37,8 @@ final class ThreadPool implements Executor, AutoCloseable {
     private volatile boolean isClosed;
 
     /** Has no thread until there is a task. */
-    ThreadPool(int most, ThreadFactory factory) {
+    public ThreadPool(int most, ThreadFactory factory, ClientRuntime runtime) {
+        this.runtime = runtime;
         this.most = most;
         this.factory = factory;
     }
@@ -108,7 +110,7 @@ final class ThreadPool implements Executor, AutoCloseable {
         isClosed = true;
         lock.lock();
         try {
-            idle.forEach(worker -> LockSupport.unpark(worker.thread));
+            idle.forEach(worker -> runtime.unpark(worker.thread));
         } finally {
             lock.unlock();
         }
@@ -121,7 +123,7 @@ final class ThreadPool implements Executor, AutoCloseable {
 
         void wake() {
             if (thread.getState() != Thread.State.NEW) {
-                LockSupport.unpark(thread);
+                runtime.unpark(thread);
                 return;
             }
             try {
@@ -159,11 +161,11 @@ final class ThreadPool implements Executor, AutoCloseable {
             if (!tasks.isEmpty()) {
                 wakeNext(); // The task came when no thread was idle.
             }
-            long since = System.nanoTime();
+            long since = runtime.nanoTime();
             while (isIdle) {
-                long left = isClosed ? 0 : LONGEST_IDLE.toNanos() - (System.nanoTime() - since);
+                long left = isClosed ? 0 : LONGEST_IDLE.toNanos() - (runtime.nanoTime() - since);
                 if (left > 0) {
-                    LockSupport.parkNanos(this, left);
+                    runtime.park(left);
                 } else if (stopsWaiting()) {
                     return false;
                 }

@@ -11,8 +11,6 @@ import dev.pinwheel.etcd.spi.Transport;
 import dev.pinwheel.etcd.spi.TransportConfig;
 import dev.pinwheel.etcd.spi.TransportFactory;
 import dev.pinwheel.etcd.spi.UnsupportedOptionException;
-import java.util.concurrent.ThreadFactory;
-import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * The checked configuration of one client.
@@ -21,15 +19,9 @@ import java.util.concurrent.atomic.AtomicInteger;
  * @param factory the HTTP stack
  * @param transport the options of the transport
  * @param cluster the settings for syncs
- * @param threads makes the thread of the timer
  */
 record ClientConfig(
-        Rings rings,
-        TransportFactory factory,
-        TransportConfig transport,
-        Settings settings,
-        ClusterSettings cluster,
-        ThreadFactory threads) {
+        Rings rings, TransportFactory factory, TransportConfig transport, Settings settings, ClusterSettings cluster) {
 
     Transport newTransport() {
         if (transport.serverName().isPresent() && !factory.capabilities().contains(Capability.SERVER_NAME)) {
@@ -43,20 +35,6 @@ record ClientConfig(
     }
 
     Engine newEngine(Transport over, Protocol protocol) {
-        return new Engine(over, protocol, settings, rings, new Timer(threads));
-    }
-
-    /**
-     * The threads look for classes as the one that builds the client: an application's callbacks run on some of them.
-     */
-    static ThreadFactory daemons(String prefix) {
-        ClassLoader loader = Thread.currentThread().getContextClassLoader();
-        AtomicInteger count = new AtomicInteger();
-        return task -> {
-            Thread thread = new Thread(task, prefix + "-" + count.incrementAndGet());
-            thread.setDaemon(true);
-            thread.setContextClassLoader(loader);
-            return thread;
-        };
+        return new Engine(over, protocol, settings, rings, new Timer(settings.runtime()));
     }
 }

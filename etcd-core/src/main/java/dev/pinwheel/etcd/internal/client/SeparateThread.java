@@ -1,6 +1,7 @@
 package dev.pinwheel.etcd.internal.client;
 
 import dev.pinwheel.etcd.internal.engine.Futures;
+import dev.pinwheel.etcd.internal.runtime.ClientRuntime;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
@@ -8,18 +9,15 @@ import java.util.function.Supplier;
 final class SeparateThread {
     private SeparateThread() {}
 
-    static <T> CompletableFuture<T> run(Supplier<T> work) {
+    static <T> CompletableFuture<T> run(ClientRuntime runtime, Supplier<T> work) {
         CompletableFuture<T> result = new CompletableFuture<>();
-        Thread thread = new Thread(
-                () -> {
-                    try {
-                        result.complete(work.get());
-                    } catch (Throwable failure) {
-                        result.completeExceptionally(failure);
-                    }
-                },
-                "etcd-call");
-        thread.setDaemon(true);
+        Thread thread = runtime.threads("etcd-call").newThread(() -> {
+            try {
+                result.complete(work.get());
+            } catch (Throwable failure) {
+                result.completeExceptionally(failure);
+            }
+        });
         Futures.whenDone(result, (value, failure) -> {
             if (result.isCancelled()) {
                 thread.interrupt();

@@ -303,7 +303,7 @@ abstract class SharedClientBuilder<B extends ClientBuilder<B, C>, C extends Clus
                 runtime,
                 probes,
                 random,
-                new Callbacks(callbackExecutor, runtime.threads("etcd-callback")),
+                new Callbacks(callbackExecutor, runtime),
                 List.copyOf(listeners),
                 List.copyOf(observers));
         return new ClientConfig(
@@ -318,7 +318,6 @@ abstract class SharedClientBuilder<B extends ClientBuilder<B, C>, C extends Clus
                         first.discovery(),
                         tls != null,
                         isHttpAllowed,
-                        random),
-                runtime.threads("etcd-timer"));
+                        random));
     }
 }

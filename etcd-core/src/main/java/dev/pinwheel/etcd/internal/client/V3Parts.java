@@ -45,8 +45,8 @@ record V3Parts(
         KeptLeases kept = new KeptLeases(streams, calls, engine.timer(), random);
         engine.onNewCluster(() -> kept.loseAll("the client uses another cluster now"));
         Watches watches = new Watches(streams, unclosed);
-        LeaseServices leases =
-                new LeaseServices(kept, watches, engine.timer(), new LossNotices(engine.events()), unclosed, random);
+        LeaseServices leases = new LeaseServices(
+                kept, watches, engine.timer(), new LossNotices(engine.events(), engine.runtime()), unclosed, random);
         ExactlyOnce once = new ExactlyOnce(kept, watches, calls, guards);
         return new V3Parts(
                 calls,
@@ -55,7 +55,7 @@ record V3Parts(
                 streams,
                 leases,
                 new LockServices(leases, new OpenLocks(engine.events())),
-                new KvServices(kept, watches, once, guards, new Turns()),
+                new KvServices(kept, watches, once, guards, new Turns(engine.runtime())),
                 once);
     }
 

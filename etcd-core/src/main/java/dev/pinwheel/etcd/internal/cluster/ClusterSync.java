@@ -97,7 +97,7 @@ public final class ClusterSync {
 
     /** Probes new endpoints before the client uses them. Those that do not respond become suspect (C5). */
     private Steps<List<URI>> probe(List<MemberAddress> members, SyncPlan plan) {
-        long askedAt = System.nanoTime();
+        long askedAt = calls.engine().runtime().nanoTime();
         Steps<Set<URI>> responding = options -> probes.responding(plan.endpoints());
         return responding.then(reached -> {
             if (reached.isEmpty()) {
@@ -113,7 +113,7 @@ public final class ClusterSync {
                 boolean isNew = rings.replace(leader.map(found::pinnedTo).orElse(found));
                 if (isNew) {
                     events.endpointsChanged(endpoints());
-                    Duration waited = Duration.ofNanos(System.nanoTime() - askedAt);
+                    Duration waited = Duration.ofNanos(calls.engine().runtime().nanoTime() - askedAt);
                     String call = protocol.probe(Probe.LIVENESS).toString();
                     silent.stream()
                             .flatMap(endpoint -> rings.current().targetsOf(endpoint).stream())

@@ -27,9 +27,9 @@ final class AttemptTimeout {
     private final Duration usual;
     private final Duration share;
     private final Consumer<Abort> abort;
-    private final long startedAt = System.nanoTime();
+    private final long startedAt;
 
-    private volatile long progressedAt = startedAt;
+    private volatile long progressedAt;
     private volatile Duration handOver = Duration.ZERO; // How long the request was on its way to the transport.
     private volatile boolean isHandedOver;
     private volatile boolean hasHead;
@@ -55,6 +55,8 @@ final class AttemptTimeout {
         this.usual = options.responseTimeout();
         this.share = alternatives > 0 && deadline.isPresent() ? deadline.get().share(alternatives + 1) : Duration.ZERO;
         this.abort = abort;
+        this.startedAt = options.engine().runtime().nanoTime();
+        this.progressedAt = startedAt;
     }
 
     /** Begins to wait for the head of a response. */
@@ -90,7 +92,7 @@ final class AttemptTimeout {
 
     /** A part of a response has arrived. */
     void progressed() {
-        progressedAt = System.nanoTime();
+        progressedAt = options.engine().runtime().nanoTime();
     }
 
     void stop() {
@@ -99,14 +101,14 @@ final class AttemptTimeout {
         waiting.end();
     }
 
-    /** Returns when the attempt began, by {@link System#nanoTime}. */
+    /** Returns when the attempt began, by the runtime's clock. */
     long startedAt() {
         return startedAt;
     }
 
     /** Returns how long ago the attempt began. */
     Duration elapsed() {
-        return Duration.ofNanos(System.nanoTime() - startedAt);
+        return Duration.ofNanos(options.engine().runtime().nanoTime() - startedAt);
     }
 
     /** Returns how long the attempt may wait for the head of its response, once the transport has the request. */
@@ -141,7 +143,7 @@ final class AttemptTimeout {
         if (!hasHead) {
             checkHead();
         } else if (!usual.isZero()) {
-            long left = Timer.nanos(usual) - (System.nanoTime() - progressedAt);
+            long left = Timer.nanos(usual) - (options.engine().runtime().nanoTime() - progressedAt);
             if (left <= 0) {
                 abort.accept(Abort.BODY_STALLED);
             } else {

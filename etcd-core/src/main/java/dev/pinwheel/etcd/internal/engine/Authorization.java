@@ -86,7 +86,7 @@ final class Authorization {
                 ? all
                 : new Rings(all.current().pinnedTo(options.rings().current().first()));
         CallOptions forAll = options.to(CallOptions.Purpose.LOGIN, endpoints)
-                .until(Optional.of(Deadline.in(LOGIN_TIMEOUT)))
+                .until(Optional.of(Deadline.in(options.engine().runtime(), LOGIN_TIMEOUT)))
                 .withUsualResponseTimeout()
                 .on(Runnable::run, Optional.empty()); // Other callers wait for it, too.
         new Call(forAll, operation.request())

@@ -55,7 +55,7 @@ final class Availability {
     /** Only the timer's thread reports, which keeps the reports in order. */
     private final class Outage {
         private final Engine engine;
-        private final long since = System.nanoTime();
+        private final long since;
         private final Map<URI, String> reasons = new ConcurrentHashMap<>();
         private volatile Duration lastFailure = Duration.ZERO;
         private volatile boolean isAnsweredSince;
@@ -63,6 +63,7 @@ final class Availability {
 
         Outage(Engine engine) {
             this.engine = engine;
+            this.since = engine.runtime().nanoTime();
         }
 
         void failed(URI endpoint, String reason) {
@@ -133,7 +134,7 @@ final class Availability {
         }
 
         Duration length() {
-            return Duration.ofNanos(System.nanoTime() - since);
+            return Duration.ofNanos(engine.runtime().nanoTime() - since);
         }
     }
 }

@@ -111,7 +111,7 @@ public final class Call {
                 }
             }
             startedFrom = options.rings().current(); // The ring may have changed while the call waited.
-            startedAt = System.nanoTime();
+            startedAt = engine.runtime().nanoTime();
             attempt(FailoverCall.on(startedFrom, request.kind()));
         } catch (Throwable thrown) {
             broken(thrown);
@@ -311,6 +311,6 @@ public final class Call {
     }
 
     private Duration sinceStart() {
-        return Duration.ofNanos(System.nanoTime() - startedAt);
+        return Duration.ofNanos(engine.runtime().nanoTime() - startedAt);
     }
 }

@@ -1,10 +1,10 @@
 package dev.pinwheel.etcd.internal.engine;
 
+import dev.pinwheel.etcd.internal.runtime.ClientRuntime;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
-import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,6 +19,7 @@ public final class Caller implements Interruptible {
     /** Follows "was cancelled, because ". */
     public static final String INTERRUPTED = "its thread was interrupted";
 
+    private final ClientRuntime runtime;
     private final Thread thread = Thread.currentThread();
     private final Executor afterwards;
     private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
@@ -30,7 +31,8 @@ public final class Caller implements Interruptible {
     private boolean wasInterrupted;
 
     /** The current thread. {@code afterwards} gets the tasks that come after the wait (E13). */
-    Caller(Executor afterwards) {
+    Caller(Executor afterwards, ClientRuntime runtime) {
+        this.runtime = runtime;
         this.afterwards = afterwards;
     }
 
@@ -82,7 +84,7 @@ public final class Caller implements Interruptible {
         if (task != null) {
             task.run();
         } else if (!isOver) {
-            LockSupport.park(this);
+            runtime.park(ClientRuntime.FOR_EVER);
         }
     }
 
@@ -98,7 +100,7 @@ public final class Caller implements Interruptible {
 
     private void wake() {
         if (!isCurrent()) {
-            LockSupport.unpark(thread);
+            runtime.unpark(thread);
         }
     }
 

@@ -50,7 +50,7 @@ public record Calls(CallOptions options, Supplier<Optional<Deadline>> deadlines,
 
     /** Starts an operation in the same way, and waits for its result. This thread does the work meanwhile. */
     public <T> T await(Steps<T> operation) {
-        Caller caller = new Caller(options.callbacks());
+        Caller caller = new Caller(options.callbacks(), engine().runtime());
         Optional<Caller> forExchanges = engine().settings().callerRuns() ? Optional.of(caller) : Optional.empty();
         return caller.await(with(options.on(caller, forExchanges)).start(operation));
     }
@@ -123,7 +123,7 @@ public record Calls(CallOptions options, Supplier<Optional<Deadline>> deadlines,
 
     /** Returns a view with a deadline for each operation. */
     public Calls within(Duration allowed) {
-        return new Calls(options, () -> Optional.of(Deadline.in(allowed)), false);
+        return new Calls(options, () -> Optional.of(Deadline.in(engine().runtime(), allowed)), false);
     }
 
     /**
@@ -133,7 +133,10 @@ public record Calls(CallOptions options, Supplier<Optional<Deadline>> deadlines,
      */
     public Calls withinByDefault(Duration allowed, Duration first) {
         FirstResponse response = engine().shared().first();
-        return new Calls(options, () -> Optional.of(Deadline.in(response.isReceived() ? allowed : first)), true);
+        return new Calls(
+                options,
+                () -> Optional.of(Deadline.in(engine().runtime(), response.isReceived() ? allowed : first)),
+                true);
     }
 
     /**

@@ -9,6 +9,7 @@ import dev.pinwheel.etcd.MemberAddress;
 import dev.pinwheel.etcd.internal.engine.Suspicions.Suspicion;
 import dev.pinwheel.etcd.internal.failover.RingChange;
 import dev.pinwheel.etcd.internal.failover.Targets;
+import dev.pinwheel.etcd.internal.runtime.SystemRuntime;
 import dev.pinwheel.etcd.spi.ServerText;
 import dev.pinwheel.etcd.spi.TransportException;
 import java.lang.System.Logger.Level;
@@ -20,7 +21,6 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /** Reports the events of a client to the log and to the user's listeners. Thread-safe. */
@@ -40,12 +40,12 @@ public final class ClientEvents {
 
     /** Calls the listeners on the executor. */
     public ClientEvents(List<ClientListener> listeners, Executor executor) {
-        this(listeners, executor, List::of);
+        this(listeners, executor, new Suspicions(List::of, new SystemRuntime()));
     }
 
     /** Calls the listeners on the executor, and tells them only of endpoints, not of single ones of their targets. */
-    ClientEvents(List<ClientListener> listeners, Executor executor, Supplier<List<URI>> targets) {
-        this.suspicions = new Suspicions(targets);
+    ClientEvents(List<ClientListener> listeners, Executor executor, Suspicions suspicions) {
+        this.suspicions = suspicions;
         this.listeners = listeners.stream()
                 .map(listener -> new ListenerCalls(listener, executor))
                 .toList();
@@ -163,7 +163,7 @@ public final class ClientEvents {
     public void suspected(URI target, String call, Duration waited, String reason) {
         // Without a quorum, a member can answer reads and ignore writes, and so become suspect again and again.
         Level level = isOutage && !suspectedInOutage.add(target) ? Level.DEBUG : Level.INFO;
-        Suspicion suspicion = new Suspicion(System.nanoTime(), level);
+        Suspicion suspicion = suspicions.begin(level);
         URI endpoint = Targets.endpointOf(target);
         if (suspicions.addTarget(target, suspicion)) {
             LOG.log(level, () -> Targets.describe(target) + " is suspect and is tried last from now on: " + reason);
@@ -180,13 +180,14 @@ public final class ClientEvents {
                 .removeTarget(target)
                 .ifPresent(ended -> LOG.log(
                         ended.level(),
-                        () -> Targets.describe(target) + " has recovered after " + inWords(ended.length())));
+                        () -> Targets.describe(target) + " has recovered after "
+                                + inWords(suspicions.lengthOf(ended))));
         endpointRecovered(Targets.endpointOf(target), call, "it answered " + call);
     }
 
     private void endpointRecovered(URI endpoint, String call, String reason) {
         suspicions.removeEndpoint(endpoint).ifPresent(ended -> {
-            Event event = new Event(endpoint, call, ended.length(), reason);
+            Event event = new Event(endpoint, call, suspicions.lengthOf(ended), reason);
             tell(to -> to.endpointRecovered(event));
         });
     }

@@ -2,17 +2,19 @@ package dev.pinwheel.etcd.internal.engine;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.pinwheel.etcd.internal.runtime.ClientRuntime;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicReference;
 
 /** The cluster that a client belongs to (C10). The first response names it. Thread-safe. */
 final class ClusterIdentity {
+    private final ClientRuntime runtime;
     private final ClientEvents events;
     private final List<Runnable> onNewCluster = new CopyOnWriteArrayList<>();
     private final AtomicReference<Known> known = new AtomicReference<>(new Known(0, 0, 0));
     private volatile boolean hasAnswered; // Since the last call of listen().
-    private volatile long answeredAt = System.nanoTime(); // Not before the last answer that came before that call.
+    private volatile long answeredAt; // Not before the last answer that came before that call.
     private volatile long term;
 
     /**
@@ -24,8 +26,10 @@ final class ClusterIdentity {
      */
     record Known(long id, long before, int changes) {}
 
-    ClusterIdentity(ClientEvents events) {
+    ClusterIdentity(ClientEvents events, ClientRuntime runtime) {
+        this.runtime = runtime;
         this.events = events;
+        this.answeredAt = runtime.nanoTime();
     }
 
     Known known() {
@@ -69,10 +73,10 @@ final class ClusterIdentity {
     /** Begins to wait for an answer of the client's cluster. Returns the time for {@link #hasAnsweredSince}. */
     long listen() {
         if (hasAnswered) {
-            answeredAt = System.nanoTime();
+            answeredAt = runtime.nanoTime();
             hasAnswered = false;
         }
-        return System.nanoTime();
+        return runtime.nanoTime();
     }
 
     /** Lets the client belong to another cluster, unless the identity has changed since {@code seen}. */

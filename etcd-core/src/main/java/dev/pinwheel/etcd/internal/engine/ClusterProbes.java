@@ -94,7 +94,8 @@ final class ClusterProbes {
         if (identity().hasAnsweredSince(listeningSince)) {
             seen.add(known.id());
         }
-        succession = succession.after(known.id(), seen, hasSilent, System.nanoTime());
+        succession =
+                succession.after(known.id(), seen, hasSilent, engine.runtime().nanoTime());
         Engine other = engine.sibling().orElse(engine);
         if (succession.isDecided()) {
             // Its open connections may still lead to the client's cluster, if a balancer avoids the members in use.

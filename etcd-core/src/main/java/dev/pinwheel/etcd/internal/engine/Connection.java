@@ -21,7 +21,7 @@ final class Connection {
     private final Route route;
     private final boolean hasDefaultRoute;
     private final ConnectionLimits limits;
-    private final long createdAt = System.nanoTime();
+    private final long createdAt;
     private final SilenceCheck silence;
     private final TermCheck term;
     private volatile boolean isRefusing;
@@ -36,6 +36,7 @@ final class Connection {
         this.limits = limits;
         this.silence = new SilenceCheck(engine, this);
         this.term = new TermCheck(engine, target);
+        this.createdAt = engine.runtime().nanoTime();
     }
 
     /** Asks no name server, because the text is an IP address. */
@@ -50,7 +51,11 @@ final class Connection {
 
     /** Returns the connection that replaces this one. */
     Connection next(long generation) {
-        return new Connection(engine, target, generation, limits.next(Duration.ofNanos(System.nanoTime() - createdAt)));
+        return new Connection(
+                engine,
+                target,
+                generation,
+                limits.next(Duration.ofNanos(engine.runtime().nanoTime() - createdAt)));
     }
 
     /**
@@ -81,7 +86,7 @@ final class Connection {
      * is no other target, a new connection is the only way to another member behind a balancer.
      */
     void refused() {
-        long now = System.nanoTime();
+        long now = engine.runtime().nanoTime();
         if (!isRefusing) {
             refusingSince = now;
             isRefusing = true;

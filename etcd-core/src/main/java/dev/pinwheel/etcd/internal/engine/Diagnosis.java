@@ -25,7 +25,8 @@ final class Diagnosis {
             return CompletableFuture.completedFuture(
                     InvalidResponse.of(response, unreadable.fault() + hint, unreadable.getCause()));
         }
-        Optional<Deadline> deadline = options.deadline().or(() -> Optional.of(Deadline.in(TIMEOUT)));
+        Optional<Deadline> deadline = options.deadline()
+                .or(() -> Optional.of(Deadline.in(options.engine().runtime(), TIMEOUT)));
         List<CompletableFuture<String>> answers = new ArrayList<>();
         for (Request question : questions) {
             CompletableFuture<String> answer = new CompletableFuture<>();

@@ -107,7 +107,7 @@ final class EndpointMonitor {
 
     private void probeSuspects() {
         EndpointRing ring = engine.rings().current();
-        ring.suspects().forEach(this::monitored);
+        ring.endpoints().stream().filter(ring.suspects()::contains).forEach(this::monitored);
         monitored.forEach((endpoint, known) -> {
             known.followRing();
             if (ring.suspects().contains(endpoint)) {

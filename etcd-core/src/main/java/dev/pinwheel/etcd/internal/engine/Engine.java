@@ -54,18 +54,18 @@ public final class Engine implements AutoCloseable {
         ClientEvents events = new ClientEvents(
                 settings.listeners(),
                 settings.callbacks(),
-                () -> rings.current().all());
+                new Suspicions(() -> rings.current().all(), settings.runtime()));
         this.shared = new Shared(
                 Authorization.of(protocol, settings, rings.current().all()),
                 new HighestRevision(this),
                 new CallLimit(settings.mostCalls()),
                 new WriteGate(),
-                new FirstResponse(),
+                new FirstResponse(settings.runtime()),
                 new Pauses(timer),
                 events,
                 new Observers(settings.observers()),
                 new Availability(),
-                new ClusterIdentity(events),
+                new ClusterIdentity(events, settings.runtime()),
                 new Lookups(settings, rings, timer),
                 new Preparation(this),
                 new AtomicBoolean());

@@ -1,5 +1,6 @@
 package dev.pinwheel.etcd.internal.engine;
 
+import dev.pinwheel.etcd.internal.runtime.ClientRuntime;
 import java.time.Duration;
 
 /**
@@ -11,13 +12,18 @@ import java.time.Duration;
 public final class FirstResponse {
     private static final Duration LEAST = Duration.ofSeconds(20);
 
+    private final ClientRuntime runtime;
     private volatile boolean received;
     private volatile boolean etcdHasAnswered;
     private volatile long receivedAt;
 
+    public FirstResponse(ClientRuntime runtime) {
+        this.runtime = runtime;
+    }
+
     void received() {
         if (!received) {
-            receivedAt = System.nanoTime();
+            receivedAt = runtime.nanoTime();
             received = true;
         }
     }
@@ -47,7 +53,7 @@ public final class FirstResponse {
      *
      * @param usual the response timeout after the first response; zero for none
      * @param share the part of the call's deadline that the attempt may use; zero for no such limit
-     * @param startedAt when the attempt began, as a reading of {@link System#nanoTime}
+     * @param startedAt when the attempt began, as a reading of the runtime's clock
      */
     Duration allowed(Duration usual, Duration share, long startedAt) {
         boolean isShareShorter = !share.isZero() && share.compareTo(usual) < 0;

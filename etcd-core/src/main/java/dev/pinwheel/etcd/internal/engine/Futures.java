@@ -56,11 +56,6 @@ public final class Futures {
         }
     }
 
-    /** Waits for the end, whatever the result. An interrupt does not end the wait, so the work must have a limit. */
-    public static void awaitEnd(CompletableFuture<?> work) {
-        work.handle((value, failure) -> true).join();
-    }
-
     /** Returns the failure of a future as an exception that any method can throw. */
     public static RuntimeException unchecked(Throwable failure) {
         return failure instanceof RuntimeException known ? known : new IllegalStateException(failure);

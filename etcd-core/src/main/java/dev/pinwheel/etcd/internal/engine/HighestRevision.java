@@ -72,7 +72,7 @@ final class HighestRevision {
             lowerTo(answer);
         }
         String cluster = engine.protocol().clusterId(answer);
-        long time = System.nanoTime();
+        long time = engine.runtime().nanoTime();
         Seen now = requireNonNull(seen.updateAndGet(before -> before.with(cluster, index, time)));
         if (index >= now.highest() || request.kind().isWrite()) {
             return answer;
@@ -85,7 +85,7 @@ final class HighestRevision {
     private void lowerTo(Response ofQuorum) {
         String cluster = engine.protocol().clusterId(ofQuorum);
         long index = engine.protocol().revision(ofQuorum);
-        long now = System.nanoTime();
+        long now = engine.runtime().nanoTime();
         seen.updateAndGet(before -> before.unlessRestored(cluster, index, ofQuorum.sentAt(), now));
     }
 

@@ -7,6 +7,7 @@ import dev.pinwheel.etcd.internal.failover.EndpointState.Action;
 import dev.pinwheel.etcd.internal.failover.EndpointState.Step;
 import dev.pinwheel.etcd.internal.failover.EndpointState.Use;
 import dev.pinwheel.etcd.internal.failover.Probe;
+import dev.pinwheel.etcd.internal.runtime.OrderedSet;
 import java.net.URI;
 import java.time.Duration;
 import java.util.Comparator;
@@ -15,7 +16,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
@@ -30,8 +30,8 @@ final class MonitoredEndpoint {
     private final Engine engine;
     private final Runnable probeSuspects; // All that are due.
     private final AtomicReference<EndpointState> state;
-    private final Set<Registration> waitingCalls = ConcurrentHashMap.newKeySet();
-    private final Set<Registration> openStreams = ConcurrentHashMap.newKeySet();
+    private final Set<Registration> waitingCalls = new OrderedSet<>();
+    private final Set<Registration> openStreams = new OrderedSet<>();
 
     /** Whether a part of any response has arrived since the last probe began. */
     private volatile boolean hasResponded;
@@ -47,7 +47,9 @@ final class MonitoredEndpoint {
         this.engine = engine;
         this.probeSuspects = probeSuspects;
         this.state = new AtomicReference<>(EndpointState.first(
-                engine.settings().probes(), engine.settings().random(), System.nanoTime()));
+                engine.settings().probes(),
+                engine.settings().random(),
+                engine.runtime().nanoTime()));
     }
 
     /** A call or stream that uses the endpoint. Not a record, because two of them are never equal. */
@@ -69,7 +71,7 @@ final class MonitoredEndpoint {
 
     EndpointMonitor.Use callWaits(Runnable whenSuspect) {
         Registration use = new Registration(waitingCalls, whenSuspect);
-        step(now -> now.used(uses(), System.nanoTime()));
+        step(now -> now.used(uses(), engine.runtime().nanoTime()));
         return use;
     }
 
@@ -88,20 +90,20 @@ final class MonitoredEndpoint {
 
     /** Whether a plain read is a reason to probe now. Cheap, because every such read asks. */
     boolean isQuorumProbeDue() {
-        return state().isQuorumDue(System.nanoTime());
+        return state().isQuorumDue(engine.runtime().nanoTime());
     }
 
     void answeredPlainRead() {
-        step(now -> now.used(uses(Use.PLAIN_READ), System.nanoTime()));
+        step(now -> now.used(uses(Use.PLAIN_READ), engine.runtime().nanoTime()));
     }
 
     void probeIfUsed() {
-        step(now -> now.used(uses(), System.nanoTime()));
+        step(now -> now.used(uses(), engine.runtime().nanoTime()));
     }
 
     /** Probes a suspect again, if that is due. */
     void probeAsSuspect() {
-        step(now -> now.used(uses(Use.SUSPECT), System.nanoTime()));
+        step(now -> now.used(uses(Use.SUSPECT), engine.runtime().nanoTime()));
     }
 
     /** Whether a call or stream uses the endpoint, or it is suspect. */
@@ -185,7 +187,7 @@ final class MonitoredEndpoint {
     }
 
     private void woken(long probesBefore) {
-        step(now -> now.woken(probesBefore, uses(), System.nanoTime()));
+        step(now -> now.woken(probesBefore, uses(), engine.runtime().nanoTime()));
         if (isInUse()) {
             probeSuspects.run();
         }
@@ -194,7 +196,7 @@ final class MonitoredEndpoint {
     private void send(Probe probe) {
         hasResponded = false;
         if (state().unanswered() == 0) {
-            unansweredSince = System.nanoTime();
+            unansweredSince = engine.runtime().nanoTime();
         } else {
             responding = engine.probes()
                     .findResponding(others(engine.rings().current().all()));
@@ -202,7 +204,7 @@ final class MonitoredEndpoint {
         engine.probes().send(endpoint, probe, result -> {
             adoptRing(); // A suspect may have answered a call since it was probed; then one failed probe is not enough.
             Probe.Result inContext = result == Probe.Result.SILENT && hasResponded ? Probe.Result.LATE : result;
-            step(now -> now.probed(probe, inContext, System.nanoTime()));
+            step(now -> now.probed(probe, inContext, engine.runtime().nanoTime()));
         });
     }
 
@@ -252,7 +254,7 @@ final class MonitoredEndpoint {
         engine.probes().findHealthy(others, found -> {
             if (failed == Probe.LIVENESS && hasResponded) {
                 trust(failed);
-                update(now -> now.responded(System.nanoTime()));
+                update(now -> now.responded(engine.runtime().nanoTime()));
             } else if (found.isPresent()) {
                 suspect(failed);
                 String call = engine.protocol().probe(Probe.QUORUM).toString();
@@ -268,13 +270,13 @@ final class MonitoredEndpoint {
     }
 
     private void settle() {
-        step(now -> now.settled(uses(), System.nanoTime()));
+        step(now -> now.settled(uses(), engine.runtime().nanoTime()));
     }
 
     private void suspect(Probe failed) {
         if (engine.rings().suspect(endpoint).isPresent()) {
             String call = engine.protocol().probe(failed).toString();
-            Duration waited = Duration.ofNanos(System.nanoTime() - unansweredSince);
+            Duration waited = Duration.ofNanos(engine.runtime().nanoTime() - unansweredSince);
             engine.events().suspected(endpoint, call, waited, describe(failed, call));
         }
         if (isSuspectInRing()) {

@@ -1,15 +1,15 @@
 package dev.pinwheel.etcd.internal.engine;
 
+import dev.pinwheel.etcd.internal.runtime.OrderedSet;
 import java.time.Duration;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * The pauses of repeated work. They end early when the client is closed, so that no caller waits for ever. Thread-safe.
  */
 public final class Pauses {
     private final Timer timer;
-    private final Set<Pause> open = ConcurrentHashMap.newKeySet();
+    private final Set<Pause> open = new OrderedSet<>();
     private volatile boolean isClosed;
 
     public Pauses(Timer timer) {

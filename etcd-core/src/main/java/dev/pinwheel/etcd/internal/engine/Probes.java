@@ -50,7 +50,7 @@ public record Probes(Engine engine) {
 
     /** Sends one probe. */
     void send(URI endpoint, Probe probe, Consumer<Probe.Result> then) {
-        Optional<Deadline> deadline = Optional.of(Deadline.in(timeout(probe)));
+        Optional<Deadline> deadline = Optional.of(Deadline.in(engine.runtime(), timeout(probe)));
         Request request = engine.protocol().probe(probe);
         new Call(options(endpoint, deadline).withoutResponseTimeout(), request)
                 .start(result -> then.accept(read(probe, result)));
@@ -60,7 +60,7 @@ public record Probes(Engine engine) {
     void askAsUser(URI target, Request probe, Duration timeout, Consumer<CallResult> then) {
         CallOptions options = CallOptions.of(engine)
                 .to(CallOptions.Purpose.IDENTITY, new Rings(EndpointRing.of(target)))
-                .until(Optional.of(Deadline.in(timeout)))
+                .until(Optional.of(Deadline.in(engine.runtime(), timeout)))
                 .withoutResponseTimeout();
         new Call(options, probe).start(then);
     }
@@ -163,14 +163,18 @@ public record Probes(Engine engine) {
         Set<URI> responding = ConcurrentHashMap.newKeySet();
         AtomicInteger left = new AtomicInteger(endpoints.size());
         for (URI endpoint : endpoints) {
-            ask(endpoint, engine.protocol().probe(Probe.LIVENESS), Optional.of(Deadline.in(SYNC_TIMEOUT)), result -> {
-                if (result instanceof Response) {
-                    responding.add(endpoint);
-                }
-                if (left.decrementAndGet() == 0) {
-                    all.complete(Set.copyOf(responding));
-                }
-            });
+            ask(
+                    endpoint,
+                    engine.protocol().probe(Probe.LIVENESS),
+                    Optional.of(Deadline.in(engine.runtime(), SYNC_TIMEOUT)),
+                    result -> {
+                        if (result instanceof Response) {
+                            responding.add(endpoint);
+                        }
+                        if (left.decrementAndGet() == 0) {
+                            all.complete(Set.copyOf(responding));
+                        }
+                    });
         }
         return all;
     }

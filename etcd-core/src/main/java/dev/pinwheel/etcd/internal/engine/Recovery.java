@@ -10,7 +10,6 @@ import dev.pinwheel.etcd.internal.failover.Targets;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
@@ -138,8 +137,9 @@ final class Recovery {
         return options.deadline().isPresent() || isWithin(LONGEST_CHANGES);
     }
 
-    private static Duration backOff(int failures) {
-        return BackOff.before(Math.min(failures, LONGEST_PAUSE), ThreadLocalRandom.current());
+    private Duration backOff(int failures) {
+        return BackOff.before(
+                Math.min(failures, LONGEST_PAUSE), options.engine().runtime().random());
     }
 
     private Next pause(FailoverCall failed, Duration time, Supplier<Next> next) {
@@ -158,6 +158,6 @@ final class Recovery {
     }
 
     private boolean isWithin(Duration limit) {
-        return System.nanoTime() - startedAt < limit.toNanos();
+        return options.engine().runtime().nanoTime() - startedAt < limit.toNanos();
     }
 }

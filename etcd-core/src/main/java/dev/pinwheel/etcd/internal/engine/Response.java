@@ -12,7 +12,7 @@ import java.nio.charset.StandardCharsets;
  * @param body the whole body, which can be empty; must not be changed
  * @param trailers the headers that came after the body
  * @param isRepeated whether an earlier attempt of the call may have been applied
- * @param sentAt when the attempt began that led to it, by {@link System#nanoTime}
+ * @param sentAt when the attempt began that led to it, by the runtime's clock
  */
 @SuppressWarnings("ArrayRecordComponent") // Never compared, and a copy of the body would cost every read.
 public record Response(
@@ -21,9 +21,9 @@ public record Response(
     /** Enough for 200 characters of any length in UTF-8. */
     private static final int SHOWN_BYTES = 800;
 
-    /** The response to a first attempt, which began now or before. */
+    /** The response to a first attempt, for readers that do not ask when it began. */
     public Response(URI endpoint, int status, Headers headers, byte[] body, Headers trailers) {
-        this(endpoint, status, headers, body, trailers, false, System.nanoTime());
+        this(endpoint, status, headers, body, trailers, false, 0);
     }
 
     Response repeated() {

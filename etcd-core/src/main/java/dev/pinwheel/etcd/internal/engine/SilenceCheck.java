@@ -1,6 +1,7 @@
 package dev.pinwheel.etcd.internal.engine;
 
 import dev.pinwheel.etcd.internal.engine.EndpointMonitor.Use;
+import dev.pinwheel.etcd.internal.runtime.OrderedSet;
 import dev.pinwheel.etcd.spi.Exchange;
 import dev.pinwheel.etcd.spi.ResponseHead;
 import dev.pinwheel.etcd.spi.ResponseListener;
@@ -9,7 +10,6 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
@@ -26,7 +26,7 @@ final class SilenceCheck {
 
     private final Engine engine;
     private final Connection connection;
-    private final Set<Waiter> waiters = ConcurrentHashMap.newKeySet();
+    private final Set<Waiter> waiters = new OrderedSet<>();
     private final AtomicBoolean isRunning = new AtomicBoolean();
     private volatile boolean hasArrived; // Since the check began to listen.
     private volatile boolean hasEverArrived;

@@ -60,10 +60,10 @@ final class SlowWrite {
                 || !engine.settings().waitsForSlowWrites()) {
             return Optional.empty();
         }
-        Deadline deadline = options.deadline().orElseGet(() -> Deadline.in(WITHOUT_DEADLINE));
+        Deadline deadline = options.deadline().orElseGet(() -> Deadline.in(engine.runtime(), WITHOUT_DEADLINE));
         boolean isRepeated = kind == CallKind.EXACTLY_ONCE || alternatives > 0; // That gets the other half.
         Optional<Deadline> limit = isRepeated
-                ? Optional.of(Deadline.in(deadline.left().dividedBy(2)))
+                ? Optional.of(Deadline.in(engine.runtime(), deadline.left().dividedBy(2)))
                 : Optional.of(deadline).filter(own -> options.deadline().isEmpty());
         return engine.protocol()
                 .termProbe()

@@ -1,6 +1,7 @@
 package dev.pinwheel.etcd.internal.engine;
 
 import dev.pinwheel.etcd.internal.failover.Targets;
+import dev.pinwheel.etcd.internal.runtime.ClientRuntime;
 import java.lang.System.Logger.Level;
 import java.net.URI;
 import java.time.Duration;
@@ -15,19 +16,26 @@ import java.util.function.Supplier;
  * suspect while all its targets are. Thread-safe.
  */
 final class Suspicions {
+    private final ClientRuntime runtime;
     private final Supplier<List<URI>> allTargets;
     private final Map<URI, Suspicion> targets = new ConcurrentHashMap<>();
     private final Map<URI, Suspicion> endpoints = new ConcurrentHashMap<>();
 
     /** Its end is logged at the same level as its beginning. */
-    record Suspicion(long since, Level level) {
-        Duration length() {
-            return Duration.ofNanos(System.nanoTime() - since);
-        }
+    record Suspicion(long since, Level level) {}
+
+    Suspicions(Supplier<List<URI>> allTargets, ClientRuntime runtime) {
+        this.runtime = runtime;
+        this.allTargets = allTargets;
     }
 
-    Suspicions(Supplier<List<URI>> allTargets) {
-        this.allTargets = allTargets;
+    /** Returns a suspicion that begins now. */
+    Suspicion begin(Level level) {
+        return new Suspicion(runtime.nanoTime(), level);
+    }
+
+    Duration lengthOf(Suspicion suspicion) {
+        return Duration.ofNanos(runtime.nanoTime() - suspicion.since());
     }
 
     /** Returns whether it is new that the target is suspect. */

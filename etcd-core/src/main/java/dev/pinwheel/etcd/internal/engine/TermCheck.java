@@ -16,7 +16,7 @@ final class TermCheck {
     private final Engine engine;
     private final URI target;
     private final AtomicBoolean isAsking = new AtomicBoolean();
-    private volatile Answer last = new Answer(0, System.nanoTime() - TIMEOUT.toNanos());
+    private volatile Answer last;
 
     /** The term is 0 if the member has not responded, or knows no leader. */
     private record Answer(long term, long askedAt) {}
@@ -24,11 +24,12 @@ final class TermCheck {
     TermCheck(Engine engine, URI target) {
         this.engine = engine;
         this.target = target;
+        this.last = new Answer(0, engine.runtime().nanoTime() - TIMEOUT.toNanos());
     }
 
     /** Sends a probe, unless one was just sent. */
     void ask(Request probe) {
-        long now = System.nanoTime();
+        long now = engine.runtime().nanoTime();
         if (now - last.askedAt() >= INTERVAL.toNanos() / 2 && isAsking.compareAndSet(false, true)) {
             engine.probes().askOrigin(target, probe, TIMEOUT, origin -> {
                 // The check also tells the client the term, which it has no other way to learn if all writes are slow.
@@ -43,7 +44,7 @@ final class TermCheck {
     /** Returns the term that the member has just had, and after the given time; 0 if that is not known. */
     long after(long nanoTime) {
         Answer answer = last;
-        boolean isFresh = System.nanoTime() - answer.askedAt() < TIMEOUT.toNanos();
+        boolean isFresh = engine.runtime().nanoTime() - answer.askedAt() < TIMEOUT.toNanos();
         return isFresh && answer.askedAt() - nanoTime >= 0 ? answer.term() : 0;
     }
 }

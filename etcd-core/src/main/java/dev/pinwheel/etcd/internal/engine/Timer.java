@@ -1,14 +1,13 @@
 package dev.pinwheel.etcd.internal.engine;
 
+import dev.pinwheel.etcd.internal.runtime.ClientRuntime;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -76,12 +75,19 @@ public final class Timer implements AutoCloseable {
     private final ConcurrentSkipListMap<Due, Runnable> sorted = new ConcurrentSkipListMap<>();
     private final AtomicLong numbers = new AtomicLong();
     private final AtomicBoolean started = new AtomicBoolean();
+    private final ClientRuntime runtime;
     private final Thread thread;
-    private volatile long wakesAt = System.nanoTime() + FOR_EVER;
+    private volatile long wakesAt;
     private volatile boolean closed;
 
-    public Timer(ThreadFactory threads) {
-        thread = threads.newThread(this::keepTime);
+    public Timer(ClientRuntime runtime) {
+        this.runtime = runtime;
+        this.thread = runtime.threads("etcd-timer").newThread(this::keepTime);
+        this.wakesAt = runtime.nanoTime() + FOR_EVER;
+    }
+
+    public ClientRuntime runtime() {
+        return runtime;
     }
 
     /**
@@ -89,14 +95,14 @@ public final class Timer implements AutoCloseable {
      * ended all exchanges.
      */
     public Task after(Duration delay, Runnable task) {
-        Due due = new Due(System.nanoTime() + nanos(delay), task);
+        Due due = new Due(runtime.nanoTime() + nanos(delay), task);
         added.add(due);
         if (closed) {
             added.clear();
         } else if (!started.get() && started.compareAndSet(false, true)) {
             start();
         } else if (due.at - wakesAt < 0 || due.number % BATCH == 0) {
-            LockSupport.unpark(thread);
+            runtime.unpark(thread);
         }
         return due;
     }
@@ -123,16 +129,16 @@ public final class Timer implements AutoCloseable {
 
     private void runOrSleep() {
         // after() wakes this thread if it adds a task that is due earlier than wakesAt.
-        wakesAt = System.nanoTime() + FOR_EVER;
+        wakesAt = runtime.nanoTime() + FOR_EVER;
         boolean hasAll = sortAdded();
         Map.Entry<Due, Runnable> first = sorted.firstEntry();
         if (first != null) {
             wakesAt = first.getKey().at;
         }
-        long left = wakesAt - System.nanoTime();
+        long left = wakesAt - runtime.nanoTime();
         if (left > 0 && hasAll) {
             Thread.interrupted(); // If a task has left the flag set, the thread would not sleep.
-            LockSupport.parkNanos(this, left);
+            runtime.park(left);
         } else if (left <= 0 && first != null && sorted.remove(first.getKey()) != null) {
             first.getKey().action = null; // Its owner may keep the task for long.
             first.getValue().run();
@@ -161,6 +167,6 @@ public final class Timer implements AutoCloseable {
     public void close() {
         closed = true;
         added.clear();
-        LockSupport.unpark(thread);
+        runtime.unpark(thread);
     }
 }

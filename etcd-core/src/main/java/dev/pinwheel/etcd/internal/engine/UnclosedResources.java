@@ -1,11 +1,11 @@
 package dev.pinwheel.etcd.internal.engine;
 
+import dev.pinwheel.etcd.internal.runtime.OrderedSet;
 import java.lang.ref.PhantomReference;
 import java.lang.ref.Reference;
 import java.lang.ref.ReferenceQueue;
 import java.time.Duration;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 
@@ -28,7 +28,7 @@ public final class UnclosedResources {
     private final Executor callbacks;
     private final ClientEvents events;
     private final ReferenceQueue<Object> unreachable = new ReferenceQueue<>();
-    private final Set<Tracked> tracked = ConcurrentHashMap.newKeySet();
+    private final Set<Tracked> tracked = new OrderedSet<>();
     private final AtomicBoolean isChecking = new AtomicBoolean();
 
     public UnclosedResources(Timer timer, Executor callbacks, ClientEvents events) {

@@ -1,19 +1,26 @@
 package dev.pinwheel.etcd.internal.engine;
 
+import dev.pinwheel.etcd.internal.runtime.ClientRuntime;
+
 /** Measures how long a watch has been behind. One thread at a time may change it, and any thread may read it. */
 public final class WatchLag {
     private static final long CURRENT = Long.MIN_VALUE;
 
+    private final ClientRuntime runtime;
     private volatile long since = CURRENT;
+
+    public WatchLag(ClientRuntime runtime) {
+        this.runtime = runtime;
+    }
 
     /** Starts to measure, unless the watch is behind already. */
     public void behind() {
         if (since == CURRENT) {
-            since = System.nanoTime();
+            since = runtime.nanoTime();
         }
     }
 
-    /** Measures from a value of {@link System#nanoTime()}. */
+    /** Measures from a value of the runtime's clock. */
     public void behindSince(long time) {
         since = time;
     }
@@ -28,6 +35,6 @@ public final class WatchLag {
     /** Returns zero if the watch is current. */
     public long nanos() {
         long start = since;
-        return start == CURRENT ? 0 : System.nanoTime() - start;
+        return start == CURRENT ? 0 : runtime.nanoTime() - start;
     }
 }

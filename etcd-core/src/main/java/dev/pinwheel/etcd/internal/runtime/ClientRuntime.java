@@ -45,22 +45,9 @@ public interface ClientRuntime {
 
     /** Waits until a future has ended in any way. Returns false if the time is over before. */
     default boolean await(CompletableFuture<?> future, long nanos) throws InterruptedException {
-        Thread thread = Thread.currentThread();
-        long start = nanoTime();
-        if (!future.isDone()) {
-            var unused = future.whenComplete((value, failure) -> unpark(thread));
-        }
-        while (!future.isDone()) {
-            if (Thread.interrupted()) {
-                throw new InterruptedException();
-            }
-            long left = nanos == FOR_EVER ? FOR_EVER : nanos - (nanoTime() - start);
-            if (left <= 0) {
-                return false;
-            }
-            park(left);
-        }
-        return true;
+        Sleepers sleepers = new Sleepers(this);
+        var unused = future.whenComplete((value, failure) -> sleepers.wakeAll());
+        return sleepers.await(future::isDone, nanos);
     }
 
     /** Waits until a future has ended in any way. An interrupt does not end the wait, so the work must have a limit. */

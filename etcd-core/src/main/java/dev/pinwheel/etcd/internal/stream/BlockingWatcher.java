@@ -4,10 +4,12 @@ import dev.pinwheel.etcd.CallCancelledException;
 import dev.pinwheel.etcd.Outcome;
 import dev.pinwheel.etcd.WatchPosition;
 import dev.pinwheel.etcd.internal.engine.Timer;
+import dev.pinwheel.etcd.internal.runtime.ClientRuntime;
+import dev.pinwheel.etcd.internal.runtime.Sleepers;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.Optional;
-import java.util.concurrent.locks.Condition;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -19,11 +21,13 @@ public final class BlockingWatcher<E> implements Source.Listener<E> {
 
     private final String awaited;
     private final Function<E, WatchPosition> positionOf;
+    private final ClientRuntime runtime;
+    private final Sleepers sleepers;
+    private final AtomicLong changes = new AtomicLong();
     private final EventSource source;
 
     // The lock guards the fields below. Nothing that can block is called while it is held.
     private final ReentrantLock lock = new ReentrantLock();
-    private final Condition changed = lock.newCondition();
     private @Nullable E ready;
     private @Nullable WatchPosition taken; // The position of the last event that the user has taken.
     private @Nullable WatchPosition passed; // The position of the source at that moment.
@@ -38,7 +42,12 @@ public final class BlockingWatcher<E> implements Source.Listener<E> {
      * @param opening opens the source for this listener
      */
     public BlockingWatcher(
-            String awaited, Function<E, WatchPosition> positionOf, Function<Source.Listener<E>, EventSource> opening) {
+            ClientRuntime runtime,
+            String awaited,
+            Function<E, WatchPosition> positionOf,
+            Function<Source.Listener<E>, EventSource> opening) {
+        this.runtime = runtime;
+        this.sleepers = new Sleepers(runtime);
         this.awaited = awaited;
         this.positionOf = positionOf;
         this.source = opening.apply(this);
@@ -108,9 +117,19 @@ public final class BlockingWatcher<E> implements Source.Listener<E> {
         throw over.get();
     }
 
+    /** Releases the lock meanwhile. */
     private void awaitChange(long atMost) throws InterruptedException {
-        for (long left = atMost; ready == null && end == null && left > 0; ) {
-            left = changed.awaitNanos(left);
+        long start = runtime.nanoTime();
+        for (long left = atMost;
+                ready == null && end == null && left > 0;
+                left = atMost - (runtime.nanoTime() - start)) {
+            long seen = changes.get();
+            lock.unlock();
+            try {
+                sleepers.await(() -> changes.get() != seen, left);
+            } finally {
+                lock.lock();
+            }
         }
     }
 
@@ -182,10 +201,11 @@ public final class BlockingWatcher<E> implements Source.Listener<E> {
         lock.lock();
         try {
             news.run();
-            changed.signalAll();
+            changes.incrementAndGet();
         } finally {
             lock.unlock();
         }
+        sleepers.wakeAll();
     }
 
     private CallCancelledException interrupted() {

@@ -1,6 +1,7 @@
 package dev.pinwheel.etcd.internal.stream;
 
 import dev.pinwheel.etcd.internal.engine.Futures;
+import dev.pinwheel.etcd.internal.runtime.ClientRuntime;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Flow;
 import java.util.concurrent.atomic.AtomicReference;
@@ -17,9 +18,12 @@ final class EventSubscription<E> implements Flow.Subscription, Source.Listener<E
     private final AtomicReference<Flow.@Nullable Subscriber<? super E>> subscriber;
 
     EventSubscription(
-            Executor callbacks, Function<Source.Listener<E>, Source> opening, Flow.Subscriber<? super E> subscriber) {
+            Executor callbacks,
+            ClientRuntime runtime,
+            Function<Source.Listener<E>, Source> opening,
+            Flow.Subscriber<? super E> subscriber) {
         this.source = opening.apply(this);
-        this.signals = SerialExecutor.sharing(callbacks, this::broken);
+        this.signals = SerialExecutor.sharing(callbacks, runtime, this::broken);
         this.subscriber = new AtomicReference<>(subscriber);
     }
 

@@ -1,12 +1,14 @@
 package dev.pinwheel.etcd.internal.stream;
 
 import dev.pinwheel.etcd.internal.engine.Futures;
+import dev.pinwheel.etcd.internal.runtime.ClientRuntime;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 
 /**
  * Runs tasks one after the other, in order. Each task sees the effects of those before it. Thread-safe.
@@ -18,28 +20,28 @@ public final class SerialExecutor implements Executor {
     private static final long TURN = TimeUnit.MILLISECONDS.toNanos(10);
 
     private final Executor executor;
-    private final long turn;
+    private final LongSupplier clock; // Stands still if the tasks need not share the threads.
     private final Consumer<Throwable> onFailure;
     private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
     private final AtomicInteger waiting = new AtomicInteger();
 
-    private SerialExecutor(Executor executor, long turn, Consumer<Throwable> onFailure) {
+    private SerialExecutor(Executor executor, LongSupplier clock, Consumer<Throwable> onFailure) {
         this.executor = executor;
-        this.turn = turn;
+        this.clock = clock;
         this.onFailure = onFailure;
     }
 
     /** Runs all tasks that are waiting at once, on the given executor. */
     public SerialExecutor(Executor executor, Consumer<Throwable> onFailure) {
-        this(executor, Long.MAX_VALUE, onFailure);
+        this(executor, () -> 0, onFailure);
     }
 
     /**
      * Shares the threads of an executor with others: after some milliseconds, the tasks that are still waiting queue up
      * again.
      */
-    public static SerialExecutor sharing(Executor threads, Consumer<Throwable> onFailure) {
-        return new SerialExecutor(threads, TURN, onFailure);
+    public static SerialExecutor sharing(Executor threads, ClientRuntime runtime, Consumer<Throwable> onFailure) {
+        return new SerialExecutor(threads, runtime::nanoTime, onFailure);
     }
 
     @Override
@@ -51,13 +53,13 @@ public final class SerialExecutor implements Executor {
     }
 
     private void runAll() {
-        long start = System.nanoTime();
+        long start = clock.getAsLong();
         do {
             Futures.guard(tasks.remove(), onFailure);
             if (waiting.decrementAndGet() == 0) {
                 return;
             }
-        } while (System.nanoTime() - start < turn);
+        } while (clock.getAsLong() - start < TURN);
         executor.execute(this::runAll);
     }
 }

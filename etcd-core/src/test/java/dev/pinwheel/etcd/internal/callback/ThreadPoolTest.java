@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.pinwheel.etcd.internal.runtime.SystemRuntime;
 import java.util.List;
 import java.util.Queue;
 import java.util.Set;
@@ -22,7 +23,7 @@ class ThreadPoolTest {
     private static final int MOST = 64;
 
     private final Queue<Thread> started = new ConcurrentLinkedQueue<>();
-    private final ThreadPool callbacks = new ThreadPool(MOST, this::newThread);
+    private final ThreadPool callbacks = new ThreadPool(MOST, this::newThread, new SystemRuntime());
     private final CountDownLatch end = new CountDownLatch(1);
 
     private Thread newThread(Runnable task) {
@@ -138,7 +139,8 @@ class ThreadPoolTest {
                                 requireNonNull(tested.get()).execute(last::countDown);
                                 throw new OutOfMemoryError("unable to create native thread");
                             }
-                        });
+                        },
+                new SystemRuntime());
         tested.set(few);
         CountDownLatch begun = new CountDownLatch(1);
         few.execute(() -> {
@@ -153,12 +155,15 @@ class ThreadPoolTest {
 
     @Test
     void processWithoutThreads_runsTheTaskOnTheCaller() {
-        ThreadPool none = new ThreadPool(MOST, task -> new Thread(task) {
-            @Override
-            public synchronized void start() {
-                throw new OutOfMemoryError("unable to create native thread");
-            }
-        });
+        ThreadPool none = new ThreadPool(
+                MOST,
+                task -> new Thread(task) {
+                    @Override
+                    public synchronized void start() {
+                        throw new OutOfMemoryError("unable to create native thread");
+                    }
+                },
+                new SystemRuntime());
         Queue<Thread> ran = new ConcurrentLinkedQueue<>();
         none.execute(() -> ran.add(Thread.currentThread()));
         none.execute(() -> ran.add(Thread.currentThread()));

@@ -204,7 +204,7 @@ class PollProbesTest {
         JsonFactory json = new JsonFactory();
         Protocol protocol =
                 new V2Protocol(json, new MembersOperations(json), new Redirects(RedirectPolicy.always(), rings));
-        return new Engine(transport, protocol, settings, rings, new Timer(Thread::new));
+        return new Engine(transport, protocol, settings, rings, new Timer(new SystemRuntime()));
     }
 
     private static URI uri(String host) {

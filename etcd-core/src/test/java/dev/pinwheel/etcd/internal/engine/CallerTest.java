@@ -3,6 +3,7 @@ package dev.pinwheel.etcd.internal.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.pinwheel.etcd.internal.runtime.SystemRuntime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -15,7 +16,7 @@ class CallerTest {
         Error broken = new Error("scripted");
         List<String> ran = new ArrayList<>();
         CompletableFuture<String> work = new CompletableFuture<>();
-        Caller caller = new Caller(Runnable::run);
+        Caller caller = new Caller(Runnable::run, new SystemRuntime());
         caller.execute(() -> {
             throw broken;
         });

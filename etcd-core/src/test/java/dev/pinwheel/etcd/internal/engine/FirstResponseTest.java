@@ -2,6 +2,7 @@ package dev.pinwheel.etcd.internal.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pinwheel.etcd.internal.runtime.SystemRuntime;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
@@ -10,7 +11,7 @@ final class FirstResponseTest {
     private static final Duration USUAL = Duration.ofSeconds(2);
     private static final Duration LEAST = Duration.ofSeconds(20);
 
-    private final FirstResponse first = new FirstResponse();
+    private final FirstResponse first = new FirstResponse(new SystemRuntime());
     private final long start = System.nanoTime();
 
     @Test // F11

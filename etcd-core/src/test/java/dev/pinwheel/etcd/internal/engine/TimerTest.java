@@ -5,6 +5,7 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.pinwheel.etcd.internal.runtime.SystemRuntime;
 import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -12,6 +13,7 @@ import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -22,10 +24,15 @@ class TimerTest {
 
     private final BlockingQueue<String> ran = new LinkedBlockingQueue<>();
     private final AtomicReference<@Nullable Thread> thread = new AtomicReference<>();
-    private final Timer timer = new Timer(task -> {
-        Thread made = new Thread(task, "test-timer");
-        thread.set(made);
-        return made;
+    private final Timer timer = new Timer(new SystemRuntime() {
+        @Override
+        public ThreadFactory threads(String prefix) {
+            return task -> {
+                Thread made = new Thread(task, "test-timer");
+                thread.set(made);
+                return made;
+            };
+        }
     });
 
     @AfterEach

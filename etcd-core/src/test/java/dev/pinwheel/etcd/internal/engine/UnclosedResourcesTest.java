@@ -3,6 +3,7 @@ package dev.pinwheel.etcd.internal.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pinwheel.etcd.ClientListener;
+import dev.pinwheel.etcd.internal.runtime.SystemRuntime;
 import java.lang.ref.Reference;
 import java.time.Duration;
 import java.util.List;
@@ -16,7 +17,7 @@ class UnclosedResourcesTest {
 
     @Test
     void unreachableResource_isClosedAndReported() {
-        try (Timer timer = new Timer(Thread::new)) {
+        try (Timer timer = new Timer(new SystemRuntime())) {
             UnclosedResources unclosed = new UnclosedResources(
                     timer, Runnable::run, new ClientEvents(List.of(new Listener()), Runnable::run));
             Object kept = new Object();

@@ -2,6 +2,7 @@ package dev.pinwheel.etcd.internal.stream;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pinwheel.etcd.internal.runtime.SystemRuntime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Flow;
@@ -16,7 +17,7 @@ class BrokenSourceTest {
     @ParameterizedTest
     @ValueSource(strings = {"start", "later request", "reason"})
     void stepThrows_subscriberGetsTheCause(String step) {
-        new EventPublisher<String>(Runnable::run, listener -> source(step, listener))
+        new EventPublisher<String>(Runnable::run, new SystemRuntime(), listener -> source(step, listener))
                 .subscribe(new Flow.Subscriber<>() {
                     @Override
                     public void onSubscribe(Flow.Subscription subscription) {

@@ -2,6 +2,7 @@ package dev.pinwheel.etcd.internal.stream;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pinwheel.etcd.internal.runtime.SystemRuntime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -23,7 +24,7 @@ class SerialExecutorTest {
 
     @Test // W8
     void endlessTasks_leaveTheThreadToOthers() {
-        SerialExecutor busy = SerialExecutor.sharing(thread, failures::add);
+        SerialExecutor busy = SerialExecutor.sharing(thread, new SystemRuntime(), failures::add);
         AtomicBoolean isOver = new AtomicBoolean();
         Runnable again = new Runnable() {
             @Override
@@ -61,7 +62,7 @@ class SerialExecutorTest {
 
     @Test
     void tasks_runInOrder_overManyTurns() {
-        SerialExecutor serial = SerialExecutor.sharing(thread, failures::add);
+        SerialExecutor serial = SerialExecutor.sharing(thread, new SystemRuntime(), failures::add);
         List<Integer> seen = new ArrayList<>();
         CompletableFuture<Void> last = new CompletableFuture<>();
         for (int i = 0; i < 200_000; i++) {

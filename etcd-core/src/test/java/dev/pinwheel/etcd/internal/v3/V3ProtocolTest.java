@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.pinwheel.etcd.internal.engine.Deadline;
 import dev.pinwheel.etcd.internal.engine.Request;
 import dev.pinwheel.etcd.internal.failover.CallKind;
+import dev.pinwheel.etcd.internal.runtime.SystemRuntime;
 import dev.pinwheel.etcd.spi.Headers;
 import java.net.URI;
 import java.time.Duration;
@@ -18,7 +19,8 @@ class V3ProtocolTest {
         Request request = GrpcCalls.of(method, new byte[5], CallKind.WRITE, method, message -> message)
                 .request();
         return new V3Protocol()
-                .httpRequest(URI.create("http://a:1"), request, "", Optional.of(Deadline.in(deadline)))
+                .httpRequest(
+                        URI.create("http://a:1"), request, "", Optional.of(Deadline.in(new SystemRuntime(), deadline)))
                 .headers();
     }
 

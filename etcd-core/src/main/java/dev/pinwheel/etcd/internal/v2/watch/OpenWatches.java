@@ -4,6 +4,7 @@ import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.engine.Engine;
 import dev.pinwheel.etcd.internal.engine.Timer;
 import dev.pinwheel.etcd.internal.failover.EndpointRing;
+import dev.pinwheel.etcd.internal.runtime.OrderedSet;
 import dev.pinwheel.etcd.internal.stream.BlockingWatcher;
 import dev.pinwheel.etcd.internal.stream.EventPublisher;
 import dev.pinwheel.etcd.v2.keys.WatchEvent;
@@ -12,7 +13,6 @@ import dev.pinwheel.etcd.v2.keys.Watcher;
 import java.net.URI;
 import java.time.Duration;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Flow;
 import java.util.random.RandomGenerator;
 import java.util.stream.LongStream;
@@ -21,9 +21,9 @@ import java.util.stream.LongStream;
 public final class OpenWatches implements AutoCloseable {
     private final Engine engine;
 
-    private final Set<PollingWatch> open = ConcurrentHashMap.newKeySet();
+    private final Set<PollingWatch> open = new OrderedSet<>();
     private final StoreProgress progress;
-    private final long began = System.nanoTime();
+    private final long began;
 
     private volatile boolean isClosed;
 
@@ -32,6 +32,7 @@ public final class OpenWatches implements AutoCloseable {
         this.engine = engine;
 
         this.progress = new StoreProgress(engine.timer(), index -> open.forEach(watch -> watch.storeChanged(index)));
+        this.began = engine.runtime().nanoTime();
     }
 
     /**
@@ -40,6 +41,7 @@ public final class OpenWatches implements AutoCloseable {
     public Watcher watcher(WatchedKey key, WatchOptions options, Calls calls) {
         engine.requireOpen();
         return new KeysWatcher(new BlockingWatcher<>(
+                engine.runtime(),
                 "a change of " + key,
                 WatchEvent::position,
                 listener -> calls.await(new PollingWatch(this, key, options, calls, listener).opening())));
@@ -48,7 +50,9 @@ public final class OpenWatches implements AutoCloseable {
     /** A publisher that opens a watch for each subscriber. */
     public Flow.Publisher<WatchEvent> publisher(WatchedKey key, WatchOptions options, Calls calls) {
         return new EventPublisher<>(
-                calls.callbacks(), listener -> new PollingWatch(this, key, options, calls.onEngine(), listener));
+                calls.callbacks(),
+                engine.runtime(),
+                listener -> new PollingWatch(this, key, options, calls.onEngine(), listener));
     }
 
     /** Returns how many nanoseconds each open watch is behind. */
@@ -104,6 +108,6 @@ public final class OpenWatches implements AutoCloseable {
 
     /** A clock that never goes back. */
     Duration now() {
-        return Duration.ofNanos(System.nanoTime() - began);
+        return Duration.ofNanos(engine.runtime().nanoTime() - began);
     }
 }

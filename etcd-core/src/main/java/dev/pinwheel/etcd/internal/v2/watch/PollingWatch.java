@@ -30,7 +30,7 @@ final class PollingWatch implements EventSource {
     private final Calls calls;
     private final Listener<WatchEvent> listener;
     private final SerialExecutor serial = new SerialExecutor(Runnable::run, this::broken);
-    private final WatchLag lag = new WatchLag();
+    private final WatchLag lag;
 
     private volatile WatchPosition position;
     private volatile CompletableFuture<?> firstRead = CompletableFuture.completedFuture("not needed");
@@ -49,6 +49,7 @@ final class PollingWatch implements EventSource {
      */
     PollingWatch(
             OpenWatches watches, WatchedKey key, WatchOptions options, Calls calls, Listener<WatchEvent> listener) {
+        this.lag = new WatchLag(watches.engine().runtime());
         this.watches = watches;
         this.key = key;
         this.state = PollingState.of(key.scope(), options);

@@ -51,7 +51,7 @@ final class SnapshotDownload {
     private final GrpcStreams streams;
     private final Optional<Deadline> deadline;
     private final Consumer<SnapshotProgress> listener;
-    private long reportedAt = System.nanoTime();
+    private long reportedAt;
 
     /** A download that has not begun. Its deadline, if it has one, runs from now on. */
     SnapshotDownload(Calls calls, Consumer<SnapshotProgress> listener) {
@@ -59,6 +59,7 @@ final class SnapshotDownload {
         this.streams = new GrpcStreams(calls.options(), LARGEST_MESSAGE);
         this.deadline = calls.newDeadline();
         this.listener = listener;
+        this.reportedAt = streams.engine().runtime().nanoTime();
     }
 
     /** Writes the snapshot to the file. */
@@ -114,7 +115,7 @@ final class SnapshotDownload {
     }
 
     private void report(URI endpoint, SnapshotCheck check) {
-        long now = System.nanoTime();
+        long now = streams.engine().runtime().nanoTime();
         if (check.isComplete() || now - reportedAt > REPORT_INTERVAL.toNanos()) {
             reportedAt = now;
             listener.accept(new SnapshotProgress(endpoint, check.received(), check.total()));

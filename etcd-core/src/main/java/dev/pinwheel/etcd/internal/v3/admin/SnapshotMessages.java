@@ -1,13 +1,14 @@
 package dev.pinwheel.etcd.internal.v3.admin;
 
 import dev.pinwheel.etcd.internal.engine.Request;
+import dev.pinwheel.etcd.internal.runtime.ClientRuntime;
+import dev.pinwheel.etcd.internal.runtime.Sleepers;
 import dev.pinwheel.etcd.internal.v3.GrpcStream;
 import dev.pinwheel.etcd.internal.v3.GrpcStreams;
 import java.net.URI;
 import java.time.Duration;
-import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.TimeUnit;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 
 /**
  * The messages of one snapshot, for the thread that writes them. If it is slower than the member, the member waits: few
@@ -33,37 +34,51 @@ final class SnapshotMessages implements GrpcStream.Listener, AutoCloseable {
         record Silence() implements Event {}
     }
 
-    private final BlockingQueue<Event> events = new LinkedBlockingQueue<>();
+    private final Queue<Event> events = new ConcurrentLinkedQueue<>();
+    private final ClientRuntime runtime;
+    private final Sleepers reader;
     private final GrpcStream stream;
 
     SnapshotMessages(GrpcStreams streams, URI endpoint, Request request) {
+        runtime = streams.engine().runtime();
+        reader = new Sleepers(runtime);
         stream = streams.open(endpoint, request, this);
         stream.fetch(IN_MEMORY);
     }
 
     @Override
     public void received(byte[] message) {
-        events.add(new Event.Message(message));
+        add(new Event.Message(message));
     }
 
     @Override
     public void partRead() {
-        events.add(new Event.Room());
+        add(new Event.Room());
     }
 
     @Override
     public void ended(GrpcStream.End how) {
-        events.add(new Event.Ended(how));
+        add(new Event.Ended(how));
+    }
+
+    private void add(Event event) {
+        events.add(event);
+        reader.wakeAll();
     }
 
     Event next(Duration atMost) throws InterruptedException {
-        long end = System.nanoTime() + atMost.toNanos();
-        Event next = events.poll(atMost.toNanos(), TimeUnit.NANOSECONDS);
-        while (next instanceof Event.Room) {
+        long end = runtime.nanoTime() + atMost.toNanos();
+        while (!Thread.interrupted()) {
+            if (!reader.await(() -> !events.isEmpty(), end - runtime.nanoTime())) {
+                return new Event.Silence();
+            }
+            Event next = events.remove();
+            if (!(next instanceof Event.Room)) {
+                return next;
+            }
             stream.fetch(1);
-            next = events.poll(end - System.nanoTime(), TimeUnit.NANOSECONDS);
         }
-        return next == null ? new Event.Silence() : next;
+        throw new InterruptedException();
     }
 
     @Override

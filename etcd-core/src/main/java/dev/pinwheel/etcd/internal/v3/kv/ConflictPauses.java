@@ -3,12 +3,7 @@ package dev.pinwheel.etcd.internal.v3.kv;
 import dev.pinwheel.etcd.Bytes;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The pauses of a transaction after conflicts. It first waits for its turn among those of this client, but not for
@@ -22,7 +17,7 @@ final class ConflictPauses implements AutoCloseable {
 
     private final Supplier<Optional<Duration>> timeLeft;
     private final Turns turns;
-    private @Nullable Semaphore turn;
+    private Optional<Turns.Turn> turn = Optional.empty();
     private int conflicts;
 
     /** No conflict yet. */
@@ -38,23 +33,13 @@ final class ConflictPauses implements AutoCloseable {
     /** An interrupt ends the pause, and the next call reports it. */
     void pauseAfter(Bytes conflictingKey) {
         Optional<Duration> left = timeLeft.get();
-        if (turn == null) {
-            awaitTurn(turns.of(conflictingKey), limited(LONGEST_WAIT, left));
+        if (turn.isEmpty()) {
+            turn = turns.await(conflictingKey, limited(LONGEST_WAIT, left));
         } else {
             long longest = longestPause(conflicts, left);
-            LockSupport.parkNanos(longest > 0 ? ThreadLocalRandom.current().nextLong(longest) : 0);
+            turns.runtime().park(longest > 0 ? turns.runtime().random().nextLong(longest) : 0);
         }
         conflicts++;
-    }
-
-    private void awaitTurn(Semaphore line, long longest) {
-        try {
-            if (line.tryAcquire(longest, TimeUnit.NANOSECONDS)) {
-                turn = line;
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
     }
 
     /**
@@ -72,8 +57,6 @@ final class ConflictPauses implements AutoCloseable {
     /** Lets the next transaction of this client go on. */
     @Override
     public void close() {
-        if (turn != null) {
-            turn.release();
-        }
+        turn.ifPresent(Turns.Turn::end);
     }
 }

@@ -41,7 +41,9 @@ public record FutureKv(Calls calls, KvView view) implements AsyncKv {
     public Flow.Publisher<KeyValue> scan(Get get) {
         Page.Request first = view.firstPage(get);
         return new EventPublisher<>(
-                calls.callbacks(), listener -> new ScanSource(calls, view.operations(), first, listener));
+                calls.callbacks(),
+                calls.engine().runtime(),
+                listener -> new ScanSource(calls, view.operations(), first, listener));
     }
 
     @Override

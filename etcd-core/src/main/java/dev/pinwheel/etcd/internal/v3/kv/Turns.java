@@ -1,7 +1,11 @@
 package dev.pinwheel.etcd.internal.v3.kv;
 
 import dev.pinwheel.etcd.Bytes;
-import java.util.concurrent.Semaphore;
+import dev.pinwheel.etcd.internal.runtime.ClientRuntime;
+import java.util.List;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.Stream;
 
 /**
@@ -11,11 +15,52 @@ import java.util.stream.Stream;
 public final class Turns {
     private static final int LINES = 64; // Keys share a line if their hashes do.
 
-    private final Semaphore[] lines =
-            Stream.generate(() -> new Semaphore(1, true)).limit(LINES).toArray(Semaphore[]::new);
+    private final ClientRuntime runtime;
+    private final List<Queue<Turn>> lines = Stream.<Queue<Turn>>generate(ConcurrentLinkedQueue::new)
+            .limit(LINES)
+            .toList();
 
-    /** Returns the permit for the turn of a key, with its namespace. */
-    Semaphore of(Bytes key) {
-        return lines[Math.floorMod(key.hashCode(), LINES)];
+    public Turns(ClientRuntime runtime) {
+        this.runtime = runtime;
+    }
+
+    /** A place in a line. The first one may go on. */
+    final class Turn {
+        private final Thread thread = Thread.currentThread();
+        private final Queue<Turn> line;
+
+        private Turn(Queue<Turn> line) {
+            this.line = line;
+        }
+
+        /** Leaves the line. */
+        void end() {
+            line.remove(this);
+            Turn first = line.peek();
+            if (first != null) {
+                runtime.unpark(first.thread);
+            }
+        }
+    }
+
+    /** Waits for the turn of a key, with its namespace. Empty if the time is over or the thread is interrupted. */
+    Optional<Turn> await(Bytes key, long nanos) {
+        Queue<Turn> line = lines.get(Math.floorMod(key.hashCode(), LINES));
+        Turn mine = new Turn(line);
+        long start = runtime.nanoTime();
+        line.add(mine);
+        while (!mine.equals(line.peek())) {
+            long left = nanos - (runtime.nanoTime() - start);
+            if (left <= 0 || Thread.currentThread().isInterrupted()) {
+                mine.end();
+                return Optional.empty();
+            }
+            runtime.park(left);
+        }
+        return Optional.of(mine);
+    }
+
+    ClientRuntime runtime() {
+        return runtime;
     }
 }

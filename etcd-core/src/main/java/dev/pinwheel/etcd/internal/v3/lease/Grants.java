@@ -5,10 +5,10 @@ import dev.pinwheel.etcd.Outcome;
 import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.engine.Futures;
 import dev.pinwheel.etcd.internal.engine.Steps;
+import dev.pinwheel.etcd.internal.runtime.OrderedSet;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
@@ -16,7 +16,7 @@ import java.util.function.Consumer;
 /** Asks for leases, and revokes those that etcd may have granted but no caller gets. Thread-safe. */
 final class Grants {
     private final Revocations revocations;
-    private final Set<CompletableFuture<?>> running = ConcurrentHashMap.newKeySet();
+    private final Set<CompletableFuture<?>> running = new OrderedSet<>();
     private final AtomicInteger cluster = new AtomicInteger();
 
     Grants(Revocations revocations) {
@@ -32,7 +32,7 @@ final class Grants {
     @SuppressWarnings("CollectionUndefinedEquality") // A future equals only itself.
     <T> CompletableFuture<T> start(
             Calls calls, Duration ttl, BiFunction<Long, LeaseTiming, T> take, Consumer<T> discard) {
-        long id = LeaseOperations.newId();
+        long id = LeaseOperations.newId(calls.engine().runtime());
         CompletableFuture<LeaseTiming> grant = calls.startInBackground(inThisCluster(id, ttl));
         CompletableFuture<T> result = new CompletableFuture<>();
         CompletableFuture<Void> handled = new CompletableFuture<>();

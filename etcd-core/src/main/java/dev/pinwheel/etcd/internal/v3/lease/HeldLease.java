@@ -2,7 +2,6 @@ package dev.pinwheel.etcd.internal.v3.lease;
 
 import dev.pinwheel.etcd.internal.engine.BackgroundWork;
 import dev.pinwheel.etcd.internal.engine.Calls;
-import dev.pinwheel.etcd.internal.engine.Futures;
 import dev.pinwheel.etcd.internal.engine.Steps;
 import dev.pinwheel.etcd.internal.engine.UnclosedResources;
 import dev.pinwheel.etcd.v3.lease.Lease;
@@ -65,7 +64,7 @@ final class HeldLease implements Lease {
     @Override
     public void close() {
         if (stop()) {
-            Futures.awaitEnd(services.leases().end(lease, calls));
+            calls.engine().runtime().awaitEnd(services.leases().end(lease, calls));
         }
     }
 

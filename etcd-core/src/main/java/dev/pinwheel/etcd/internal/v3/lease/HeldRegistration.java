@@ -5,7 +5,6 @@ import dev.pinwheel.etcd.Outcome;
 import dev.pinwheel.etcd.WatchPosition;
 import dev.pinwheel.etcd.internal.engine.BackgroundWork;
 import dev.pinwheel.etcd.internal.engine.Calls;
-import dev.pinwheel.etcd.internal.engine.Futures;
 import dev.pinwheel.etcd.internal.engine.Steps;
 import dev.pinwheel.etcd.internal.engine.UnclosedResources;
 import dev.pinwheel.etcd.v3.kv.Put;
@@ -66,7 +65,7 @@ final class HeldRegistration implements Registration {
     @Override
     public void close() {
         tracking.closed();
-        Futures.awaitEnd(key.close());
+        key.runtime().awaitEnd(key.close());
     }
 
     /** Deletes the key in the background, because the application has never got the registration. */

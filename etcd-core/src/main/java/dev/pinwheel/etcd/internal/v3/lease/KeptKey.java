@@ -7,6 +7,7 @@ import dev.pinwheel.etcd.WatchPosition;
 import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.engine.Futures;
 import dev.pinwheel.etcd.internal.engine.Timer;
+import dev.pinwheel.etcd.internal.runtime.ClientRuntime;
 import dev.pinwheel.etcd.internal.stream.SerialExecutor;
 import dev.pinwheel.etcd.internal.v3.Refusals;
 import dev.pinwheel.etcd.internal.v3.kv.KvOperations;
@@ -51,7 +52,8 @@ final class KeptKey {
         this.calls = calls;
         this.first = put;
         this.ttl = ttl;
-        this.retries = new Retries("writing the " + this + " again", random);
+        this.retries = new Retries(
+                "writing the " + this + " again", random, calls.engine().runtime());
         this.reports = new KeyReports(calls.engine().events(), put.keyBytes());
         KeyWrites writes = new KeyWrites(KvOperations.of(namespace), put.keyBytes());
         WatchedRange range = writes.operations().watched(KeyRange.key(put.keyBytes()), calls);
@@ -269,5 +271,9 @@ final class KeptKey {
     @Override
     public String toString() {
         return "registration of " + first.keyBytes();
+    }
+
+    ClientRuntime runtime() {
+        return calls.engine().runtime();
     }
 }

@@ -61,7 +61,7 @@ public final class KeptLease {
             if (isOver) {
                 return false;
             }
-            timing = timing.at(System.nanoTime());
+            timing = timing.at(timer.runtime().nanoTime());
             if (!timing.isLost()) {
                 return true;
             }
@@ -87,7 +87,7 @@ public final class KeptLease {
 
     /** Renews the lease when it is time. After a long pause of the process, looks first whether it is too late (L1). */
     void follow() {
-        long now = System.nanoTime();
+        long now = timer.runtime().nanoTime();
         boolean isDue;
         synchronized (this) {
             if (isOver) {
@@ -111,7 +111,8 @@ public final class KeptLease {
 
     private void followLater() {
         next.cancel();
-        Duration pause = Duration.ofNanos(Math.max(0, timing.wakesAt() - System.nanoTime()));
+        Duration pause =
+                Duration.ofNanos(Math.max(0, timing.wakesAt() - timer.runtime().nanoTime()));
         next = timer.after(pause, () -> Futures.guard(this::follow, this::broke));
     }
 
@@ -147,7 +148,7 @@ public final class KeptLease {
             if (isOver) {
                 return;
             }
-            long now = System.nanoTime();
+            long now = timer.runtime().nanoTime();
             timing = timing.at(now).renewed(sentAt, answer.ttl(), now);
             tried.clear();
             refusal = "";
@@ -158,7 +159,7 @@ public final class KeptLease {
     void failed(long sentAt) {
         synchronized (this) {
             if (!isOver) {
-                timing = timing.failed(sentAt, System.nanoTime());
+                timing = timing.failed(sentAt, timer.runtime().nanoTime());
                 followLater();
             }
         }
@@ -191,7 +192,7 @@ public final class KeptLease {
             if (!endAsLost(message)) {
                 return;
             }
-            losses.add(id, message); // Before any thread can see the loss.
+            losses.add(id, message, timer.runtime().now()); // Before any thread can see the loss.
         }
         Futures.guard(() -> whenLost.accept(this, reason), Futures::log);
         loss.complete(message);

@@ -2,10 +2,10 @@ package dev.pinwheel.etcd.internal.v3.lease;
 
 import dev.pinwheel.etcd.internal.engine.CallExceptions;
 import dev.pinwheel.etcd.internal.engine.Calls;
-import dev.pinwheel.etcd.internal.engine.Futures;
 import dev.pinwheel.etcd.internal.engine.Pauses;
 import dev.pinwheel.etcd.internal.engine.Steps;
 import dev.pinwheel.etcd.internal.engine.Timer;
+import dev.pinwheel.etcd.internal.runtime.OrderedSet;
 import dev.pinwheel.etcd.internal.v3.GrpcStreams;
 import dev.pinwheel.etcd.internal.v3.kv.KeyLeases;
 import java.time.Duration;
@@ -13,7 +13,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
@@ -36,7 +35,7 @@ public final class KeptLeases implements KeyLeases {
     private final LostLeases losses = new LostLeases();
 
     /** A lease leaves this set after the revocations have got it, so that {@link #close} finds it in one of them. */
-    private final Set<KeptLease> kept = ConcurrentHashMap.newKeySet();
+    private final Set<KeptLease> kept = new OrderedSet<>();
 
     /** When to renew each lease for the first time: after an outage, all clients get new leases at the same time. */
     private final double firstRenewal;
@@ -173,7 +172,7 @@ public final class KeptLeases implements KeyLeases {
 
     @Override
     public long newId() {
-        return LeaseOperations.newId();
+        return LeaseOperations.newId(timer.runtime());
     }
 
     @Override
@@ -207,14 +206,14 @@ public final class KeptLeases implements KeyLeases {
         if (last.isEmpty()) {
             awaitEnd(revoked, LAST_REVOCATIONS);
         } else {
-            Futures.awaitEnd(revoked);
+            timer.runtime().awaitEnd(revoked);
         }
     }
 
     private void awaitEnd(CompletableFuture<Void> work, Duration atMost) {
         if (!work.isDone()) {
             Timer.Task late = timer.after(atMost, () -> work.complete(null));
-            Futures.awaitEnd(work);
+            timer.runtime().awaitEnd(work);
             late.cancel();
         }
     }

@@ -6,6 +6,7 @@ import dev.pinwheel.etcd.internal.engine.ApiCall;
 import dev.pinwheel.etcd.internal.engine.Steps;
 import dev.pinwheel.etcd.internal.engine.Timer;
 import dev.pinwheel.etcd.internal.failover.CallKind;
+import dev.pinwheel.etcd.internal.runtime.ClientRuntime;
 import dev.pinwheel.etcd.internal.v3.GrpcCalls;
 import dev.pinwheel.etcd.internal.v3.Refusals;
 import dev.pinwheel.etcd.internal.v3.wire.LeaseMessages;
@@ -16,15 +17,14 @@ import dev.pinwheel.etcd.v3.lease.Leases.Times;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.UUID;
 
 /** The calls of etcd's service {@code Lease}. Each is a value. */
 final class LeaseOperations {
     private LeaseOperations() {}
 
     /** Returns an id that no other client chooses. With an id, a grant can be repeated. */
-    static long newId() {
-        return UUID.randomUUID().getLeastSignificantBits() & Long.MAX_VALUE;
+    static long newId(ClientRuntime runtime) {
+        return runtime.randomId() & Long.MAX_VALUE;
     }
 
     /** Grants a lease. The call can be repeated, because the client chooses the id. */

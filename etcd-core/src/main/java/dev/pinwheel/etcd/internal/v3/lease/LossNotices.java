@@ -1,12 +1,9 @@
 package dev.pinwheel.etcd.internal.v3.lease;
 
+import dev.pinwheel.etcd.internal.callback.ThreadPool;
 import dev.pinwheel.etcd.internal.engine.ClientEvents;
 import dev.pinwheel.etcd.internal.engine.Futures;
-import java.time.Duration;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
+import dev.pinwheel.etcd.internal.runtime.ClientRuntime;
 
 /**
  * Runs what the application wants to do when a lease or a lock is lost. This must not wait for other callbacks, so it
@@ -14,33 +11,23 @@ import java.util.concurrent.TimeUnit;
  */
 public final class LossNotices implements AutoCloseable {
     private static final int MOST_THREADS = 64;
-    private static final Duration IDLE = Duration.ofSeconds(5);
 
     private final ClientEvents events;
-    private final ThreadPoolExecutor threads;
+    private final ThreadPool threads;
+    private volatile boolean isClosed;
 
     /** Has no thread until there is a notice. */
-    public LossNotices(ClientEvents events) {
+    public LossNotices(ClientEvents events, ClientRuntime runtime) {
         this.events = events;
-        this.threads = new ThreadPoolExecutor(
-                MOST_THREADS,
-                MOST_THREADS,
-                IDLE.toMillis(),
-                TimeUnit.MILLISECONDS,
-                new LinkedBlockingQueue<>(),
-                task -> {
-                    Thread thread = new Thread(task, "etcd-loss-notice");
-                    thread.setDaemon(true);
-                    return thread;
-                });
-        threads.allowCoreThreadTimeOut(true);
+        this.threads = new ThreadPool(MOST_THREADS, runtime.threads("etcd-loss-notice"), runtime);
     }
 
     void run(Runnable notice) {
+        if (isClosed) {
+            return; // Nothing is lost by the closing of the client.
+        }
         try {
             threads.execute(() -> Futures.guard(notice, events::callbackFailed));
-        } catch (RejectedExecutionException closed) {
-            // Nothing is lost by the closing of the client.
         } catch (Throwable noThread) {
             events.callbackFailed(noThread); // The other notices must still be tried.
         }
@@ -48,6 +35,7 @@ public final class LossNotices implements AutoCloseable {
 
     @Override
     public void close() {
-        threads.shutdown();
+        isClosed = true;
+        threads.close();
     }
 }

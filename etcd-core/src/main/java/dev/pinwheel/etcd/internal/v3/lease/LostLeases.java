@@ -12,8 +12,8 @@ final class LostLeases {
 
     private final Map<Long, String> losses = new LinkedHashMap<>(); // Guarded by this. The oldest is the first.
 
-    synchronized void add(long id, String reason) {
-        losses.put(id, reason + " (" + Instant.now().truncatedTo(ChronoUnit.SECONDS) + ")");
+    synchronized void add(long id, String reason, Instant now) {
+        losses.put(id, reason + " (" + now.truncatedTo(ChronoUnit.SECONDS) + ")");
         if (losses.size() > MOST) {
             losses.remove(losses.keySet().iterator().next());
         }

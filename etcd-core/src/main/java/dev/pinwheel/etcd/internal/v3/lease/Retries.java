@@ -2,6 +2,7 @@ package dev.pinwheel.etcd.internal.v3.lease;
 
 import dev.pinwheel.etcd.RefusedException;
 import dev.pinwheel.etcd.internal.failover.BackOff;
+import dev.pinwheel.etcd.internal.runtime.ClientRuntime;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.random.RandomGenerator;
@@ -17,6 +18,7 @@ public final class Retries {
     /** Limits the pauses after refusals to 1.6 s. After outages they are longer, because all clients return at once. */
     private static final int MOST_REFUSALS = 6;
 
+    private final ClientRuntime runtime;
     private final String work;
     private final RandomGenerator random;
     private int failures;
@@ -29,7 +31,8 @@ public final class Retries {
      *
      * @param work what the log calls it, such as "writing the registration"
      */
-    public Retries(String work, RandomGenerator random) {
+    public Retries(String work, RandomGenerator random, ClientRuntime runtime) {
+        this.runtime = runtime;
         this.work = work;
         this.random = random;
     }
@@ -41,7 +44,7 @@ public final class Retries {
 
     /** An attempt has failed. Returns how long to wait before the next one. */
     public Duration pauseAfter(Throwable failure) {
-        long now = System.nanoTime();
+        long now = runtime.nanoTime();
         failingSince = failures == 0 ? now : failingSince;
         failures++;
         if (!isLogged && !isQuiet && (failure instanceof RefusedException || now - failingSince > LONG.toNanos())) {

@@ -5,6 +5,7 @@ import dev.pinwheel.etcd.RefusedException;
 import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.engine.Futures;
 import dev.pinwheel.etcd.internal.engine.Timer;
+import dev.pinwheel.etcd.internal.runtime.OrderedSet;
 import dev.pinwheel.etcd.internal.stream.SerialExecutor;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -35,7 +36,7 @@ final class Revocations {
     /** The leases whose revocation no member has answered yet. */
     private final Set<Long> open = ConcurrentHashMap.newKeySet();
 
-    private final Set<Future<?>> requests = ConcurrentHashMap.newKeySet();
+    private final Set<Future<?>> requests = new OrderedSet<>();
     private final AtomicInteger cluster = new AtomicInteger();
 
     // Only the steps use the fields below.

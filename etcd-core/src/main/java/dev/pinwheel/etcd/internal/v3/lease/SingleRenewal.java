@@ -25,7 +25,7 @@ final class SingleRenewal implements GrpcStream.Listener {
 
     private final GrpcStreams streams;
     private final long id;
-    private final long sentAt = System.nanoTime();
+    private final long sentAt;
     private final CompletableFuture<LeaseTiming> result = new CompletableFuture<>();
     private @Nullable GrpcStream stream;
     private Timer.Task timeout = Timer.Task.NEVER;
@@ -34,6 +34,7 @@ final class SingleRenewal implements GrpcStream.Listener {
     private SingleRenewal(GrpcStreams streams, long id) {
         this.streams = streams;
         this.id = id;
+        this.sentAt = streams.engine().runtime().nanoTime();
     }
 
     /** Asks the best endpoint. After a failure, the next renewal asks another one. */

@@ -54,10 +54,13 @@ final class Acquisition {
         this.queue = queue;
         this.value = value;
         this.ttl = ttl;
-        this.limit = atMost.map(time -> new WaitLimit(Deadline.in(time)));
+        this.limit = atMost.map(
+                time -> new WaitLimit(Deadline.in(queues.calls().engine().runtime(), time)));
         this.state = atMost.filter(Duration::isZero).isPresent() ? Contender.once() : Contender.waiting();
-        this.retries =
-                new Retries("acquiring the " + queue, queues.services().lease().random());
+        this.retries = new Retries(
+                "acquiring the " + queue,
+                queues.services().lease().random(),
+                queues.calls().engine().runtime());
     }
 
     /**

@@ -68,7 +68,7 @@ public record BlockingElections(Queues queues, Duration ttl) implements Election
     private boolean isCompleted(HeldLeadership leadership, Job job) {
         Throwable thrown = null;
         try {
-            JobThread.run(leadership.lock(), () -> {
+            JobThread.run(queues.calls().engine().runtime(), leadership.lock(), () -> {
                 job.run(leadership);
                 return true;
             });

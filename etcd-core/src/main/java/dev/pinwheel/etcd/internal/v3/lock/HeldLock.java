@@ -8,6 +8,7 @@ import dev.pinwheel.etcd.internal.v3.kv.Guard;
 import dev.pinwheel.etcd.internal.v3.lease.LeaseServices;
 import dev.pinwheel.etcd.internal.v3.lease.LossActions;
 import dev.pinwheel.etcd.v3.lock.Lock;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /** A lock as the application has it. Thread-safe. */
@@ -107,7 +108,9 @@ final class HeldLock implements Lock, Guard {
         actions.close();
         OpenLocks open = queues.services().open();
         boolean seemedHeld = open.remove(holding);
-        boolean wasHeld = queues.release(holding).join();
+        CompletableFuture<Boolean> release = queues.release(holding);
+        queues.calls().engine().runtime().awaitEnd(release);
+        boolean wasHeld = release.join();
         if (seemedHeld && !wasHeld) {
             open.reportLoss(holding);
         }

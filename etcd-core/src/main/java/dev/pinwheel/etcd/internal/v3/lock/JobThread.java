@@ -1,7 +1,9 @@
 package dev.pinwheel.etcd.internal.v3.lock;
 
 import dev.pinwheel.etcd.internal.engine.Futures;
+import dev.pinwheel.etcd.internal.runtime.ClientRuntime;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 
@@ -13,16 +15,20 @@ final class JobThread {
      * Runs a job and waits until it has ended. An interrupt of the waiting thread is passed on to the job, and its flag
      * stays set.
      */
-    static <T> T run(HeldLock lock, Callable<T> job) throws InterruptedException {
+    static <T> T run(ClientRuntime runtime, HeldLock lock, Callable<T> job) throws InterruptedException {
         FutureTask<T> task = new FutureTask<>(job);
-        Thread thread = new Thread(task, "etcd-job");
-        thread.setDaemon(true);
+        CompletableFuture<Boolean> ended = new CompletableFuture<>();
+        Thread thread = runtime.threads("etcd-job").newThread(() -> {
+            task.run();
+            ended.complete(true);
+        });
         thread.start();
         Futures.onSuccess(lock.holding().loss(), done -> thread.interrupt());
         boolean isInterrupted = false;
         try {
             while (true) {
                 try {
+                    runtime.await(ended, ClientRuntime.FOR_EVER);
                     return task.get();
                 } catch (InterruptedException interrupted) {
                     isInterrupted = true;

@@ -2,15 +2,15 @@ package dev.pinwheel.etcd.internal.v3.lock;
 
 import dev.pinwheel.etcd.internal.engine.ClientEvents;
 import dev.pinwheel.etcd.internal.engine.Futures;
+import dev.pinwheel.etcd.internal.runtime.OrderedSet;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 
 /** Counts the locks and leaderships of a client, and reports each loss once. Thread-safe. */
 public final class OpenLocks {
     private final ClientEvents events;
-    private final Set<Holding> held = ConcurrentHashMap.newKeySet();
-    private final Set<CompletableFuture<?>> waiting = ConcurrentHashMap.newKeySet();
+    private final Set<Holding> held = new OrderedSet<>();
+    private final Set<CompletableFuture<?>> waiting = new OrderedSet<>();
 
     /** Has no locks yet. */
     public OpenLocks(ClientEvents events) {

@@ -5,10 +5,10 @@ import dev.pinwheel.etcd.internal.engine.CallExceptions;
 import dev.pinwheel.etcd.internal.engine.Caller;
 import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.engine.Deadline;
-import dev.pinwheel.etcd.internal.engine.Futures;
 import dev.pinwheel.etcd.internal.engine.ObservedCall;
 import dev.pinwheel.etcd.internal.engine.Steps;
 import dev.pinwheel.etcd.internal.engine.Timer;
+import dev.pinwheel.etcd.internal.runtime.OrderedSet;
 import dev.pinwheel.etcd.internal.v3.kv.GuardKeys;
 import dev.pinwheel.etcd.internal.v3.kv.KvOperations;
 import dev.pinwheel.etcd.internal.v3.kv.OnceWrites;
@@ -21,7 +21,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 
 /** The exactly-once writes of a client. They share guards, and end with the client. Thread-safe. */
 public final class ExactlyOnce implements OnceWrites {
@@ -34,7 +33,7 @@ public final class ExactlyOnce implements OnceWrites {
     private final GuardLease lease;
     private final GuardPool pool = new GuardPool();
     private final JoinedPuts joinedPuts = new JoinedPuts(this);
-    private final Set<OnceWrite> running = ConcurrentHashMap.newKeySet();
+    private final Set<OnceWrite> running = new OrderedSet<>();
     private final WriteOrder order = new WriteOrder();
     private volatile boolean isClosed;
 
@@ -123,8 +122,10 @@ public final class ExactlyOnce implements OnceWrites {
         running.forEach(write -> write.stop(JoinedPuts.CLOSED));
         CompletableFuture<?>[] ends = running.stream().map(OnceWrite::settled).toArray(CompletableFuture[]::new);
         if (ends.length > 0) {
-            Futures.awaitEnd(last.startInBackground(
-                    BackgroundWork.bounded("the end of exactly-once writes", () -> CompletableFuture.allOf(ends))));
+            last.engine()
+                    .runtime()
+                    .awaitEnd(last.startInBackground(BackgroundWork.bounded(
+                            "the end of exactly-once writes", () -> CompletableFuture.allOf(ends))));
             running.forEach(OnceWrite::clientClosed);
         }
     }

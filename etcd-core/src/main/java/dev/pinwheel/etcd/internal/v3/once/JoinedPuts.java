@@ -10,8 +10,7 @@ import dev.pinwheel.etcd.internal.engine.ObservedCall;
 import dev.pinwheel.etcd.internal.stream.SerialExecutor;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -38,9 +37,9 @@ final class JoinedPuts {
     // Only the steps use the fields below.
     private final Set<JoinedPut> waiting = new LinkedHashSet<>();
     private final Queue<JoinedPut> toSendAlone = new ArrayDeque<>();
-    private final Map<JoinedPut, Transaction> sent = new HashMap<>();
-    private final Set<Bytes> busyKeys = new HashSet<>(); // Of the puts that are sent, or have to be sent again.
-    private final Set<OnceWrite> underWay = new HashSet<>(); // Except those of puts that are never joined.
+    private final Map<JoinedPut, Transaction> sent = new LinkedHashMap<>();
+    private final Set<Bytes> busyKeys = new LinkedHashSet<>(); // Of the puts that are sent, or have to be sent again.
+    private final Set<OnceWrite> underWay = new LinkedHashSet<>(); // Except those of puts that are never joined.
     private boolean isClosed;
 
     private record Transaction(OnceWrite write, List<JoinedPut> puts) {

@@ -20,7 +20,7 @@ record TimeLimits(Optional<Deadline> deadline) {
 
     /** Returns the limits of a write that begins now. Earlier writes may have used a part of the same deadline. */
     static TimeLimits of(Optional<Deadline> deadline) {
-        return new TimeLimits(deadline.map(until -> new Deadline(until.left(), until.endsAt())));
+        return new TimeLimits(deadline.map(until -> new Deadline(until.runtime(), until.left(), until.endsAt())));
     }
 
     boolean isTimeForTheFence() {

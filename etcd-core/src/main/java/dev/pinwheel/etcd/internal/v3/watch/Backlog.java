@@ -1,6 +1,7 @@
 package dev.pinwheel.etcd.internal.v3.watch;
 
 import dev.pinwheel.etcd.internal.engine.WatchLag;
+import dev.pinwheel.etcd.internal.runtime.ClientRuntime;
 import dev.pinwheel.etcd.internal.stream.Source;
 import dev.pinwheel.etcd.v3.kv.KeyValue;
 import dev.pinwheel.etcd.v3.watch.WatchEvent;
@@ -22,9 +23,10 @@ final class Backlog {
 
     private record Waiting(WatchEvent event, long since) {}
 
+    private final ClientRuntime runtime;
     private final Source.Listener<WatchEvent> listener;
     private final Queue<Waiting> events = new ArrayDeque<>();
-    private final WatchLag lag = new WatchLag();
+    private final WatchLag lag;
     private long wanted;
     private final AtomicLong bytes = new AtomicLong();
     private final AtomicLong bytesOfAll;
@@ -34,7 +36,9 @@ final class Backlog {
      *
      * @param bytesOfAll the sum of all backlogs of the client
      */
-    Backlog(Source.Listener<WatchEvent> listener, AtomicLong bytesOfAll) {
+    Backlog(Source.Listener<WatchEvent> listener, AtomicLong bytesOfAll, ClientRuntime runtime) {
+        this.lag = new WatchLag(runtime);
+        this.runtime = runtime;
         this.listener = listener;
         this.bytesOfAll = bytesOfAll;
     }
@@ -64,7 +68,7 @@ final class Backlog {
     void add(WatchEvent event) {
         reserve(sizeOf(event));
         boolean hasToWait = events.size() >= wanted; // Most events do not, and need no clock.
-        events.add(new Waiting(event, hasToWait ? System.nanoTime() : 0));
+        events.add(new Waiting(event, hasToWait ? runtime.nanoTime() : 0));
     }
 
     /** Returns how many nanoseconds the oldest event has waited. Any thread may ask. */

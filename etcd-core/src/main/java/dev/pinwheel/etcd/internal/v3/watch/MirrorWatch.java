@@ -7,12 +7,12 @@ import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.engine.ClientEvents;
 import dev.pinwheel.etcd.internal.engine.Futures;
 import dev.pinwheel.etcd.internal.engine.Timer;
+import dev.pinwheel.etcd.internal.runtime.OrderedSet;
 import dev.pinwheel.etcd.v3.watch.WatchOptions;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 
@@ -37,7 +37,7 @@ final class MirrorWatch {
     private final ClientEvents events;
     private final LocalCopy copy = new LocalCopy(this::ended);
     private final Watch watch;
-    private final Set<Waiter> waiters = ConcurrentHashMap.newKeySet();
+    private final Set<Waiter> waiters = new OrderedSet<>();
     private final AtomicBoolean isComparing = new AtomicBoolean();
     private volatile long confirmedAt;
     private volatile Optional<Confirmation> confirmation = Optional.empty();
@@ -76,7 +76,7 @@ final class MirrorWatch {
 
     /** Starts, and returns when the copy is complete. */
     void start(Calls calls) {
-        confirmedAt = System.nanoTime();
+        confirmedAt = timer.runtime().nanoTime();
         watch.request(Integer.MAX_VALUE);
         calls.await(watch.opening());
         confirmAfter(INTERVAL);
@@ -92,7 +92,7 @@ final class MirrorWatch {
 
     /** Returns the time since the last moment at which the copy is known to have been current. */
     Duration age() {
-        return Duration.ofNanos(System.nanoTime() - confirmedAt);
+        return Duration.ofNanos(timer.runtime().nanoTime() - confirmedAt);
     }
 
     void close() {
@@ -128,7 +128,7 @@ final class MirrorWatch {
      * etcd goes on sending changes to a user who has lost the right to read them, but never says how current they are.
      */
     private void confirm() {
-        long askedAt = System.nanoTime();
+        long askedAt = timer.runtime().nanoTime();
         WatchPosition before = watch.position();
         Futures.whenDone(
                 reader.start(false).thenCompose(present -> confirm(before, present.position(), askedAt)),
@@ -136,7 +136,7 @@ final class MirrorWatch {
                     if (failure != null) {
                         readFailed(failure);
                     }
-                    confirmAfter(INTERVAL.minusNanos(System.nanoTime() - askedAt));
+                    confirmAfter(INTERVAL.minusNanos(timer.runtime().nanoTime() - askedAt));
                 },
                 watch::broke);
     }

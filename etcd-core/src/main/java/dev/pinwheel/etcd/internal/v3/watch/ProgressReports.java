@@ -1,7 +1,7 @@
 package dev.pinwheel.etcd.internal.v3.watch;
 
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -23,7 +23,7 @@ import java.util.Map;
 final class ProgressReports<W> {
     private static final long NOT_CREATED = Long.MAX_VALUE;
 
-    private final Map<W, Known> watches = new HashMap<>();
+    private final Map<W, Known> watches = new LinkedHashMap<>();
     private long requests;
 
     /** The member had handled at least so many requests when it computed the last report. */

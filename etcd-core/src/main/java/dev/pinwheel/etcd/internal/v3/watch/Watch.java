@@ -33,7 +33,7 @@ final class Watch implements EventSource {
     private final Listener<WatchEvent> listener;
     private final Backlog backlog;
     private final Delivery delivery;
-    private final WatchLag withoutStream = new WatchLag();
+    private final WatchLag withoutStream;
     private final WatchSteps steps = new WatchSteps(this::endBroken);
 
     /** Ends when the watch has read where it starts, or has ended. */
@@ -59,6 +59,7 @@ final class Watch implements EventSource {
             WatchOptions options,
             Listener<WatchEvent> listener,
             Runnable whenMoved) {
+        this.withoutStream = new WatchLag(watches.runtime());
         this.watches = watches;
         this.range = range;
         this.options = options;

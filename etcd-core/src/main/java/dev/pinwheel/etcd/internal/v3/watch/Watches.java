@@ -7,6 +7,8 @@ import dev.pinwheel.etcd.internal.engine.ClientEvents;
 import dev.pinwheel.etcd.internal.engine.Timer;
 import dev.pinwheel.etcd.internal.engine.UnclosedResources;
 import dev.pinwheel.etcd.internal.failover.BackOff;
+import dev.pinwheel.etcd.internal.runtime.ClientRuntime;
+import dev.pinwheel.etcd.internal.runtime.OrderedSet;
 import dev.pinwheel.etcd.internal.stream.BlockingWatcher;
 import dev.pinwheel.etcd.internal.stream.EventPublisher;
 import dev.pinwheel.etcd.internal.stream.Source;
@@ -19,7 +21,6 @@ import dev.pinwheel.etcd.v3.watch.Watcher;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Flow;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -48,8 +49,8 @@ public final class Watches implements AutoCloseable {
 
     private final UnclosedResources unclosed;
     private final ClientEvents events;
-    private final Set<Watch> open = ConcurrentHashMap.newKeySet();
-    private final Set<Watch> internal = ConcurrentHashMap.newKeySet(); // Not in statistics and reports.
+    private final Set<Watch> open = new OrderedSet<>();
+    private final Set<Watch> internal = new OrderedSet<>(); // Not in statistics and reports.
     private final AtomicLong backlogs = new AtomicLong();
     private final AtomicLong lastId = new AtomicLong(FIRST_ID);
     private final AtomicReference<@Nullable WatchStream> current = new AtomicReference<>();
@@ -76,6 +77,7 @@ public final class Watches implements AutoCloseable {
     /** Opens a watch whose events a thread waits for. */
     public Watcher watcher(WatchedRange range, WatchOptions options, Calls calls) {
         BlockingWatcher<WatchEvent> watcher = new BlockingWatcher<>(
+                runtime(),
                 "a change of " + range,
                 WatchEvent::position,
                 listener -> calls.await(new Watch(this, range, options, listener, () -> {}).opening()));
@@ -97,7 +99,9 @@ public final class Watches implements AutoCloseable {
     /** Returns a publisher that opens a watch for each subscriber. */
     public Flow.Publisher<WatchEvent> publisher(WatchedRange range, WatchOptions options) {
         return new EventPublisher<>(
-                streams.engine()::runCallback, listener -> new Watch(this, range, options, listener, () -> {}));
+                streams.engine()::runCallback,
+                runtime(),
+                listener -> new Watch(this, range, options, listener, () -> {}));
     }
 
     /** Opens a watch that passes its events to a consumer. */
@@ -146,7 +150,7 @@ public final class Watches implements AutoCloseable {
     }
 
     Backlog newBacklog(Source.Listener<WatchEvent> listener) {
-        return new Backlog(listener, backlogs);
+        return new Backlog(listener, backlogs, runtime());
     }
 
     /** Returns what a watch requests of a member, with an id of its own. */
@@ -236,5 +240,9 @@ public final class Watches implements AutoCloseable {
 
     private static void endWithClient(Watch watch) {
         watch.end(() -> WatchExceptions.clientClosed(watch.range()));
+    }
+
+    ClientRuntime runtime() {
+        return streams.engine().runtime();
     }
 }

@@ -1,9 +1,9 @@
 package dev.pinwheel.etcd.internal.v3.kv;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import dev.pinwheel.etcd.Bytes;
+import dev.pinwheel.etcd.internal.runtime.SystemRuntime;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.Optional;
@@ -58,24 +58,20 @@ class ConflictPausesTest {
 
     @Test
     void conflictsOfOneClient_goOnOneAfterTheOther() {
-        Turns turns = new Turns();
+        Turns turns = new Turns(new SystemRuntime());
         Bytes key = Bytes.utf8("a");
-        CompletableFuture<ConflictPauses> second;
+        CompletableFuture<Optional<Turns.Turn>> second;
         try (ConflictPauses first = new ConflictPauses(Optional::empty, turns)) {
             first.pauseAfter(key);
-            assertThat(turns.of(key).availablePermits()).isZero();
-            second = CompletableFuture.supplyAsync(() -> {
-                ConflictPauses pauses = new ConflictPauses(Optional::empty, turns);
-                pauses.pauseAfter(key);
-                return pauses;
-            });
-            await().until(turns.of(key)::hasQueuedThreads);
+            second = CompletableFuture.supplyAsync(
+                    () -> turns.await(key, Duration.ofMinutes(5).toNanos()));
+            assertThat(turns.await(key, 20 * MILLISECOND)).isEmpty();
+            assertThat(second).isNotDone();
         }
-        ConflictPauses next = second.join();
-        next.pauseAfter(key); // On a slow machine, it has stopped to wait for its turn.
-        assertThat(turns.of(key).availablePermits()).isZero();
-        next.close();
-        assertThat(turns.of(key).availablePermits()).isEqualTo(1);
+        Turns.Turn next = second.join().orElseThrow();
+        assertThat(turns.await(key, 0)).isEmpty();
+        next.end();
+        assertThat(turns.await(key, 0)).isPresent();
     }
 
     /** From the read to the commit. */

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pinwheel.etcd.internal.engine.Timer;
+import dev.pinwheel.etcd.internal.runtime.SystemRuntime;
 import java.time.Duration;
-import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
@@ -17,7 +17,7 @@ class BrokenStepsTest {
     @SuppressWarnings("NullAway") // A missing part is what makes the step throw.
     void renewalThatThrows_losesEachLeaseAtOnce() throws Exception {
         Renewals broken = new Renewals(null, null); // Throws when it sets its timer.
-        try (Timer timer = new Timer(Executors.defaultThreadFactory())) {
+        try (Timer timer = new Timer(new SystemRuntime())) {
             for (long id = 1; id <= 2; id++) {
                 LeaseTiming timing = LeaseTiming.startingAt(System.nanoTime(), Duration.ofHours(1));
                 KeptLease lease = new KeptLease(id, timing, broken, timer, new LostLeases(), (which, reason) -> {});

@@ -1,0 +1,66 @@
+package dev.pinwheel.etcd.internal.runtime;
+
+import java.util.AbstractSet;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.Spliterator;
+import java.util.function.Predicate;
+
+/**
+ * A set that lists its elements in the order in which they were added. Identity hashes would give each run another
+ * order. An iteration sees a copy, so an iterator cannot remove elements. Thread-safe.
+ */
+public final class OrderedSet<E> extends AbstractSet<E> {
+    private final Set<E> elements = new LinkedHashSet<>();
+
+    @Override
+    public synchronized boolean add(E element) {
+        return elements.add(element);
+    }
+
+    @Override
+    public synchronized boolean remove(Object element) {
+        return elements.remove(element);
+    }
+
+    /** Holds no lock while it asks the filter. */
+    @Override
+    public boolean removeIf(Predicate<? super E> filter) {
+        boolean hasRemoved = false;
+        for (E element : copy()) {
+            hasRemoved |= filter.test(element) && remove(element);
+        }
+        return hasRemoved;
+    }
+
+    @Override
+    public synchronized boolean contains(Object element) {
+        return elements.contains(element);
+    }
+
+    @Override
+    public synchronized void clear() {
+        elements.clear();
+    }
+
+    @Override
+    public synchronized int size() {
+        return elements.size();
+    }
+
+    @Override
+    public Iterator<E> iterator() {
+        return copy().iterator();
+    }
+
+    @Override
+    public Spliterator<E> spliterator() {
+        return copy().spliterator();
+    }
+
+    private synchronized List<E> copy() {
+        return List.copyOf(elements);
+    }
+}
