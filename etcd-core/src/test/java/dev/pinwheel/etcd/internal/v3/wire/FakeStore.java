@@ -195,22 +195,27 @@ public final class FakeStore {
         return answer;
     }
 
-    /** Knows only whether the revision of one key is a number, or is not. */
+    /** Knows only whether the revision or the lease of one key is a number, or is not. */
     private boolean holds(ProtoReader reader) throws MalformedMessageException {
         Bytes key = NONE;
         boolean isNegated = false;
         long created = -1;
         long modified = -1;
+        long lease = -1;
         while (reader.next()) {
             switch (reader.field()) {
                 case 1 -> isNegated = reader.number() == 3;
                 case 3 -> key = reader.bytes();
                 case 5 -> created = reader.number();
                 case 6 -> modified = reader.number();
+                case 8 -> lease = reader.number();
                 default -> reader.skip();
             }
         }
         KeyValue entry = changing.get(key);
+        if (lease >= 0) {
+            return (lease == (entry == null ? 0 : entry.leaseId())) != isNegated;
+        }
         boolean isEqual = created >= 0
                 ? created == (entry == null ? 0 : entry.createRevision())
                 : modified == (entry == null ? 0 : entry.modRevision());
