@@ -18,10 +18,11 @@ import java.util.stream.IntStream;
 
 /** The members, what can happen to them, and the writes of other programs. Members are numbered from 0. */
 public final class Cluster {
-    private static final long ID = 0xC1;
+    
     private static final long MIN_LEASE_SECONDS = 2;
 
-    private final WorldOptions options;
+    private final long id;
+private final WorldOptions options;
     private final Scheduler scheduler;
     private final Dice dice;
     private final History history;
@@ -31,11 +32,12 @@ public final class Cluster {
     private final List<Consumer<Member>> stopListeners = new ArrayList<>();
     private boolean isDiskFull;
 
-    Cluster(WorldOptions options, Scheduler scheduler, Dice dice) {
+    Cluster(long id, WorldOptions options, Scheduler scheduler, Dice dice) {
+this.id = id;
         this.options = options;
         this.scheduler = scheduler;
         this.dice = dice;
-        this.history = new History(scheduler, newStore());
+        this.history = new History(scheduler, this::newStore);
         this.members = IntStream.range(0, options.members())
                 .mapToObj(index -> new Member(index, scheduler, newStore()))
                 .toList();
@@ -91,7 +93,26 @@ public final class Cluster {
         raft.depose();
     }
 
-    /** Lets the members refuse puts and grants, or accept them again. */
+    /** Makes a member a learner, which serves almost no calls, or a voter again. A single member stays a voter. */
+public void setLearner(int member, boolean isLearner) {
+change(member, isLearner ? "is a learner" : "is a voter", one -> one.isLearner = isLearner && size() > 1);
+}
+
+/** Restarts all members from a backup of this revision. Ids stay, revisions and terms go back, and tokens expire. */
+public void restore(long revision) {
+members.forEach(member -> stop(member.index()));
+scheduler.trace().add("the cluster is restored at revision " + revision);
+history.restore(revision);
+raft.restore();
+expireTokens();
+for (Member member : members) {
+member.clear(newStore());
+member.apply(history, history.size());
+start(member.index());
+}
+}
+
+/** Lets the members refuse puts and grants, or accept them again. */
     public void fillDisk(boolean isFull) {
         scheduler.trace().add(isFull ? "the disk is full" : "the disk has space");
         isDiskFull = isFull;
@@ -133,6 +154,7 @@ public final class Cluster {
         for (Member member : members) {
             member.start();
             member.isCutOff = false;
+member.isLearner = false;
             member.lag = Duration.ZERO;
             member.thaw();
         }
@@ -153,7 +175,7 @@ public final class Cluster {
     Content header(Member member, long revision) {
         long term = member.term;
         return header ->
-                header.number(1, ID).number(2, member.id()).number(3, revision).number(4, term);
+                header.number(1, id).number(2, member.id()).number(3, revision).number(4, term);
     }
 
     WorldOptions options() {

@@ -9,13 +9,15 @@ import java.util.Set;
 /** A connection of one client to one member. */
 final class Connection {
     private final String client;
-    private final Member member;
+    private final Cluster cluster;
+private final Member member;
     private final Set<Relay> relays = new LinkedHashSet<>();
     private final Queue<Runnable> stalled = new ArrayDeque<>();
     private boolean isSilent;
     private boolean acceptsExchanges = true;
 
-    Connection(String client, Member member) {
+    Connection(String client, Cluster cluster, Member member) {
+this.cluster = cluster;
         this.client = client;
         this.member = member;
     }
@@ -24,7 +26,11 @@ final class Connection {
         return client;
     }
 
-    Member member() {
+    Cluster cluster() {
+return cluster;
+}
+
+Member member() {
         return member;
     }
 

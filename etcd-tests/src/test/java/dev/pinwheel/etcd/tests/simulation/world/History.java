@@ -13,6 +13,7 @@ import dev.pinwheel.etcd.embedded.state.v3.WatchMessage;
 import dev.pinwheel.etcd.embedded.state.v3.WatchQueue;
 import dev.pinwheel.etcd.embedded.state.v3.WatchRequest;
 import dev.pinwheel.etcd.embedded.state.v3.Watches;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -21,6 +22,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** Everything that the cluster has committed. A compaction removes nothing from it. */
@@ -29,19 +31,30 @@ public final class History {
     private static final Bytes ALL = new Bytes("\0");
 
     private final Scheduler scheduler;
-    private final Store store;
-    private final Watches watches;
-    private final WatchQueue changes;
+    private final Supplier<Store> newStore;
     private final List<Commit> commits = new ArrayList<>();
     private final List<Commit> revisions = new ArrayList<>();
     private final Map<Integer, RequestError> refusals = new HashMap<>();
-    private long compacted;
+    private final List<Commit> lost = new ArrayList<>();
+private Store store;
+private Watches watches;
+private WatchQueue changes;
+private long compacted;
 
-    History(Scheduler scheduler, Store store) {
+    History(Scheduler scheduler, Supplier<Store> newStore) {
         this.scheduler = scheduler;
-        this.store = store;
-        this.watches = new Watches(store);
-        this.changes = watches.open();
+        this.newStore = newStore;
+clear();
+}
+
+private void clear() {
+commits.clear();
+revisions.clear();
+refusals.clear();
+compacted = 0;
+store = newStore.get();
+watches = new Watches(store);
+changes = watches.open();
         changes.create(new WatchRequest(ALL, ALL, 0, 0, false, false, true, false, false));
         var unused = changes.poll(); // Says that the watch was created.
     }
@@ -56,7 +69,12 @@ public final class History {
         return List.copyOf(revisions);
     }
 
-    public long revision() {
+    /** Returns the commits that restores have taken out of the log. */
+public List<Commit> lost() {
+return List.copyOf(lost);
+}
+
+public long revision() {
         return store.revision();
     }
 
@@ -121,7 +139,26 @@ public final class History {
         return Optional.ofNullable(refusals.get(commit.index()));
     }
 
-    Commit append(Cause cause, StoreRequest<?> operation) {
+    /** Keeps only the commits up to a revision. */
+void restore(long revision) {
+List<Commit> all = commits();
+clear();
+for (Commit commit : all) {
+if (commit.revision() <= revision) {
+apply(commit.time(), commit.cause(), commit.operation());
+} else {
+lost.add(commit);
+}
+}
+}
+
+Commit append(Cause cause, StoreRequest<?> operation) {
+Commit commit = apply(scheduler.now(), cause, operation);
+scheduler.trace().add("commit " + Descriptions.of(commit));
+return commit;
+}
+
+private Commit apply(Duration time, Cause cause, StoreRequest<?> operation) {
         Optional<Object> result = Optional.empty();
         try {
             result = Optional.of(operation.applyTo(store));
@@ -130,7 +167,7 @@ public final class History {
         }
         watches.publish();
         List<Event> events = changes.poll().map(WatchMessage::events).orElse(List.of());
-        Commit commit = new Commit(size(), revision(), scheduler.now(), cause, operation, result, events);
+        Commit commit = new Commit(size(), revision(), time, cause, operation, result, events);
         commits.add(commit);
         if (!events.isEmpty()) {
             revisions.add(commit);
@@ -138,7 +175,7 @@ public final class History {
         if (result.isPresent() && operation instanceof Compaction compaction) {
             compacted = compaction.revision();
         }
-        scheduler.trace().add("commit " + Descriptions.of(commit));
+        
         return commit;
     }
 }

@@ -39,7 +39,12 @@ final class LeaseClock {
         List.copyOf(periods.values()).forEach(period -> start(period.lease()));
     }
 
-    /** Returns the time to live in seconds; 0 if the lease is gone. A renewal that is too late ends the lease. */
+    void restore(List<Lease> leases) {
+periods.clear();
+leases.forEach(this::start);
+}
+
+/** Returns the time to live in seconds; 0 if the lease is gone. A renewal that is too late ends the lease. */
     long renew(long id) {
         Period period = periods.get(id);
         if (period == null) {

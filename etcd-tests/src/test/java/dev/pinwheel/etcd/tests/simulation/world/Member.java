@@ -16,10 +16,11 @@ import java.util.Set;
 final class Member {
     private final int index;
     private final Scheduler scheduler;
-    private final Store store;
+    
     private final Set<ServerCall> calls = new LinkedHashSet<>();
     private final Queue<Runnable> frozenWork = new ArrayDeque<>();
-    private int starts;
+    private Store store;
+private int starts;
     private boolean isRunning = true;
     private boolean isFrozen;
     private int applied;
@@ -27,6 +28,7 @@ final class Member {
 
     // Raft and Cluster set these.
     boolean isCutOff;
+boolean isLearner;
     Duration lag = Duration.ZERO;
     long term;
     Optional<Member> knownLeader = Optional.empty();
@@ -71,7 +73,11 @@ final class Member {
         return isRunning && !isFrozen && !isCutOff;
     }
 
-    /** Runs a task now, or after a freeze. A member that has stopped drops it. */
+    boolean canVote() {
+return isUp() && !isLearner;
+}
+
+/** Runs a task now, or after a freeze. A member that has stopped drops it. */
     void run(Runnable task) {
         if (isFrozen) {
             frozenWork.add(task);
@@ -127,7 +133,14 @@ final class Member {
         isRunning = true;
     }
 
-    void freeze() {
+    /** Forgets all data. */
+void clear(Store empty) {
+store = empty;
+applied = 0;
+compacted = 0;
+}
+
+void freeze() {
         isFrozen = isRunning;
     }
 

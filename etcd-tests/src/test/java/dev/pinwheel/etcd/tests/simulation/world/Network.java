@@ -20,17 +20,32 @@ public final class Network {
     private final Cluster cluster;
     private final List<Connection> connections = new ArrayList<>();
     private final Set<String> cutOff = new HashSet<>();
-    private final List<Request> requests = new ArrayList<>();
+    private final Set<Integer> strangers = new HashSet<>();
+private final List<Request> requests = new ArrayList<>();
     private final List<Runnable> held = new ArrayList<>();
     private Function<Request, Mishap> mishaps = request -> Mishap.NONE;
-    private long lastArrival;
+    private Optional<Cluster> otherCluster = Optional.empty();
+private long lastArrival;
 
     Network(Scheduler scheduler, Dice dice, Cluster cluster) {
         this.scheduler = scheduler;
         this.dice = dice;
         this.cluster = cluster;
-        cluster.onStop(member -> change(one -> one.member().equals(member) && !one.isSilent(), Connection::reset));
-    }
+        cluster.onStop(this::resetConnectionsTo);
+}
+
+/** Lets the address of a member lead to another cluster, until the world heals. The member itself goes on. */
+public void replaceByStranger(int member) {
+scheduler.trace().add("the address of member " + member + " leads to another cluster");
+otherCluster();
+strangers.add(member);
+resetConnectionsTo(cluster.members().get(member));
+}
+
+/** Returns what clients have written to the other cluster. */
+public List<Commit> commitsOfStrangers() {
+return otherCluster.map(other -> other.history().commits()).orElse(List.of());
+}
 
     /** Lets the open connections of a client fall silent, as after the loss of a NAT's state. New ones work. */
     public void silenceConnections(String client) {
@@ -85,10 +100,10 @@ public final class Network {
 
     /** Returns a new connection; empty if it is refused. */
     Optional<Connection> connect(String client, HttpRequest request) {
-        Optional<Connection> connection = Access.targets(request, cluster.members(), dice).stream()
+        Optional<Connection> connection = Access.targets(request, cluster.members(), dice).stream().map(member -> clusterAt(member).members().get(member.index()))
                 .filter(Member::isRunning)
                 .findFirst()
-                .map(member -> new Connection(client, member));
+                .map(member -> new Connection(client, clusterAt(member), member));
         connections.removeIf(old ->
                 !old.acceptsExchanges() && !old.isSilent() && old.relays().isEmpty());
         connection.ifPresent(connections::add);
@@ -147,7 +162,8 @@ public final class Network {
     void heal() {
         mishaps = request -> Mishap.NONE;
         cutOff.clear();
-        change(Connection::isSilent, Connection::reset);
+        strangers.clear();
+change(connection -> connection.isSilent() || !connection.cluster().equals(cluster), Connection::reset);
         change(
                 all -> true,
                 connection ->
@@ -155,7 +171,25 @@ public final class Network {
         releaseHeld();
     }
 
-    private void change(String client, String what, Consumer<Connection> change) {
+    private Cluster clusterAt(Member member) {
+return strangers.contains(member.index()) ? otherCluster() : cluster;
+}
+
+private Cluster otherCluster() {
+if (otherCluster.isEmpty()) {
+Cluster other = new Cluster(0xC2, cluster.options(), scheduler, dice.split());
+other.onStop(this::resetConnectionsTo);
+other.raft().elect();
+otherCluster = Optional.of(other);
+}
+return otherCluster.get();
+}
+
+private void resetConnectionsTo(Member member) {
+change(connection -> connection.member().equals(member) && !connection.isSilent(), Connection::reset);
+}
+
+private void change(String client, String what, Consumer<Connection> change) {
         scheduler.trace().add("the connections of " + client + " " + what);
         change(connection -> connection.client().equals(client), change);
     }

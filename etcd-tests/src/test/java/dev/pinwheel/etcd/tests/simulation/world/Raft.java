@@ -20,7 +20,8 @@ final class Raft {
     private final Set<Member> missingLeader = new HashSet<>();
     private Optional<Member> leader = Optional.empty();
     private long term = 1;
-    private boolean isElectionDue;
+    private int restores;
+private boolean isElectionDue;
 
     /**
      * A write that is not committed yet.
@@ -44,7 +45,7 @@ final class Raft {
 
     /** Returns the leader that has a quorum. */
     Optional<Member> leader() {
-        return leader.filter(one -> one.isUp() && hasQuorum());
+        return leader.filter(one -> one.canVote() && hasQuorum());
     }
 
     boolean reachesLeader(Member member) {
@@ -64,7 +65,11 @@ final class Raft {
         Proposal proposal = new Proposal(
                 member, reachesLeader(member), waitsUntil, () -> onCommit.accept(commit(cause, operation)));
         long proposedIn = term;
-        scheduler.after(dice.latency(), () -> {
+int restoresBefore = restores;
+scheduler.after(dice.latency(), () -> {
+if (restores != restoresBefore) {
+return;
+}
             if (reachesLeader(member) && term == proposedIn) {
                 proposal.commit().run();
             } else {
@@ -87,7 +92,15 @@ final class Raft {
         scheduler.after(dice.millis(1, 300), this::elect);
     }
 
-    /** Acts on a change in the condition of a member. */
+    /** Forgets the terms and the proposals, and takes the leases from the restored history. */
+void restore() {
+restores++;
+term = 1;
+undecided.clear();
+leases.restore(history.leases());
+}
+
+/** Acts on a change in the condition of a member. */
     void update() {
         leader = leader.filter(Member::isRunning);
         boolean keepsLead = members.size() == 1 && leader.isPresent(); // No other member misses it.
@@ -119,7 +132,7 @@ final class Raft {
         leader = Optional.empty();
         if (hasQuorum()) {
             leader =
-                    Optional.of(dice.oneOf(members.stream().filter(Member::isUp).toList()));
+                    Optional.of(dice.oneOf(members.stream().filter(Member::canVote).toList()));
             term++;
             scheduler.trace().add("member " + leader.get().index() + " leads in term " + term);
             leases.restart();
@@ -156,6 +169,7 @@ final class Raft {
     }
 
     private boolean hasQuorum() {
-        return members.stream().filter(Member::isUp).count() > members.size() / 2;
+        long voters = members.stream().filter(member -> !member.isLearner).count();
+return members.stream().filter(Member::canVote).count() > voters / 2;
     }
 }

@@ -37,7 +37,7 @@ final class Relay implements ServerCall.Output {
     Relay(Network network, Connection connection, SimulatedExchange exchange) {
         this.network = network;
         this.scheduler = network.scheduler();
-        this.cluster = network.cluster();
+        this.cluster = connection.cluster();
         this.dice = network.dice();
         this.connection = connection;
         this.member = connection.member();

@@ -24,9 +24,12 @@ final class Scheduler {
     private static final Duration MAX_TIME = Duration.ofHours(6);
     private static final long MAX_TURNS = 5_000_000;
     private static final long NANOS_OF_A_TURN = 1_000;
-    private static final int REAL_SECONDS_OF_A_TURN = 60;
+    private static final int REAL_SECONDS_OF_A_TURN = 30;
 
-    private final Dice dice;
+    /** Shows where two runs of a seed begin to differ. */
+private static final boolean TRACES_TURNS = Boolean.getBoolean("simulation.turns");
+
+private final Dice dice;
     private final Trace trace = new Trace(this::now);
     private final Application world = new Application("world", this, new Dice(0));
     private final SimulatedThread eventThread = new SimulatedThread(this, world, "world-events", this::runEvents);
@@ -161,6 +164,9 @@ final class Scheduler {
         SimulatedThread next = dice.oneOf(
                 threads.stream().filter(thread -> thread.readyAt() <= now).toList());
         trace.mix(next.getName().hashCode());
+if (TRACES_TURNS) {
+trace.add("turn of " + next.owner().name() + " " + next.getName());
+}
         current = next;
         if (next != Thread.currentThread()) {
             LockSupport.unpark(next);

@@ -7,11 +7,13 @@ import dev.pinwheel.etcd.embedded.wire.grpc.GrpcStatus;
 import dev.pinwheel.etcd.embedded.wire.proto.ProtoMessage;
 import dev.pinwheel.etcd.spi.Headers;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
 
 /** Serves the watches of one stream. {@link WatchSender} decides the order in which their messages leave. */
 final class WatchCall extends ServerCall {
@@ -22,25 +24,24 @@ final class WatchCall extends ServerCall {
     private final boolean isRough;
     private final WatchSender sender;
     private final Map<Long, MemberWatch> watches = new LinkedHashMap<>();
-    private long nextId;
+    private final Queue<ProtoMessage> requests = new ArrayDeque<>();
+private long nextId;
+private boolean isCreating;
+private boolean owesProgress;
     private boolean notifiesProgress;
 
     WatchCall(Cluster cluster, Member member, Headers headers, Output output) {
         super(cluster, member, headers, output);
         this.dice = cluster.dice().split();
         this.isRough = cluster.options().hasRoughWatches();
-        this.sender = new WatchSender(this, dice, isRough);
+        this.sender = new WatchSender(this, dice, isRough, this::retryProgress);
     }
 
     @Override
     void handle(Request request) {
-        ProtoMessage message = request.message();
-        switch (message.oneOf(1, 3)) {
-            case 1 -> create(message.message(1));
-            case 2 -> cancel(message.message(2).number(1));
-            default -> reportProgress();
-        }
-    }
+        requests.add(request.message());
+handleRequests();
+}
 
     @Override
     void memberChanged() {
@@ -59,7 +60,18 @@ final class WatchCall extends ServerCall {
         }
     }
 
-    private void create(ProtoMessage request) {
+    private void handleRequests() {
+while (!isCreating && !requests.isEmpty()) {
+ProtoMessage message = requests.remove();
+switch (message.oneOf(1, 3)) {
+            case 1 -> create(message.message(1));
+            case 2 -> cancel(message.message(2).number(1));
+            default -> reportProgress();
+}
+}
+}
+
+private void create(ProtoMessage request) {
         Optional<GrpcStatus> refusal = tokenRefusal();
         long wanted = request.number(7);
         if (refusal.isPresent()) {
@@ -70,13 +82,20 @@ final class WatchCall extends ServerCall {
         } else if (wanted != 0 && watches.containsKey(wanted)) {
             refuse("mvcc: duplicate watch ID provided on the WatchStream");
         } else {
-            start(new MemberWatch(wanted == 0 ? freeId() : wanted, request, revision()));
+            // The store can change between the read of its revision and the start of the watch.
+long revision = revision();
+isCreating = true;
+after(isRough && dice.oneIn(4) ? dice.millis(0, 100) : Duration.ZERO, () -> {
+start(new MemberWatch(wanted == 0 ? freeId() : wanted, request, revision), dice.oneIn(2) ? revision : revision());
+isCreating = false;
+handleRequests();
+});
         }
     }
 
-    private void start(MemberWatch watch) {
+    private void start(MemberWatch watch, long header) {
         watches.put(watch.id(), watch);
-        sender.addControl(new WatchMessage(revision(), watch.id(), true, false, 0, "", false, List.of()));
+        sender.addControl(new WatchMessage(header, watch.id(), true, false, 0, "", false, List.of()));
         if (watch.next <= revision()) {
             fallBehind(watch);
         }
@@ -97,15 +116,27 @@ final class WatchCall extends ServerCall {
     }
 
     private void reportProgress() {
-        boolean isQueueFull = isRough && dice.oneIn(16);
         if (!isAtLeast(EtcdVersion.V3_5)) {
             sender.addControl(message(ALL, List.of(), false));
-        } else if (!isQueueFull
-                && !watches.isEmpty()
-                && watches.values().stream().allMatch(this::isCurrent)) {
-            sender.addEvents(List.of(message(ALL, List.of(), false)));
-        }
-    }
+        } else if (!owesProgress && !tryProgress()) {
+owesProgress = !isAtLeast(EtcdVersion.V3_6);
+}
+}
+
+/** 3.5.9 keeps one request, and tries it again after each message. */
+private void retryProgress() {
+owesProgress = owesProgress && !tryProgress();
+}
+
+/** Returns false if a watch is not current. */
+private boolean tryProgress() {
+boolean areCurrent = watches.values().stream().allMatch(this::isCurrent);
+boolean isQueueFull = isRough && dice.oneIn(16);
+if (areCurrent && !watches.isEmpty() && !isQueueFull) {
+sender.addEvents(List.of(message(ALL, List.of(), false)));
+}
+return areCurrent;
+}
 
     private void notifyProgressLater() {
         after(isRough ? Duration.ofSeconds(2) : Duration.ofMinutes(10), () -> {
@@ -119,9 +150,9 @@ final class WatchCall extends ServerCall {
         });
     }
 
-    /** Only 3.4.23 also reports the progress of a watch that starts in the future. */
+    /** Old versions also report the progress of a watch that starts in the future. */
     private boolean isCurrent(MemberWatch watch) {
-        return !watch.isBehind && (watch.start() <= revision() || !isAtLeast(EtcdVersion.V3_5));
+        return !watch.isBehind && (watch.start() <= revision() || !isAtLeast(EtcdVersion.V3_6));
     }
 
     /** A member looks after the watches that are behind every 100 ms. */
@@ -146,9 +177,8 @@ final class WatchCall extends ServerCall {
         }
         long last = Math.min(revision(), watch.next + (isRough && dice.oneIn(2) ? dice.below(8) : MAX_REVISIONS - 1));
         List<Event> events = watch.read(cluster.history(), last, compacted);
-        // A compaction of 3.4.23 removes the deletions of its own revision. No client can help it if an open watch
-        // lags.
-        if (!isAtLeast(EtcdVersion.V3_5) && watch.start() == compacted) {
+        // Old versions compact the deletions of that revision, too. No client can detect that on an open watch.
+        if (!isAtLeast(EtcdVersion.V3_6) && watch.start() == compacted) {
             events.removeIf(event -> event.isDeletion() && event.keyValue().modRevision() == compacted);
         }
         sendEvents(watch, events);

@@ -11,10 +11,12 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Rough watch streams show the orders that etcd may send, and no others. */
 class WatchOrdersTest {
-    private static final int SEEDS = 40;
+    private static final int SEEDS = 100;
     private static final long ALL = -1;
 
     private record Message(
@@ -78,7 +80,24 @@ class WatchOrdersTest {
         assertThat(seen).contains("progress, then older events of the first watch", "event twice");
     }
 
-    /** Starts three watches from the first revision while others write, asks for progress, and cancels the first. */
+    @ParameterizedTest
+@CsvSource({"V3_4, 1", "V3_5, 1", "V3_6, 0"})
+void progressRequest_whileWatchIsBehind_isAnsweredByOldVersions(EtcdVersion version, int answers) {
+World.run(WorldOptions.of(1).withVersion(version), world -> {
+world.cluster().put("key", "value");
+world.settle();
+RawCall stream = RawCall.stream(world, 0, "Watch/Watch");
+stream.send(request -> request.message(1, create -> create.text(1, "key").number(3, 2)));
+stream.send(request -> request.message(3, progress -> {}));
+world.sleep(Duration.ofSeconds(1));
+
+List<Message> messages = stream.messages().stream().map(Message::of).toList();
+assertThat(messages).filteredOn(Message::isProgress).hasSize(answers);
+assertThat(messages.get(messages.size() - 1).isProgress()).isEqualTo(version == EtcdVersion.V3_5);
+});
+}
+
+/** Starts three watches from the first revision while others write, asks for progress, and cancels the first. */
     private static List<Message> stream(long seed, EtcdVersion version) {
         List<Message> messages = new ArrayList<>();
         World.run(WorldOptions.of(seed).withVersion(version).withRoughWatches(true), world -> {

@@ -22,16 +22,18 @@ final class WatchSender {
     private final ServerCall call;
     private final Dice dice;
     private final boolean isRough;
+private final Runnable afterEvents;
     private final Queue<WatchMessage> controlQueue = new ArrayDeque<>();
     private final Queue<List<WatchMessage>> eventQueue = new ArrayDeque<>();
     private final Set<Long> announced = new HashSet<>();
     private final Map<Long, List<WatchMessage>> heldBack = new HashMap<>();
     private boolean isScheduled;
 
-    WatchSender(ServerCall call, Dice dice, boolean isRough) {
+    WatchSender(ServerCall call, Dice dice, boolean isRough, Runnable afterEvents) {
         this.call = call;
         this.dice = dice;
         this.isRough = isRough;
+this.afterEvents = afterEvents;
     }
 
     void addControl(WatchMessage message) {
@@ -70,6 +72,7 @@ final class WatchSender {
         long id = fragments.get(0).watchId();
         if (id < 0 || announced.contains(id)) {
             fragments.forEach(this::send);
+afterEvents.run();
         } else {
             heldBack.computeIfAbsent(id, first -> new ArrayList<>()).addAll(fragments);
         }

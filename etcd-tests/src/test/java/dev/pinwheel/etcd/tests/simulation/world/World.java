@@ -49,7 +49,7 @@ public final class World {
         this.options = options;
         this.dice = new Dice(options.seed());
         this.scheduler = new Scheduler(dice.split());
-        this.cluster = new Cluster(options, scheduler, dice.split());
+        this.cluster = new Cluster(0xC1, options, scheduler, dice.split());
         this.network = new Network(scheduler, dice.split(), cluster);
         this.random = dice.split().generator();
     }

@@ -7,6 +7,7 @@ import java.util.List;
  * What a world is like.
  *
  * @param members 1 or 3
+ * @param version 3.4 and 3.5 stand for 3.4.23 and 3.5.9, with their faults in watches
  * @param hasRoughWatches whether watches fall behind, their streams stall, and progress is reported every 2 s
  * @param callerRuns whether the transport declares {@code CALLER_RUNS}
  * @param needsLogin whether the members want a token. The clients of the world have the password
@@ -38,13 +39,17 @@ public record WorldOptions(
                 seed,
                 dice.oneIn(5) ? 1 : 3,
                 dice.oneOf(List.of(Access.values())),
-                dice.oneIn(4) ? EtcdVersion.V3_4 : EtcdVersion.V3_6,
+                dice.oneOf(List.of(EtcdVersion.values())),
                 dice.oneIn(2),
                 dice.oneIn(2),
                 dice.oneIn(4));
     }
 
-    public WorldOptions withMembers(int count) {
+    String release() {
+ return version == EtcdVersion.V3_5 ? "3.5.9" : version.release();
+}
+
+public WorldOptions withMembers(int count) {
         return new WorldOptions(seed, count, access, version, hasRoughWatches, callerRuns, needsLogin);
     }
 
