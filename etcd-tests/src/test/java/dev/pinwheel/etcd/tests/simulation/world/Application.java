@@ -46,6 +46,16 @@ final class Application implements ClientRuntime {
 
     @Override
     public long nanoTime() {
+        if (Scheduler.TRACES_TURNS) {
+            scheduler
+                    .trace()
+                    .add("clock read by "
+                            + StackWalker.getInstance()
+                                    .walk(frames -> frames.skip(1)
+                                            .limit(4)
+                                            .map(frame -> frame.getFileName() + ":" + frame.getLineNumber())
+                                            .toList()));
+        }
         return scheduler.nanos() + clockOffset;
     }
 

@@ -18,11 +18,11 @@ import java.util.stream.IntStream;
 
 /** The members, what can happen to them, and the writes of other programs. Members are numbered from 0. */
 public final class Cluster {
-    
+
     private static final long MIN_LEASE_SECONDS = 2;
 
     private final long id;
-private final WorldOptions options;
+    private final WorldOptions options;
     private final Scheduler scheduler;
     private final Dice dice;
     private final History history;
@@ -33,7 +33,7 @@ private final WorldOptions options;
     private boolean isDiskFull;
 
     Cluster(long id, WorldOptions options, Scheduler scheduler, Dice dice) {
-this.id = id;
+        this.id = id;
         this.options = options;
         this.scheduler = scheduler;
         this.dice = dice;
@@ -94,25 +94,27 @@ this.id = id;
     }
 
     /** Makes a member a learner, which serves almost no calls, or a voter again. A single member stays a voter. */
-public void setLearner(int member, boolean isLearner) {
-change(member, isLearner ? "is a learner" : "is a voter", one -> one.isLearner = isLearner && size() > 1);
-}
+    public void setLearner(int member, boolean isLearner) {
+        change(member, isLearner ? "is a learner" : "is a voter", one -> one.isLearner = isLearner && size() > 1);
+    }
 
-/** Restarts all members from a backup of this revision. Ids stay, revisions and terms go back, and tokens expire. */
-public void restore(long revision) {
-members.forEach(member -> stop(member.index()));
-scheduler.trace().add("the cluster is restored at revision " + revision);
-history.restore(revision);
-raft.restore();
-expireTokens();
-for (Member member : members) {
-member.clear(newStore());
-member.apply(history, history.size());
-start(member.index());
-}
-}
+    /**
+     * Restarts all members from a backup of this revision. Ids stay, revisions and terms go back, and tokens expire.
+     */
+    public void restore(long revision) {
+        members.forEach(member -> stop(member.index()));
+        scheduler.trace().add("the cluster is restored at revision " + revision);
+        history.restore(revision);
+        raft.restore();
+        expireTokens();
+        for (Member member : members) {
+            member.clear(newStore());
+            member.apply(history, history.size());
+            start(member.index());
+        }
+    }
 
-/** Lets the members refuse puts and grants, or accept them again. */
+    /** Lets the members refuse puts and grants, or accept them again. */
     public void fillDisk(boolean isFull) {
         scheduler.trace().add(isFull ? "the disk is full" : "the disk has space");
         isDiskFull = isFull;
@@ -154,7 +156,7 @@ start(member.index());
         for (Member member : members) {
             member.start();
             member.isCutOff = false;
-member.isLearner = false;
+            member.isLearner = false;
             member.lag = Duration.ZERO;
             member.thaw();
         }

@@ -92,45 +92,49 @@ class ClusterTest {
     }
 
     @Test
-void restore_takesBackKeysLeasesAndRevisions() {
-World.run(WorldOptions.of(1), world -> {
-world.cluster().put("kept", "value");
-world.cluster().put("lost", "value");
-world.cluster().execute(new LeaseGrant(LEASE, 100));
-RawCall watch = RawCall.stream(world, 0, "Watch/Watch");
-world.sleep(SECOND);
+    void restore_takesBackKeysLeasesAndRevisions() {
+        World.run(WorldOptions.of(1), world -> {
+            world.cluster().put("kept", "value");
+            world.cluster().put("lost", "value");
+            world.cluster().execute(new LeaseGrant(LEASE, 100));
+            RawCall watch = RawCall.stream(world, 0, "Watch/Watch");
+            world.sleep(SECOND);
 
-world.cluster().restore(2);
-world.settle();
-RawCall put = RawCall.put(world, 0);
-world.sleep(SECOND);
+            world.cluster().restore(2);
+            world.settle();
+            RawCall put = RawCall.put(world, 0);
+            world.sleep(SECOND);
 
-assertThat(watch.outcome()).isEqualTo("CONNECTION_LOST");
-assertThat(put.messages()).map(response -> response.message(1).number(3)).containsExactly(3L);
-assertThat(world.history().current()).containsOnlyKeys(Bytes.utf8("kept"), Bytes.utf8("key"));
-assertThat(world.history().leases()).isEmpty();
-assertThat(world.history().lost()).hasSize(2);
-});
-}
+            assertThat(watch.outcome()).isEqualTo("CONNECTION_LOST");
+            assertThat(put.messages())
+                    .map(response -> response.message(1).number(3))
+                    .containsExactly(3L);
+            assertThat(world.history().current()).containsOnlyKeys(Bytes.utf8("kept"), Bytes.utf8("key"));
+            assertThat(world.history().leases()).isEmpty();
+            assertThat(world.history().lost()).hasSize(2);
+        });
+    }
 
-@Test
-void put_onLearnerOrStranger_missesTheCluster() {
-World.run(WorldOptions.of(1), world -> {
-world.cluster().setLearner(0, true);
-world.network().replaceByStranger(1);
-RawCall learner = RawCall.put(world, 0);
-RawCall stranger = RawCall.put(world, 1);
-world.sleep(SECOND);
+    @Test
+    void put_onLearnerOrStranger_missesTheCluster() {
+        World.run(WorldOptions.of(1), world -> {
+            world.cluster().setLearner(0, true);
+            world.network().replaceByStranger(1);
+            RawCall learner = RawCall.put(world, 0);
+            RawCall stranger = RawCall.put(world, 1);
+            world.sleep(SECOND);
 
-assertThat(learner.outcome()).isEqualTo("status 9 etcdserver: rpc not supported for learner");
-assertThat(stranger.messages()).map(response -> response.message(1).number(1)).containsExactly(0xC2L);
-assertThat(world.network().commitsOfStrangers()).hasSize(1);
-assertThat(world.history().commits()).isEmpty();
-});
-}
+            assertThat(learner.outcome()).isEqualTo("status 9 etcdserver: rpc not supported for learner");
+            assertThat(stranger.messages())
+                    .map(response -> response.message(1).number(1))
+                    .containsExactly(0xC2L);
+            assertThat(world.network().commitsOfStrangers()).hasSize(1);
+            assertThat(world.history().commits()).isEmpty();
+        });
+    }
 
-@Test
-void put_afterFault_isRefused() {
+    @Test
+    void put_afterFault_isRefused() {
         World.run(WorldOptions.of(1), world -> {
             world.cluster().stop(0);
             world.cluster().fillDisk(true);

@@ -10,14 +10,14 @@ import java.util.Set;
 final class Connection {
     private final String client;
     private final Cluster cluster;
-private final Member member;
+    private final Member member;
     private final Set<Relay> relays = new LinkedHashSet<>();
     private final Queue<Runnable> stalled = new ArrayDeque<>();
     private boolean isSilent;
     private boolean acceptsExchanges = true;
 
     Connection(String client, Cluster cluster, Member member) {
-this.cluster = cluster;
+        this.cluster = cluster;
         this.client = client;
         this.member = member;
     }
@@ -27,10 +27,10 @@ this.cluster = cluster;
     }
 
     Cluster cluster() {
-return cluster;
-}
+        return cluster;
+    }
 
-Member member() {
+    Member member() {
         return member;
     }
 

@@ -36,25 +36,25 @@ public final class History {
     private final List<Commit> revisions = new ArrayList<>();
     private final Map<Integer, RequestError> refusals = new HashMap<>();
     private final List<Commit> lost = new ArrayList<>();
-private Store store;
-private Watches watches;
-private WatchQueue changes;
-private long compacted;
+    private Store store;
+    private Watches watches;
+    private WatchQueue changes;
+    private long compacted;
 
     History(Scheduler scheduler, Supplier<Store> newStore) {
         this.scheduler = scheduler;
         this.newStore = newStore;
-clear();
-}
+        clear();
+    }
 
-private void clear() {
-commits.clear();
-revisions.clear();
-refusals.clear();
-compacted = 0;
-store = newStore.get();
-watches = new Watches(store);
-changes = watches.open();
+    private void clear() {
+        commits.clear();
+        revisions.clear();
+        refusals.clear();
+        compacted = 0;
+        store = newStore.get();
+        watches = new Watches(store);
+        changes = watches.open();
         changes.create(new WatchRequest(ALL, ALL, 0, 0, false, false, true, false, false));
         var unused = changes.poll(); // Says that the watch was created.
     }
@@ -70,11 +70,11 @@ changes = watches.open();
     }
 
     /** Returns the commits that restores have taken out of the log. */
-public List<Commit> lost() {
-return List.copyOf(lost);
-}
+    public List<Commit> lost() {
+        return List.copyOf(lost);
+    }
 
-public long revision() {
+    public long revision() {
         return store.revision();
     }
 
@@ -140,25 +140,25 @@ public long revision() {
     }
 
     /** Keeps only the commits up to a revision. */
-void restore(long revision) {
-List<Commit> all = commits();
-clear();
-for (Commit commit : all) {
-if (commit.revision() <= revision) {
-apply(commit.time(), commit.cause(), commit.operation());
-} else {
-lost.add(commit);
-}
-}
-}
+    void restore(long revision) {
+        List<Commit> all = commits();
+        clear();
+        for (Commit commit : all) {
+            if (commit.revision() <= revision) {
+                apply(commit.time(), commit.cause(), commit.operation());
+            } else {
+                lost.add(commit);
+            }
+        }
+    }
 
-Commit append(Cause cause, StoreRequest<?> operation) {
-Commit commit = apply(scheduler.now(), cause, operation);
-scheduler.trace().add("commit " + Descriptions.of(commit));
-return commit;
-}
+    Commit append(Cause cause, StoreRequest<?> operation) {
+        Commit commit = apply(scheduler.now(), cause, operation);
+        scheduler.trace().add("commit " + Descriptions.of(commit));
+        return commit;
+    }
 
-private Commit apply(Duration time, Cause cause, StoreRequest<?> operation) {
+    private Commit apply(Duration time, Cause cause, StoreRequest<?> operation) {
         Optional<Object> result = Optional.empty();
         try {
             result = Optional.of(operation.applyTo(store));
@@ -175,7 +175,7 @@ private Commit apply(Duration time, Cause cause, StoreRequest<?> operation) {
         if (result.isPresent() && operation instanceof Compaction compaction) {
             compacted = compaction.revision();
         }
-        
+
         return commit;
     }
 }

@@ -40,11 +40,11 @@ final class LeaseClock {
     }
 
     void restore(List<Lease> leases) {
-periods.clear();
-leases.forEach(this::start);
-}
+        periods.clear();
+        leases.forEach(this::start);
+    }
 
-/** Returns the time to live in seconds; 0 if the lease is gone. A renewal that is too late ends the lease. */
+    /** Returns the time to live in seconds; 0 if the lease is gone. A renewal that is too late ends the lease. */
     long renew(long id) {
         Period period = periods.get(id);
         if (period == null) {

@@ -16,11 +16,11 @@ import java.util.Set;
 final class Member {
     private final int index;
     private final Scheduler scheduler;
-    
+
     private final Set<ServerCall> calls = new LinkedHashSet<>();
     private final Queue<Runnable> frozenWork = new ArrayDeque<>();
     private Store store;
-private int starts;
+    private int starts;
     private boolean isRunning = true;
     private boolean isFrozen;
     private int applied;
@@ -28,7 +28,7 @@ private int starts;
 
     // Raft and Cluster set these.
     boolean isCutOff;
-boolean isLearner;
+    boolean isLearner;
     Duration lag = Duration.ZERO;
     long term;
     Optional<Member> knownLeader = Optional.empty();
@@ -74,10 +74,10 @@ boolean isLearner;
     }
 
     boolean canVote() {
-return isUp() && !isLearner;
-}
+        return isUp() && !isLearner;
+    }
 
-/** Runs a task now, or after a freeze. A member that has stopped drops it. */
+    /** Runs a task now, or after a freeze. A member that has stopped drops it. */
     void run(Runnable task) {
         if (isFrozen) {
             frozenWork.add(task);
@@ -134,13 +134,13 @@ return isUp() && !isLearner;
     }
 
     /** Forgets all data. */
-void clear(Store empty) {
-store = empty;
-applied = 0;
-compacted = 0;
-}
+    void clear(Store empty) {
+        store = empty;
+        applied = 0;
+        compacted = 0;
+    }
 
-void freeze() {
+    void freeze() {
         isFrozen = isRunning;
     }
 

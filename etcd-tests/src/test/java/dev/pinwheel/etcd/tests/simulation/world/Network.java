@@ -21,31 +21,31 @@ public final class Network {
     private final List<Connection> connections = new ArrayList<>();
     private final Set<String> cutOff = new HashSet<>();
     private final Set<Integer> strangers = new HashSet<>();
-private final List<Request> requests = new ArrayList<>();
+    private final List<Request> requests = new ArrayList<>();
     private final List<Runnable> held = new ArrayList<>();
     private Function<Request, Mishap> mishaps = request -> Mishap.NONE;
     private Optional<Cluster> otherCluster = Optional.empty();
-private long lastArrival;
+    private long lastArrival;
 
     Network(Scheduler scheduler, Dice dice, Cluster cluster) {
         this.scheduler = scheduler;
         this.dice = dice;
         this.cluster = cluster;
         cluster.onStop(this::resetConnectionsTo);
-}
+    }
 
-/** Lets the address of a member lead to another cluster, until the world heals. The member itself goes on. */
-public void replaceByStranger(int member) {
-scheduler.trace().add("the address of member " + member + " leads to another cluster");
-otherCluster();
-strangers.add(member);
-resetConnectionsTo(cluster.members().get(member));
-}
+    /** Lets the address of a member lead to another cluster, until the world heals. The member itself goes on. */
+    public void replaceByStranger(int member) {
+        scheduler.trace().add("the address of member " + member + " leads to another cluster");
+        otherCluster();
+        strangers.add(member);
+        resetConnectionsTo(cluster.members().get(member));
+    }
 
-/** Returns what clients have written to the other cluster. */
-public List<Commit> commitsOfStrangers() {
-return otherCluster.map(other -> other.history().commits()).orElse(List.of());
-}
+    /** Returns what clients have written to the other cluster. */
+    public List<Commit> commitsOfStrangers() {
+        return otherCluster.map(other -> other.history().commits()).orElse(List.of());
+    }
 
     /** Lets the open connections of a client fall silent, as after the loss of a NAT's state. New ones work. */
     public void silenceConnections(String client) {
@@ -100,7 +100,8 @@ return otherCluster.map(other -> other.history().commits()).orElse(List.of());
 
     /** Returns a new connection; empty if it is refused. */
     Optional<Connection> connect(String client, HttpRequest request) {
-        Optional<Connection> connection = Access.targets(request, cluster.members(), dice).stream().map(member -> clusterAt(member).members().get(member.index()))
+        Optional<Connection> connection = Access.targets(request, cluster.members(), dice).stream()
+                .map(member -> clusterAt(member).members().get(member.index()))
                 .filter(Member::isRunning)
                 .findFirst()
                 .map(member -> new Connection(client, clusterAt(member), member));
@@ -163,7 +164,7 @@ return otherCluster.map(other -> other.history().commits()).orElse(List.of());
         mishaps = request -> Mishap.NONE;
         cutOff.clear();
         strangers.clear();
-change(connection -> connection.isSilent() || !connection.cluster().equals(cluster), Connection::reset);
+        change(connection -> connection.isSilent() || !connection.cluster().equals(cluster), Connection::reset);
         change(
                 all -> true,
                 connection ->
@@ -172,24 +173,24 @@ change(connection -> connection.isSilent() || !connection.cluster().equals(clust
     }
 
     private Cluster clusterAt(Member member) {
-return strangers.contains(member.index()) ? otherCluster() : cluster;
-}
+        return strangers.contains(member.index()) ? otherCluster() : cluster;
+    }
 
-private Cluster otherCluster() {
-if (otherCluster.isEmpty()) {
-Cluster other = new Cluster(0xC2, cluster.options(), scheduler, dice.split());
-other.onStop(this::resetConnectionsTo);
-other.raft().elect();
-otherCluster = Optional.of(other);
-}
-return otherCluster.get();
-}
+    private Cluster otherCluster() {
+        if (otherCluster.isEmpty()) {
+            Cluster other = new Cluster(0xC2, cluster.options(), scheduler, dice.split());
+            other.onStop(this::resetConnectionsTo);
+            other.raft().elect();
+            otherCluster = Optional.of(other);
+        }
+        return otherCluster.get();
+    }
 
-private void resetConnectionsTo(Member member) {
-change(connection -> connection.member().equals(member) && !connection.isSilent(), Connection::reset);
-}
+    private void resetConnectionsTo(Member member) {
+        change(connection -> connection.member().equals(member) && !connection.isSilent(), Connection::reset);
+    }
 
-private void change(String client, String what, Consumer<Connection> change) {
+    private void change(String client, String what, Consumer<Connection> change) {
         scheduler.trace().add("the connections of " + client + " " + what);
         change(connection -> connection.client().equals(client), change);
     }

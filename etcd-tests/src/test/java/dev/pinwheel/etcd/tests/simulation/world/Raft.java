@@ -21,7 +21,7 @@ final class Raft {
     private Optional<Member> leader = Optional.empty();
     private long term = 1;
     private int restores;
-private boolean isElectionDue;
+    private boolean isElectionDue;
 
     /**
      * A write that is not committed yet.
@@ -65,11 +65,11 @@ private boolean isElectionDue;
         Proposal proposal = new Proposal(
                 member, reachesLeader(member), waitsUntil, () -> onCommit.accept(commit(cause, operation)));
         long proposedIn = term;
-int restoresBefore = restores;
-scheduler.after(dice.latency(), () -> {
-if (restores != restoresBefore) {
-return;
-}
+        int restoresBefore = restores;
+        scheduler.after(dice.latency(), () -> {
+            if (restores != restoresBefore) {
+                return;
+            }
             if (reachesLeader(member) && term == proposedIn) {
                 proposal.commit().run();
             } else {
@@ -93,14 +93,14 @@ return;
     }
 
     /** Forgets the terms and the proposals, and takes the leases from the restored history. */
-void restore() {
-restores++;
-term = 1;
-undecided.clear();
-leases.restore(history.leases());
-}
+    void restore() {
+        restores++;
+        term = 1;
+        undecided.clear();
+        leases.restore(history.leases());
+    }
 
-/** Acts on a change in the condition of a member. */
+    /** Acts on a change in the condition of a member. */
     void update() {
         leader = leader.filter(Member::isRunning);
         boolean keepsLead = members.size() == 1 && leader.isPresent(); // No other member misses it.
@@ -131,8 +131,8 @@ leases.restore(history.leases());
         }
         leader = Optional.empty();
         if (hasQuorum()) {
-            leader =
-                    Optional.of(dice.oneOf(members.stream().filter(Member::canVote).toList()));
+            leader = Optional.of(
+                    dice.oneOf(members.stream().filter(Member::canVote).toList()));
             term++;
             scheduler.trace().add("member " + leader.get().index() + " leads in term " + term);
             leases.restart();
@@ -170,6 +170,6 @@ leases.restore(history.leases());
 
     private boolean hasQuorum() {
         long voters = members.stream().filter(member -> !member.isLearner).count();
-return members.stream().filter(Member::canVote).count() > voters / 2;
+        return members.stream().filter(Member::canVote).count() > voters / 2;
     }
 }

@@ -32,7 +32,9 @@ class ReplayTest {
             Trace first = World.run(WorldOptions.random(seed), ReplayTest::useEverything);
             Trace second = World.run(WorldOptions.random(seed), ReplayTest::useEverything);
 
-            assertThat(firstDifference(first.lines(), second.lines())).as("seed %d", seed).isEmpty();
+            assertThat(firstDifference(first.lines(), second.lines()))
+                    .as("seed %d", seed)
+                    .isEmpty();
             assertThat(second.digest()).as("seed %d", seed).isEqualTo(first.digest());
             digests.add(first.digest());
         }
@@ -42,25 +44,26 @@ class ReplayTest {
     @ParameterizedTest
     @EnumSource
     void client_withoutMishaps_worksAndLeavesNothing(Access access) {
-        World.run(WorldOptions.of(1).withAccess(access).withLogin(true).withCallerRuns(access == Access.NAME), world -> {
-            try (EtcdClient client = world.client("a");
-                    Watcher watcher = client.kv().watch(KeyRange.key("key"));
-                    Lock lock = client.locks().acquire("lock")) {
-                world.cluster().expireTokens();
-                client.kv().guardedBy(lock).put("key", "value");
-                world.sleep(MINUTE);
+        World.run(
+                WorldOptions.of(1).withAccess(access).withLogin(true).withCallerRuns(access == Access.NAME), world -> {
+                    try (EtcdClient client = world.client("a");
+                            Watcher watcher = client.kv().watch(KeyRange.key("key"));
+                            Lock lock = client.locks().acquire("lock")) {
+                        world.cluster().expireTokens();
+                        client.kv().guardedBy(lock).put("key", "value");
+                        world.sleep(MINUTE);
 
-                assertThat(watcher.next()).isInstanceOf(WatchEvent.Put.class);
-                assertThat(lock.isHeld()).isTrue();
-                assertThat(world.remains("a").leases()).hasSize(1);
-                assertThat(world.remains("a").exchanges()).contains("Watch/Watch");
-            }
-            world.settle();
+                        assertThat(watcher.next()).isInstanceOf(WatchEvent.Put.class);
+                        assertThat(lock.isHeld()).isTrue();
+                        assertThat(world.remains("a").leases()).hasSize(1);
+                        assertThat(world.remains("a").exchanges()).contains("Watch/Watch");
+                    }
+                    world.settle();
 
-            assertThat(world.history().current()).containsOnlyKeys(Bytes.utf8("key"));
-            assertThat(world.remains()).matches(Remains::isEmpty);
-            assertThat(world.uncaught()).isEmpty();
-        });
+                    assertThat(world.history().current()).containsOnlyKeys(Bytes.utf8("key"));
+                    assertThat(world.remains()).matches(Remains::isEmpty);
+                    assertThat(world.uncaught()).isEmpty();
+                });
     }
 
     private static void useEverything(World world) {
@@ -94,11 +97,14 @@ class ReplayTest {
         return switch (world.random().nextInt(9)) {
             case 0 -> client.kv().put(key, "plain");
             case 1 -> client.async().kv().exactlyOnce().put(key, "once");
-            case 2 -> client.kv().watch(KeyRange.prefix("key/")).next();
+            case 2 -> world.keep(client.kv().watch(KeyRange.prefix("key/"))).next();
             case 3 -> client.kv().mirror(KeyRange.prefix("key/"));
             case 4 -> client.leases().grant(ttl);
             case 5 -> client.leases().register(Put.of(key, "registered"), ttl);
-            case 6 -> client.locks().withTtl(ttl).whileHeld("lock", lock -> client.kv().guardedBy(lock).put(key, "guarded"));
+            case 6 ->
+                client.locks()
+                        .withTtl(ttl)
+                        .whileHeld("lock", lock -> client.kv().guardedBy(lock).put(key, "guarded"));
             case 7 -> client.locks().acquire(key + "-lock");
             default -> client.kv().exactlyOnce().delete(key);
         };
@@ -110,7 +116,9 @@ class ReplayTest {
         if (at < 0) {
             return List.of();
         }
-        return Stream.concat(first.stream().limit(at + 3L).skip(Math.max(0, at - 6)), second.stream().skip(at).limit(3).map(line -> "second: " + line))
+        return Stream.concat(
+                        first.stream().limit(at + 3L).skip(Math.max(0, at - 6)),
+                        second.stream().skip(at).limit(3).map(line -> "second: " + line))
                 .map(line -> "\n" + line)
                 .toList();
     }

@@ -26,10 +26,10 @@ final class Scheduler {
     private static final long NANOS_OF_A_TURN = 1_000;
     private static final int REAL_SECONDS_OF_A_TURN = 30;
 
-    /** Shows where two runs of a seed begin to differ. */
-private static final boolean TRACES_TURNS = Boolean.getBoolean("simulation.turns");
+    /** Adds each turn and each reading of a clock to the trace, to show where two runs of a seed begin to differ. */
+    static final boolean TRACES_TURNS = Boolean.getBoolean("simulation.turns");
 
-private final Dice dice;
+    private final Dice dice;
     private final Trace trace = new Trace(this::now);
     private final Application world = new Application("world", this, new Dice(0));
     private final SimulatedThread eventThread = new SimulatedThread(this, world, "world-events", this::runEvents);
@@ -164,9 +164,9 @@ private final Dice dice;
         SimulatedThread next = dice.oneOf(
                 threads.stream().filter(thread -> thread.readyAt() <= now).toList());
         trace.mix(next.getName().hashCode());
-if (TRACES_TURNS) {
-trace.add("turn of " + next.owner().name() + " " + next.getName());
-}
+        if (TRACES_TURNS) {
+            trace.add("turn of " + next.owner().name() + " " + next.getName());
+        }
         current = next;
         if (next != Thread.currentThread()) {
             LockSupport.unpark(next);
@@ -221,7 +221,12 @@ trace.add("turn of " + next.owner().name() + " " + next.getName());
         for (Thread thread : all) {
             current = thread;
             LockSupport.unpark(thread);
-            thread.join(5_000);
+            // A thread that swallows its end never stops.
+            for (int i = 0;
+                    i < 500 && thread.isAlive() && !(thread instanceof SimulatedThread one && one.ignoresEnd());
+                    i++) {
+                thread.join(10);
+            }
         }
     }
 

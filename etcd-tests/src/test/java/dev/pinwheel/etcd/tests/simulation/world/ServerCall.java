@@ -63,10 +63,10 @@ abstract class ServerCall {
     final void open() {
         member.add(this);
         if (lacksLeader()) {
-fail(RequestError.NO_LEADER);
-} else if (member.isLearner && !(this instanceof UnaryCall)) {
-refuseAsLearner();
-}
+            fail(RequestError.NO_LEADER);
+        } else if (member.isLearner && !(this instanceof UnaryCall)) {
+            refuseAsLearner();
+        }
     }
 
     final void receive(Request request) {
@@ -98,10 +98,10 @@ refuseAsLearner();
     }
 
     final void refuseAsLearner() {
-end(new GrpcStatus(isAtLeast(EtcdVersion.V3_6) ? 9 : 14, "etcdserver: rpc not supported for learner"));
-}
+        end(new GrpcStatus(isAtLeast(EtcdVersion.V3_6) ? 9 : 14, "etcdserver: rpc not supported for learner"));
+    }
 
-final Optional<GrpcStatus> tokenRefusal() {
+    final Optional<GrpcStatus> tokenRefusal() {
         return cluster.tokens().refusal(member, headers);
     }
 

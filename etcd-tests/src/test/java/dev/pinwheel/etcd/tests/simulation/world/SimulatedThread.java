@@ -1,11 +1,12 @@
 package dev.pinwheel.etcd.tests.simulation.world;
 
 import java.io.Serial;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 
 /** A real thread that runs only when the {@link Scheduler} gives it the turn. */
 final class SimulatedThread extends Thread {
-    private static final int MAX_IGNORED_ENDS = 100;
+    private static final int MAX_IGNORED_ENDS = 5;
 
     private final Scheduler scheduler;
     private final Application owner;
@@ -13,7 +14,7 @@ final class SimulatedThread extends Thread {
     private long wakeAt;
     private boolean hasPermit;
     private boolean isInterruptPending;
-    private int ignoredEnds;
+    private final AtomicInteger ignoredEnds = new AtomicInteger();
 
     /** Unwinds the threads that still wait when their world ends. */
     private static final class WorldEnded extends Error {
@@ -86,6 +87,10 @@ final class SimulatedThread extends Thread {
         return Math.max(wakeAt, owner.pausedUntil());
     }
 
+    boolean ignoresEnd() {
+        return ignoredEnds.get() > MAX_IGNORED_ENDS;
+    }
+
     void wakeAt(long time) {
         wakeAt = time;
     }
@@ -107,11 +112,11 @@ final class SimulatedThread extends Thread {
 
     private void awaitTurn() {
         // A loop that catches everything would spin after the end.
-        while (!scheduler.hasTurn(this) || ignoredEnds > MAX_IGNORED_ENDS) {
+        while (!scheduler.hasTurn(this) || ignoresEnd()) {
             LockSupport.park(this);
         }
         if (scheduler.hasEnded()) {
-            ignoredEnds++;
+            ignoredEnds.incrementAndGet();
             throw new WorldEnded();
         }
         if (isInterruptPending) {

@@ -41,10 +41,11 @@ final class UnaryCall extends ServerCall {
                 && (request.method().startsWith("KV/") || isAtLeast(EtcdVersion.V3_5));
         Optional<GrpcStatus> refusal = tokenRefusal().filter(status -> checksToken);
         boolean servesLearner = request.method().equals("Maintenance/Status")
- || (request.method().equals("KV/Range") && request.operation().orElseThrow().isSerializable());
-if (member.isLearner && !servesLearner) {
-refuseAsLearner();
-} else if (refusal.isPresent()) {
+                || (request.method().equals("KV/Range")
+                        && request.operation().orElseThrow().isSerializable());
+        if (member.isLearner && !servesLearner) {
+            refuseAsLearner();
+        } else if (refusal.isPresent()) {
             end(refusal.get());
         } else if (request.operation().isPresent()) {
             execute(request, request.operation().get());
@@ -166,7 +167,8 @@ refuseAsLearner();
                     2,
                     item -> item.number(1, one.id())
                             .text(2, "member-" + one.index())
-                            .item(4, Access.url(one.index()).toString()).flag(5, one.isLearner));
+                            .item(4, Access.url(one.index()).toString())
+                            .flag(5, one.isLearner));
         }
     }
 
@@ -175,7 +177,8 @@ refuseAsLearner();
                 .number(4, member.knownLeader.map(Member::id).orElse(0L))
                 .number(5, member.applied())
                 .number(6, member.term)
-                .number(7, member.applied()).flag(10, member.isLearner);
+                .number(7, member.applied())
+                .flag(10, member.isLearner);
         if (member.knownLeader.isEmpty()) {
             fields.item(8, RequestError.NO_LEADER.text());
         }

@@ -25,9 +25,9 @@ final class WatchCall extends ServerCall {
     private final WatchSender sender;
     private final Map<Long, MemberWatch> watches = new LinkedHashMap<>();
     private final Queue<ProtoMessage> requests = new ArrayDeque<>();
-private long nextId;
-private boolean isCreating;
-private boolean owesProgress;
+    private long nextId;
+    private boolean isCreating;
+    private boolean owesProgress;
     private boolean notifiesProgress;
 
     WatchCall(Cluster cluster, Member member, Headers headers, Output output) {
@@ -40,8 +40,8 @@ private boolean owesProgress;
     @Override
     void handle(Request request) {
         requests.add(request.message());
-handleRequests();
-}
+        handleRequests();
+    }
 
     @Override
     void memberChanged() {
@@ -61,17 +61,17 @@ handleRequests();
     }
 
     private void handleRequests() {
-while (!isCreating && !requests.isEmpty()) {
-ProtoMessage message = requests.remove();
-switch (message.oneOf(1, 3)) {
-            case 1 -> create(message.message(1));
-            case 2 -> cancel(message.message(2).number(1));
-            default -> reportProgress();
-}
-}
-}
+        while (!isCreating && !requests.isEmpty()) {
+            ProtoMessage message = requests.remove();
+            switch (message.oneOf(1, 3)) {
+                case 1 -> create(message.message(1));
+                case 2 -> cancel(message.message(2).number(1));
+                default -> reportProgress();
+            }
+        }
+    }
 
-private void create(ProtoMessage request) {
+    private void create(ProtoMessage request) {
         Optional<GrpcStatus> refusal = tokenRefusal();
         long wanted = request.number(7);
         if (refusal.isPresent()) {
@@ -83,13 +83,15 @@ private void create(ProtoMessage request) {
             refuse("mvcc: duplicate watch ID provided on the WatchStream");
         } else {
             // The store can change between the read of its revision and the start of the watch.
-long revision = revision();
-isCreating = true;
-after(isRough && dice.oneIn(4) ? dice.millis(0, 100) : Duration.ZERO, () -> {
-start(new MemberWatch(wanted == 0 ? freeId() : wanted, request, revision), dice.oneIn(2) ? revision : revision());
-isCreating = false;
-handleRequests();
-});
+            long revision = revision();
+            isCreating = true;
+            after(isRough && dice.oneIn(4) ? dice.millis(0, 100) : Duration.ZERO, () -> {
+                start(
+                        new MemberWatch(wanted == 0 ? freeId() : wanted, request, revision),
+                        dice.oneIn(2) ? revision : revision());
+                isCreating = false;
+                handleRequests();
+            });
         }
     }
 
@@ -119,24 +121,24 @@ handleRequests();
         if (!isAtLeast(EtcdVersion.V3_5)) {
             sender.addControl(message(ALL, List.of(), false));
         } else if (!owesProgress && !tryProgress()) {
-owesProgress = !isAtLeast(EtcdVersion.V3_6);
-}
-}
+            owesProgress = !isAtLeast(EtcdVersion.V3_6);
+        }
+    }
 
-/** 3.5.9 keeps one request, and tries it again after each message. */
-private void retryProgress() {
-owesProgress = owesProgress && !tryProgress();
-}
+    /** 3.5.9 keeps one request, and tries it again after each message. */
+    private void retryProgress() {
+        owesProgress = owesProgress && !tryProgress();
+    }
 
-/** Returns false if a watch is not current. */
-private boolean tryProgress() {
-boolean areCurrent = watches.values().stream().allMatch(this::isCurrent);
-boolean isQueueFull = isRough && dice.oneIn(16);
-if (areCurrent && !watches.isEmpty() && !isQueueFull) {
-sender.addEvents(List.of(message(ALL, List.of(), false)));
-}
-return areCurrent;
-}
+    /** Returns false if a watch is not current. */
+    private boolean tryProgress() {
+        boolean areCurrent = watches.values().stream().allMatch(this::isCurrent);
+        boolean isQueueFull = isRough && dice.oneIn(16);
+        if (areCurrent && !watches.isEmpty() && !isQueueFull) {
+            sender.addEvents(List.of(message(ALL, List.of(), false)));
+        }
+        return areCurrent;
+    }
 
     private void notifyProgressLater() {
         after(isRough ? Duration.ofSeconds(2) : Duration.ofMinutes(10), () -> {

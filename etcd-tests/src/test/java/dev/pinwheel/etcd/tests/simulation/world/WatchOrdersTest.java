@@ -81,23 +81,24 @@ class WatchOrdersTest {
     }
 
     @ParameterizedTest
-@CsvSource({"V3_4, 1", "V3_5, 1", "V3_6, 0"})
-void progressRequest_whileWatchIsBehind_isAnsweredByOldVersions(EtcdVersion version, int answers) {
-World.run(WorldOptions.of(1).withVersion(version), world -> {
-world.cluster().put("key", "value");
-world.settle();
-RawCall stream = RawCall.stream(world, 0, "Watch/Watch");
-stream.send(request -> request.message(1, create -> create.text(1, "key").number(3, 2)));
-stream.send(request -> request.message(3, progress -> {}));
-world.sleep(Duration.ofSeconds(1));
+    @CsvSource({"V3_4, 1", "V3_5, 1", "V3_6, 0"})
+    void progressRequest_whileWatchIsBehind_isAnsweredByOldVersions(EtcdVersion version, int answers) {
+        World.run(WorldOptions.of(1).withVersion(version), world -> {
+            world.cluster().put("key", "value");
+            world.settle();
+            RawCall stream = RawCall.stream(world, 0, "Watch/Watch");
+            stream.send(request ->
+                    request.message(1, create -> create.text(1, "key").number(3, 2)));
+            stream.send(request -> request.message(3, progress -> {}));
+            world.sleep(Duration.ofSeconds(1));
 
-List<Message> messages = stream.messages().stream().map(Message::of).toList();
-assertThat(messages).filteredOn(Message::isProgress).hasSize(answers);
-assertThat(messages.get(messages.size() - 1).isProgress()).isEqualTo(version == EtcdVersion.V3_5);
-});
-}
+            List<Message> messages = stream.messages().stream().map(Message::of).toList();
+            assertThat(messages).filteredOn(Message::isProgress).hasSize(answers);
+            assertThat(messages.get(messages.size() - 1).isProgress()).isEqualTo(version == EtcdVersion.V3_5);
+        });
+    }
 
-/** Starts three watches from the first revision while others write, asks for progress, and cancels the first. */
+    /** Starts three watches from the first revision while others write, asks for progress, and cancels the first. */
     private static List<Message> stream(long seed, EtcdVersion version) {
         List<Message> messages = new ArrayList<>();
         World.run(WorldOptions.of(seed).withVersion(version).withRoughWatches(true), world -> {

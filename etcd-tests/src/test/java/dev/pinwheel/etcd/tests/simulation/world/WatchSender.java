@@ -22,7 +22,7 @@ final class WatchSender {
     private final ServerCall call;
     private final Dice dice;
     private final boolean isRough;
-private final Runnable afterEvents;
+    private final Runnable afterEvents;
     private final Queue<WatchMessage> controlQueue = new ArrayDeque<>();
     private final Queue<List<WatchMessage>> eventQueue = new ArrayDeque<>();
     private final Set<Long> announced = new HashSet<>();
@@ -33,7 +33,7 @@ private final Runnable afterEvents;
         this.call = call;
         this.dice = dice;
         this.isRough = isRough;
-this.afterEvents = afterEvents;
+        this.afterEvents = afterEvents;
     }
 
     void addControl(WatchMessage message) {
@@ -72,7 +72,7 @@ this.afterEvents = afterEvents;
         long id = fragments.get(0).watchId();
         if (id < 0 || announced.contains(id)) {
             fragments.forEach(this::send);
-afterEvents.run();
+            afterEvents.run();
         } else {
             heldBack.computeIfAbsent(id, first -> new ArrayList<>()).addAll(fragments);
         }

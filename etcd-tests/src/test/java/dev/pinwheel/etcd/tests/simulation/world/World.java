@@ -36,6 +36,7 @@ public final class World {
     private final RandomGenerator random;
     private final Map<String, Participant> participants = new LinkedHashMap<>();
     private final List<EtcdClient> clients = new ArrayList<>();
+    private final List<Object> kept = new ArrayList<>();
 
     /** What an application does in a world. */
     @FunctionalInterface
@@ -63,8 +64,14 @@ public final class World {
         World world = new World(options);
         Optional<Throwable> failure = world.scheduler.run(() -> {
             world.cluster.raft().elect();
-            scenario.run(world);
-            world.clients.forEach(EtcdClient::close);
+            try {
+                scenario.run(world);
+            } catch (Throwable thrown) {
+                world.trace().close();
+                throw thrown;
+            } finally {
+                world.clients.forEach(EtcdClient::close); // Their timers end in no other way.
+            }
             return world;
         });
         if (failure.isPresent()) {
@@ -97,6 +104,15 @@ public final class World {
         return client;
     }
 
+    /**
+     * Keeps an object until the world ends, and returns it. A client closes the watchers, mirrors and leases that the
+     * garbage collector finds, at a time that no seed decides. So the scenario must close or keep each of them.
+     */
+    public <T> T keep(T resource) {
+        kept.add(resource);
+        return resource;
+    }
+
     /** Starts a thread of an application. */
     public <T> Job<T> spawn(String client, Callable<T> work) {
         CompletableFuture<T> result = new CompletableFuture<>();
@@ -110,6 +126,7 @@ public final class World {
             }
         });
         thread.start();
+        keep(result);
         return new Job<>(thread, result);
     }
 

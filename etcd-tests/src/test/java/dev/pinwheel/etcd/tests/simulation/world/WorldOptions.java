@@ -46,10 +46,10 @@ public record WorldOptions(
     }
 
     String release() {
- return version == EtcdVersion.V3_5 ? "3.5.9" : version.release();
-}
+        return version == EtcdVersion.V3_5 ? "3.5.9" : version.release();
+    }
 
-public WorldOptions withMembers(int count) {
+    public WorldOptions withMembers(int count) {
         return new WorldOptions(seed, count, access, version, hasRoughWatches, callerRuns, needsLogin);
     }
 
