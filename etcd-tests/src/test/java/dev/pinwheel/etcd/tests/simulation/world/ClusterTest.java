@@ -8,6 +8,8 @@ import dev.pinwheel.etcd.embedded.state.v3.Put;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What the simulated members do, seen without a client. */
 class ClusterTest {
@@ -130,6 +132,27 @@ class ClusterTest {
                     .containsExactly(0xC2L);
             assertThat(world.network().commitsOfStrangers()).hasSize(1);
             assertThat(world.history().commits()).isEmpty();
+        });
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, message", "true, CONNECTION_LOST"})
+    void stream_afterOutage_goesOnUnlessItsMemberRestarted(boolean restarts, String seen) {
+        World.run(WorldOptions.of(1), world -> {
+            RawCall stream = RawCall.stream(world, 0, "Watch/Watch");
+            world.network().cutOff("raw");
+            stream.send(request -> request.message(1, create -> create.text(1, "key")));
+            if (restarts) {
+                world.cluster().stop(0);
+                world.cluster().start(0);
+            }
+            world.sleep(Duration.ofMinutes(1));
+            assertThat(stream.outcome()).isEmpty();
+
+            world.network().reconnect("raw");
+            world.sleep(SECOND);
+
+            assertThat(stream.outcome()).isEqualTo(seen);
         });
     }
 

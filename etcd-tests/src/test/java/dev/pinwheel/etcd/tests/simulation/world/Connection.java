@@ -14,6 +14,7 @@ final class Connection {
     private final Set<Relay> relays = new LinkedHashSet<>();
     private final Queue<Runnable> stalled = new ArrayDeque<>();
     private boolean isSilent;
+    private boolean hasLostMember;
     private boolean acceptsExchanges = true;
 
     Connection(String client, Cluster cluster, Member member) {
@@ -69,6 +70,22 @@ final class Connection {
 
     /** Ends the silence without a loss, as TCP does after a short outage. */
     void resume() {
+        if (hasLostMember) {
+            reset();
+        } else {
+            deliverStalled();
+        }
+    }
+
+    /** Resets the connection, but a silent one only when its silence ends. */
+    void loseMember() {
+        hasLostMember = true;
+        if (!isSilent) {
+            reset();
+        }
+    }
+
+    private void deliverStalled() {
         isSilent = false;
         while (!isSilent && !stalled.isEmpty()) {
             stalled.remove().run();
@@ -83,6 +100,6 @@ final class Connection {
     void reset() {
         acceptsExchanges = false;
         relays().forEach(Relay::reset);
-        resume();
+        deliverStalled();
     }
 }

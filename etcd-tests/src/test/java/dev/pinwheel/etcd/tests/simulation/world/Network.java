@@ -73,13 +73,7 @@ public final class Network {
     /** Ends {@link #cutOff}. Silent connections deliver what they were given meanwhile. */
     public void reconnect(String client) {
         cutOff.remove(client);
-        change(client, "work again", connection -> {
-            if (connection.member().isRunning()) {
-                connection.resume();
-            } else {
-                connection.reset();
-            }
-        });
+        change(client, "work again", Connection::resume);
     }
 
     Scheduler scheduler() {
@@ -187,7 +181,7 @@ public final class Network {
     }
 
     private void resetConnectionsTo(Member member) {
-        change(connection -> connection.member().equals(member) && !connection.isSilent(), Connection::reset);
+        change(connection -> connection.member().equals(member), Connection::loseMember);
     }
 
     private void change(String client, String what, Consumer<Connection> change) {

@@ -115,11 +115,6 @@ final class RawCall implements ResponseListener {
     }
 
     private static byte[] frame(Content content) {
-        byte[] message = ProtoWriter.encode(content);
-        return ByteBuffer.allocate(5 + message.length)
-                .put((byte) 0)
-                .putInt(message.length)
-                .put(message)
-                .array();
+        return Wire.frame(ProtoWriter.encode(content));
     }
 }

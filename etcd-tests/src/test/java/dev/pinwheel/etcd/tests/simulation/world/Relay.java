@@ -9,12 +9,10 @@ import dev.pinwheel.etcd.tests.simulation.world.Mishap.Symptom;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 
 /** Carries one exchange between a client and a member, and applies the mishaps of its requests. */
 final class Relay implements ServerCall.Output {
-    private static final int PREFIX_LENGTH = 5;
 
     private final Network network;
     private final Scheduler scheduler;
@@ -23,12 +21,12 @@ final class Relay implements ServerCall.Output {
     private final Connection connection;
     private final Member member;
     private final SimulatedExchange exchange;
+    private final Wire wire;
     private final String method;
     private final ServerCall call;
     private final List<Request> requests = new ArrayList<>();
     private Symptom instead = Symptom.NONE;
-    private long lastToMember;
-    private long lastToClient;
+
     private boolean isCut;
     private boolean isSilent;
     private boolean isReset;
@@ -42,6 +40,7 @@ final class Relay implements ServerCall.Output {
         this.connection = connection;
         this.member = connection.member();
         this.exchange = exchange;
+        this.wire = new Wire(network, connection, exchange);
         this.method = exchange.method();
         this.call = ServerCall.of(method, cluster, member, exchange.request().headers(), this);
         connection.add(this);
@@ -85,24 +84,11 @@ final class Relay implements ServerCall.Output {
 
     @Override
     public void message(byte[] message, String description) {
-        byte[] framed = ByteBuffer.allocate(PREFIX_LENGTH + message.length)
-                .put((byte) 0)
-                .putInt(message.length)
-                .put(message)
-                .array();
         if (instead == Symptom.HALF_RESPONSE && !isCut) {
-            toClient(() -> exchange.data(Arrays.copyOf(framed, framed.length / 2)));
+            wire.halfOf(message);
         }
         if (passes()) {
-            scheduler.trace().mix(Arrays.hashCode(message));
-            int cut = dice.oneIn(4) ? dice.below(framed.length) : 0;
-            if (cut > 0) {
-                toClient(() -> exchange.data(Arrays.copyOf(framed, cut)));
-            }
-            toClient(() -> {
-                trace(description);
-                exchange.data(Arrays.copyOfRange(framed, cut, framed.length));
-            });
+            wire.message(message, description);
         }
     }
 
@@ -115,6 +101,7 @@ final class Relay implements ServerCall.Output {
 
     private void send(Request request) {
         requests.add(request);
+        wire.name("#" + requests.get(0).number());
         Mishap mishap = network.mishapOf(request);
         if (isCut) {
             return;
@@ -169,9 +156,7 @@ final class Relay implements ServerCall.Output {
         int index = member.index();
         switch (symptom) {
             case NONE -> {}
-            case LATE_RESPONSE ->
-                lastToClient = Math.max(
-                        lastToClient, scheduler.nanos() + dice.lateness().toNanos());
+            case LATE_RESPONSE -> wire.delayResponse(dice.lateness());
             case RESET, HALF_RESPONSE -> resetConnection();
             case NOT_SENT -> refuse(new TransportException(Kind.CONNECT_FAILED, true, "connection refused", null));
             case GOAWAY -> {
@@ -219,7 +204,7 @@ final class Relay implements ServerCall.Output {
 
     private void resetConnection() {
         isCut = true;
-        toClient(connection::reset);
+        wire.toClient("", connection::reset);
     }
 
     private void refuse(TransportException failure) {
@@ -232,50 +217,24 @@ final class Relay implements ServerCall.Output {
 
     private void fail(TransportException failure) {
         close();
-        toClient(() -> {
-            trace(failure.getMessage());
-            exchange.fail(failure);
-        });
+        wire.toClient(failure.getMessage(), () -> exchange.fail(failure));
     }
 
     private void endWith(GrpcStatus status) {
         isCut = true;
-        toClient(() -> {
-            if (status.code() != 0) {
-                trace(status.message());
-            }
-            exchange.end(status);
-        });
+        wire.toClient(status.message(), () -> exchange.end(status));
     }
 
     private void endWithout(String description, int httpStatus) {
         isCut = true;
-        toClient(() -> {
-            trace(description);
-            exchange.endWithoutStatus(httpStatus);
-        });
+        wire.toClient(description, () -> exchange.endWithoutStatus(httpStatus));
     }
 
     private void toMember(Duration delay, Runnable arrival) {
-        lastToMember = Math.max(
-                lastToMember, scheduler.nanos() + dice.latency().plus(delay).toNanos());
-        network.arriveAt(lastToMember, () -> connection.carry(() -> member.run(losesRequests ? call::close : arrival)));
-    }
-
-    private void toClient(Runnable arrival) {
-        lastToClient = Math.max(lastToClient, scheduler.nanos() + dice.latency().toNanos());
-        scheduler.at(lastToClient, () -> connection.carry(arrival));
+        wire.toMember(delay, () -> (losesRequests ? (Runnable) call::close : arrival).run());
     }
 
     private Request last() {
         return requests.get(requests.size() - 1);
-    }
-
-    /** A stream has the number of its first request. */
-    private void trace(String response) {
-        if (!exchange.hasEnded()) {
-            String number = requests.isEmpty() ? method : "#" + requests.get(0).number();
-            scheduler.trace().add(number + " " + connection.client() + " gets: " + response);
-        }
     }
 }
