@@ -36,7 +36,7 @@ final class StatisticsApiTest {
     void watchers_areCounted_andShownInMetrics() {
         EventStream stream = etcd.watch("/k", "");
         assertThat(InProcess.show(etcd.send("GET", "/v2/stats/store"))).contains("\"watchers\":1");
-        assertThat(InProcess.show(etcd.send("GET", "/metrics"))).endsWith("\netcd_debugging_store_watchers 1");
+        assertThat(InProcess.show(etcd.send("GET", "/metrics"))).contains("\netcd_debugging_store_watchers 1\n");
 
         stream.close();
 
