@@ -85,7 +85,7 @@ class UnsettledWriteTest {
     }
 
     @Test
-    void historyOfGuard_inYoungerCluster_doesNotKeepLaterWritesWaiting() {
+    void historyOfGuard_inYoungerCluster_holdsUpNoLaterWrite() {
         etcd.store().entries().keySet().forEach(client.kv()::delete);
         etcd.then(request -> {
             etcd.transport()

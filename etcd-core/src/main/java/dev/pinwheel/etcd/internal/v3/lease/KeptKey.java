@@ -72,7 +72,7 @@ final class KeptKey {
         return written;
     }
 
-    /** Writes a value, whoever has written the key last. In an outage, tries again until the deadline for calls. */
+    /** Writes a value, also if another process has the key. In an outage, tries again until the deadline for calls. */
     CompletableFuture<Void> update(Bytes value, Calls within) {
         KeyChange change = new KeyChange(value, new TimedRetries(within, random));
         steps.execute(() -> {
