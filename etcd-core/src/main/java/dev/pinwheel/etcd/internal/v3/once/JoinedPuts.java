@@ -183,7 +183,7 @@ final class JoinedPuts {
     private void broken(Throwable cause) {
         Futures.log(cause);
         unsent().forEach(put -> endUnsent(put, failures(put).notApplied(cause)));
-        Map.copyOf(sent).forEach((put, transaction) -> {
+        new LinkedHashMap<>(sent).forEach((put, transaction) -> {
             if (transaction.write().result().isDone()) {
                 put.ended(
                         transaction.write(),
