@@ -25,21 +25,22 @@ import org.junit.jupiter.api.Test;
 /** No exchange waits for ever, whatever happens below HTTP/2. */
 class HostileTlsTest {
     private static final byte[] HELLO_REQUEST = {0x16, 3, 3, 0, 4, 0, 0, 0, 0};
-    private static final Duration CONNECT_TIMEOUT = Duration.ofMillis(500);
+    private static final Duration SHORT = Duration.ofMillis(500);
+    private static final Duration LONG = Duration.ofSeconds(30); // A first handshake can be slow.
 
     private final Certificates certificates = Certificates.ofAnotherAuthority();
 
-    private static Transport transport(TlsConfig tls) {
+    private static Transport transport(TlsConfig tls, Duration connectTimeout) {
         return new JdkTransportFactory()
                 .create(TransportConfig.builder()
                         .http2(Http2.PRIOR_KNOWLEDGE)
-                        .connectTimeout(CONNECT_TIMEOUT)
+                        .connectTimeout(connectTimeout)
                         .tls(tls)
                         .build());
     }
 
-    private static TransportException failure(URI uri, TlsConfig tls) throws Exception {
-        try (Transport transport = transport(tls)) {
+    private static TransportException failure(URI uri, TlsConfig tls, Duration connectTimeout) throws Exception {
+        try (Transport transport = transport(tls, connectTimeout)) {
             RecordingListener listener = RecordingListener.demanding(0, new dev.pinwheel.etcd.tck.fixture.Timeouts(1));
             transport.execute(HttpRequest.builder("POST", uri).build(), listener);
             return listener.awaitFailure();
@@ -55,7 +56,7 @@ class HostileTlsTest {
         };
         try (RawServer server =
                 RawServer.tls(certificates.server().agreeingTo("h2").version("TLSv1.3"), flood)) {
-            assertThat(failure(server.uri("/"), certificates.client()).kind())
+            assertThat(failure(server.uri("/"), certificates.client(), SHORT).kind())
                     .isIn(Kind.PROTOCOL, Kind.CONNECT_TIMEOUT);
         }
     }
@@ -77,7 +78,7 @@ class HostileTlsTest {
         };
         try (RawServer server =
                         RawServer.tls(certificates.server().agreeingTo("h2").version("TLSv1.3"), renewing);
-                Transport transport = transport(certificates.client())) {
+                Transport transport = transport(certificates.client(), LONG)) {
             RecordingListener listener = RecordingListener.unlimited();
             transport.execute(HttpRequest.builder("POST", server.uri("/")).build(), listener);
             listener.awaitBody("");
@@ -96,7 +97,8 @@ class HostileTlsTest {
         };
         try (RawServer server = RawServer.plain(flood)) {
             URI uri = URI.create("https://" + server.authority());
-            assertThat(failure(uri, new TlsConfig(old, trust, true)).kind()).isEqualTo(Kind.CONNECT_TIMEOUT);
+            assertThat(failure(uri, new TlsConfig(old, trust, true), SHORT).kind())
+                    .isEqualTo(Kind.CONNECT_TIMEOUT);
         }
     }
 
@@ -121,7 +123,7 @@ class HostileTlsTest {
         };
         try (RawServer server =
                 RawServer.tls(certificates.server().agreeingTo("h2"), Http2Peer.speaking(Http2Peer::stall))) {
-            assertThat(failure(server.uri("/"), Certificates.clientTrusting(broken)))
+            assertThat(failure(server.uri("/"), Certificates.clientTrusting(broken), LONG))
                     .hasCause(error);
         }
     }

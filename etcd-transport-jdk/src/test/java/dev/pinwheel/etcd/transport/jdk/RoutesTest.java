@@ -44,7 +44,8 @@ class RoutesTest {
         try (RawServer server = answering();
                 JdkTransport transport = transport()) {
             URI unknown = URI.create("http://etcd.invalid:" + server.uri("/").getPort() + "/");
-            start(transport, generation(server, 0).uri(unknown)).awaitBody("");
+            start(transport, post(server).uri(unknown).route(new Route(LOOPBACK, 0)))
+                    .awaitBody("");
         }
     }
 
