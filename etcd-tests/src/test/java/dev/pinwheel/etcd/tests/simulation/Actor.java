@@ -1,0 +1,229 @@
+package dev.pinwheel.etcd.tests.simulation;
+
+import dev.pinwheel.etcd.EtcdException;
+import dev.pinwheel.etcd.v3.EtcdClient;
+import dev.pinwheel.etcd.v3.kv.AsyncKv;
+import dev.pinwheel.etcd.v3.kv.KeyRange;
+import dev.pinwheel.etcd.v3.kv.Kv;
+import dev.pinwheel.etcd.v3.kv.OnceOption;
+import dev.pinwheel.etcd.v3.lock.Lock;
+import java.io.Serial;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
+
+/** One thread of an application. It runs a usage in a view, and notes each call in the journal. */
+final class Actor {
+
+    /** Ends a usage after a call has failed or was cancelled. The journal has the reason. */
+    static final class Stop extends RuntimeException {
+        @Serial
+        private static final long serialVersionUID = 1L;
+
+        Stop() {
+            super("the usage has ended early", null, false, false);
+        }
+    }
+
+    final Run run;
+    final Journal journal;
+    final String client;
+    final View view;
+    final SplittableRandom random;
+
+    private final EtcdClient root;
+    private final Usage usage;
+    private final List<Lock> guards = new ArrayList<>();
+    private final List<Call> calls = new ArrayList<>();
+    private final List<CompletableFuture<?>> futures = new ArrayList<>();
+    private final CompletableFuture<Void> end = new CompletableFuture<>();
+    private Optional<Thread> thread = Optional.empty();
+    private boolean isCancelled;
+
+    Actor(Run run, String client, EtcdClient root, Script.Use use) {
+        this.run = run;
+        this.journal = run.journal;
+        this.client = client;
+        this.root = root;
+        this.usage = use.usage();
+        this.view = use.view();
+        this.random = new SplittableRandom(use.variant());
+    }
+
+    void start() {
+        var unused = run.world.spawn(client, () -> {
+            thread = Optional.of(Thread.currentThread());
+            try {
+                guard(view.guards());
+            } catch (Stop stop) {
+                run.world.trace().add(client + " ends " + usage + " early");
+            } catch (Throwable failure) {
+                journal.uncaught.add(failure);
+            }
+            return end.complete(null);
+        });
+    }
+
+    private void guard(int missing) {
+        if (missing == 0) {
+            usage.code().accept(this);
+        } else {
+            LockUsages.holding(this, Keys.LOCK + missing, lock -> {
+                guards.add(lock);
+                guard(missing - 1);
+            });
+        }
+    }
+
+    CompletableFuture<Void> end() {
+        return end;
+    }
+
+    /** Ends the future that the actor waits for, or else interrupts its thread. */
+    void cancel(Consumer<CompletableFuture<?>> ending) {
+        isCancelled = true;
+        calls.stream().filter(call -> !call.end.hasCome()).forEach(call -> call.wasCancelled = true);
+        futures.stream()
+                .filter(future -> !future.isDone())
+                .findFirst()
+                .ifPresentOrElse(ending, () -> thread.ifPresent(Thread::interrupt));
+    }
+
+    EtcdClient etcd() {
+        return view.namespaced() ? root.withNamespace(View.ROOT) : root;
+    }
+
+    Kv kv() {
+        Kv kv = etcd().kv();
+        for (Lock guard : guards) {
+            kv = kv.guardedBy(guard);
+        }
+        kv = view.isOnce() ? kv.exactlyOnce(onceOptions()) : kv;
+        return view.futures() ? AsyncBridge.of(Kv.class, kv, asyncKv(), this) : kv;
+    }
+
+    AsyncKv asyncKv() {
+        AsyncKv kv = etcd().async().kv();
+        for (Lock guard : guards) {
+            kv = kv.guardedBy(guard);
+        }
+        return view.isOnce() ? kv.exactlyOnce(onceOptions()) : kv;
+    }
+
+    private OnceOption[] onceOptions() {
+        return view.writes() == View.Writes.JOINED ? new OnceOption[] {OnceOption.JOIN_PUTS} : new OnceOption[0];
+    }
+
+    /** Notes that a call begins, which may take so many deadlines; 0 for no limit. */
+    Call begin(String name, int deadlines) {
+        Call call = new Call(
+                client, name, view, run.now(), deadlines == 0 ? Call.UNLIMITED : Run.DEADLINE.multipliedBy(deadlines));
+        call.wasCancelled = isCancelled;
+        call.guards = journal.holdings.stream()
+                .filter(held -> calls.contains(held.opening) && held.isLock())
+                .limit(guards.size())
+                .map(held -> held.id)
+                .toList();
+        journal.calls.add(call);
+        calls.add(call);
+        return call;
+    }
+
+    /** Makes the call and notes its end. If it fails, the usage stops. */
+    <T> T make(Call call, Callable<T> code) {
+        try {
+            T value = code.call();
+            finish(call, Optional.empty());
+            return value;
+        } catch (Throwable failure) {
+            finish(call, Optional.of(failure));
+            throw new Stop();
+        }
+    }
+
+    void finish(Call call, Optional<Throwable> failure) {
+        call.end = run.now();
+        call.failure = failure;
+        call.wasApplied =
+                failure.filter(EtcdException.class::isInstance).map(thrown -> ((EtcdException) thrown).wasApplied());
+        run.world.trace().add("call " + call);
+    }
+
+    <T> T call(String name, int deadlines, Callable<T> code) {
+        return make(begin(name, deadlines), code);
+    }
+
+    void run(String name, int deadlines, Runnable code) {
+        make(begin(name, deadlines), Executors.callable(code));
+    }
+
+    /** Makes a call, and returns false if it has failed. */
+    boolean attempt(Call call, Runnable code) {
+        try {
+            make(call, Executors.callable(code));
+            return true;
+        } catch (Stop stop) {
+            return false;
+        }
+    }
+
+    /** Closes a resource in the way of the view. */
+    void close(Call call, AutoCloseable resource, Runnable blocking) {
+        make(call, () -> {
+            if (view.futures() && !isCancelled && !journal.closingOf(client).hasCome()) {
+                return await(root.async().close(resource));
+            }
+            blocking.run();
+            return null;
+        });
+    }
+
+    /** Waits for a future as an application does that may cancel it, and throws what it has failed with. */
+    <T> T await(CompletableFuture<T> future) throws Exception {
+        futures.add(future);
+        if (!run.world.await(future, Duration.ofHours(1))) {
+            future.cancel(true);
+        }
+        try {
+            return future.join();
+        } catch (CancellationException | CompletionException failure) {
+            if (failure instanceof CancellationException || failure.getCause() instanceof TimeoutException) {
+                throw new Stop();
+            }
+            throw failure.getCause() instanceof Exception cause ? cause : failure;
+        }
+    }
+
+    /** Returns how long to keep something open. That is often until the end of the run. */
+    Duration holdingTime() {
+        return List.of(Duration.ofMillis(5), Duration.ofMillis(2500), Duration.ofHours(1))
+                .get(random.nextInt(3));
+    }
+
+    /** Waits for some time, but not past the end of the run or an interrupt. Returns whether the time has passed. */
+    boolean rest(Duration time) {
+        return !run.world.await(run.releasing, time) && !Thread.currentThread().isInterrupted();
+    }
+
+    /** Returns a time to live: one that a fault can outlast, or one that outlasts the run. */
+    Duration ttl() {
+        return Duration.ofSeconds(random.nextBoolean() ? 5 : 90);
+    }
+
+    String dataKey() {
+        return view.key(Keys.data(random.nextInt()));
+    }
+
+    KeyRange dataRange() {
+        return KeyRange.prefix(view.key(Keys.DATA));
+    }
+}

@@ -1,0 +1,85 @@
+package dev.pinwheel.etcd.tests.simulation;
+
+import dev.pinwheel.etcd.EtcdException;
+import dev.pinwheel.etcd.Outcome;
+import dev.pinwheel.etcd.v3.kv.Txn;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+
+/** One use of a public method: what the application has asked for, and what it was told. */
+final class Call {
+
+    /** The time limit of a call that may wait as long as it takes. */
+    static final Duration UNLIMITED = Moment.NEVER.time();
+
+    final String client;
+    final String name;
+    final View view;
+    final Moment start;
+    final Duration limit;
+
+    /** The reads and writes that the call asks for. Each is atomic. */
+    List<Txn> parts = List.of();
+
+    /** The fencing tokens of the locks that guard the writes. */
+    List<Long> guards = List.of();
+
+    /** Whether the returned value is right if the store has done what the model says. */
+    Predicate<Model> fits = model -> true;
+
+    /** The revision that the result of a write names. */
+    OptionalLong revision = OptionalLong.empty();
+
+    /** The value that a registration or a candidate asks to have in its key. */
+    Optional<String> announces = Optional.empty();
+
+    /** The lock or election that the call waits for, with its namespace. */
+    Optional<String> contendsFor = Optional.empty();
+
+    /** Whether a second copy of the write can be applied once the key is missing again: rule K3 allows that. */
+    boolean onlyNeedsAbsence;
+
+    boolean wasCancelled;
+    Moment end = Moment.NEVER;
+    Optional<Throwable> failure = Optional.empty();
+    Optional<CompletableFuture<Boolean>> wasApplied = Optional.empty();
+
+    Call(String client, String name, View view, Moment start, Duration limit) {
+        this.client = client;
+        this.name = name;
+        this.view = view;
+        this.start = start;
+        this.limit = limit;
+    }
+
+    boolean hasReturned() {
+        return end.hasCome() && failure.isEmpty();
+    }
+
+    /** Returns whether the application was told that nothing was written, at once or later. */
+    boolean isDenied() {
+        return outcome().equals(Optional.of(Outcome.NOT_APPLIED)) || settled().equals(Optional.of(false));
+    }
+
+    Optional<Outcome> outcome() {
+        return failure.filter(EtcdException.class::isInstance).map(thrown -> ((EtcdException) thrown).outcome());
+    }
+
+    /** Returns the answer of {@code wasApplied()}, if there is one. */
+    Optional<Boolean> settled() {
+        return wasApplied.filter(future -> !future.isCompletedExceptionally()).map(future -> future.getNow(null));
+    }
+
+    @Override
+    public String toString() {
+        return client + " " + name + (parts.size() == 1 ? " {" + parts.get(0) + "}" : "") + " " + view + " from "
+                + start + " to " + end
+                + failure.map(thrown -> ", threw " + outcome().map(o -> o + " ").orElse("") + thrown)
+                        .orElse("")
+                + settled().map(applied -> ", wasApplied " + applied).orElse("");
+    }
+}

@@ -1,0 +1,82 @@
+package dev.pinwheel.etcd.tests.simulation;
+
+import static dev.pinwheel.etcd.tests.simulation.Judge.Promise.EVERYTHING_ENDS;
+import static dev.pinwheel.etcd.tests.simulation.Judge.Promise.EVERYTHING_RETURNS;
+import static dev.pinwheel.etcd.tests.simulation.Judge.Promise.NOTHING_REMAINS;
+
+import dev.pinwheel.etcd.CallCancelledException;
+import dev.pinwheel.etcd.EtcdException;
+import dev.pinwheel.etcd.LockLostException;
+import dev.pinwheel.etcd.RefusedException;
+import java.time.Duration;
+
+/** Checks that each call ends in time and in a documented way, and that a closed client leaves nothing running. */
+final class EndRules {
+
+    private static final Duration TOLERANCE = Duration.ofMillis(100);
+
+    private final Judge judge;
+    private final Journal journal;
+
+    EndRules(Judge judge) {
+        this.judge = judge;
+        this.journal = judge.journal;
+    }
+
+    void check() {
+        journal.calls.forEach(this::check);
+        judge.require(
+                journal.uncaught.isEmpty(), EVERYTHING_ENDS, "a thread has died of an exception", journal.uncaught);
+        judge.require(journal.remains.isEmpty(), NOTHING_REMAINS, "a closed client has not stopped", journal.remains);
+    }
+
+    private void check(Call call) {
+        if (!judge.require(call.end.hasCome(), EVERYTHING_ENDS, "a call never ends", call)) {
+            return;
+        }
+        Duration limit = call.limit.plus(TOLERANCE).plus(journal.pauses.getOrDefault(call.client, Duration.ZERO));
+        judge.require(
+                !call.end.isAfter(call.start.time().plus(limit)),
+                EVERYTHING_ENDS,
+                "a call ends after its deadline",
+                call);
+        call.failure.ifPresent(failure -> checkFailure(call, failure));
+    }
+
+    private void checkFailure(Call call, Throwable failure) {
+        boolean isClosed = !call.end.isBefore(journal.closingOf(call.client));
+        boolean isLeft = isClosed || call.wasCancelled;
+        boolean isDocumented;
+        if (failure instanceof CallCancelledException) {
+            isDocumented = isLeft && failure.getCause() == null;
+        } else if (failure instanceof IllegalStateException) {
+            isDocumented = isClosed;
+        } else {
+            isDocumented = failure instanceof EtcdException
+                    || (call.wasCancelled
+                            && (failure instanceof Actor.Stop || failure instanceof InterruptedException));
+        }
+        judge.require(isDocumented, EVERYTHING_ENDS, "a call ends with an exception that is not documented", call);
+
+        boolean isAnswer = failure instanceof LockLostException
+                || (failure instanceof RefusedException refused
+                        && refused.reason() == RefusedException.Reason.LEASE_NOT_FOUND);
+        judge.require(
+                isLeft || isAnswer || call.start.isBefore(journal.recovered),
+                EVERYTHING_RETURNS,
+                "a call fails while the cluster works",
+                call);
+
+        call.wasApplied.ifPresent(
+                future -> judge.require(future.isDone(), EVERYTHING_ENDS, "wasApplied() never ends", call));
+        if (call.view.isOnce() && call.parts.size() == 1 && call.wasApplied.isPresent()) {
+            judge.require(
+                    call.settled().isPresent()
+                            || judge.past.compacted() > 0
+                            || journal.closingOf(call.client).isBefore(journal.recovered),
+                    EVERYTHING_RETURNS,
+                    "an exactly-once write is not settled",
+                    call);
+        }
+    }
+}

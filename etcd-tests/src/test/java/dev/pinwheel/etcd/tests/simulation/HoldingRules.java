@@ -1,0 +1,128 @@
+package dev.pinwheel.etcd.tests.simulation;
+
+import static dev.pinwheel.etcd.tests.simulation.Judge.Promise.BELIEFS_ARE_TRUE;
+import static dev.pinwheel.etcd.tests.simulation.Judge.Promise.EVERYTHING_RETURNS;
+import static dev.pinwheel.etcd.tests.simulation.Judge.Promise.NOTHING_REMAINS;
+
+import dev.pinwheel.etcd.tests.simulation.Journal.Holding;
+import dev.pinwheel.etcd.tests.simulation.Past.Entry;
+import dev.pinwheel.etcd.tests.simulation.Past.Origin;
+import dev.pinwheel.etcd.v3.kv.KeyValue;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Checks locks, leaderships and kept leases. No two holders overlap if each was the oldest contender, and stops
+ * believing before its key is gone.
+ */
+final class HoldingRules {
+
+    /** How long a report or a handover may take while the cluster works. */
+    private static final Duration SOON = Duration.ofSeconds(3);
+
+    private final Judge judge;
+    private final Journal journal;
+
+    HoldingRules(Judge judge) {
+        this.judge = judge;
+        this.journal = judge.journal;
+    }
+
+    void check() {
+        journal.holdings.forEach(this::check);
+        journal.calls.stream().filter(call -> call.contendsFor.isPresent()).forEach(this::checkGoesOn);
+        for (KeyValue key : judge.past.at(journal.released.revision()).values()) {
+            judge.require(
+                    !Keys.isQueued(key.key()) || journal.wasClosedInTrouble(writerOf(key)),
+                    NOTHING_REMAINS,
+                    "the key of a contender remains",
+                    key);
+        }
+    }
+
+    private void check(Holding held) {
+        Call opening = held.opening;
+        if (held.isLock()) {
+            judge.require(
+                    judge.past
+                            .between(held.id, held.since.revision())
+                            .anyMatch(revision -> oldest(revision, opening)
+                                    .filter(key -> key.createRevision() == held.id)
+                                    .isPresent()),
+                    BELIEFS_ARE_TRUE,
+                    "a holder was never the oldest contender",
+                    held);
+        }
+        judge.require(!held.isBelievedAfter(held.doubted.time()), BELIEFS_ARE_TRUE, "a belief became true again", held);
+        judge.require(held.lossReports <= 1, BELIEFS_ARE_TRUE, "a loss was reported twice", held);
+        Moment closing = held.closing.isBefore(journal.closingOf(opening.client))
+                ? held.closing
+                : journal.closingOf(opening.client);
+        Duration due = held.doubted.time().plus(SOON).plus(journal.pauses.getOrDefault(opening.client, Duration.ZERO));
+        judge.require(held.lossReports > 0 || !closing.isAfter(due), BELIEFS_ARE_TRUE, "onLost did not run", held);
+
+        Optional<Entry> end = held.isLock() ? judge.past.endOfKey(held.id) : judge.past.endOfLease(held.id);
+        end.ifPresent(entry -> judge.require(
+                !held.isBelievedAfter(knowable(held, entry)),
+                BELIEFS_ARE_TRUE,
+                "something that has ended was believed to exist",
+                held,
+                entry));
+        if (!held.isLock() && !journal.wasClosedInTrouble(opening.client)) {
+            judge.require(
+                    end.filter(entry -> journal.released.isAfter(entry.time())).isPresent(),
+                    NOTHING_REMAINS,
+                    "a closed lease remains",
+                    held);
+        }
+    }
+
+    /** Returns from when on the client could know of an end. Only that which others have caused can surprise it. */
+    private Duration knowable(Holding held, Entry end) {
+        if (end.origin() != Origin.OTHERS) {
+            return end.time();
+        }
+        return held.isLock()
+                ? Collections.max(List.of(journal.recovered.time(), end.time().plus(SOON)))
+                : end.time().plus(held.ttl);
+    }
+
+    /** A contender that still waits must have a place in the queue, behind another one. */
+    private void checkGoesOn(Call call) {
+        if (!call.start.isBefore(journal.recovered)
+                || call.end.isBefore(journal.releasing)
+                || !call.limit.equals(Call.UNLIMITED)) {
+            return;
+        }
+        if (journal.holdings.stream()
+                .anyMatch(held -> held.opening.equals(call)
+                        && held.since.isBefore(journal.releasing)
+                        && held.closing.isAfter(journal.current.time()))) {
+            return; // The call runs its job.
+        }
+        List<KeyValue> queue = judge.past.queue(journal.current.revision(), call.contendsFor.orElseThrow());
+        boolean hasMoved =
+                !queue.equals(judge.past.queue(journal.releasing.revision(), call.contendsFor.orElseThrow()));
+        judge.require(
+                hasMoved || queue.stream().skip(1).anyMatch(key -> writerOf(key).equals(call.client)),
+                EVERYTHING_RETURNS,
+                "a contender waits behind no other",
+                call,
+                queue);
+    }
+
+    private Optional<KeyValue> oldest(long revision, Call call) {
+        return judge.past.queue(revision, call.contendsFor.orElseThrow()).stream()
+                .findFirst();
+    }
+
+    private String writerOf(KeyValue key) {
+        return judge.past.entries().stream()
+                .filter(entry -> entry.revision() == key.createRevision())
+                .findFirst()
+                .orElseThrow()
+                .client();
+    }
+}

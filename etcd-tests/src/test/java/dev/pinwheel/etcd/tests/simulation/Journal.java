@@ -1,0 +1,178 @@
+package dev.pinwheel.etcd.tests.simulation;
+
+import dev.pinwheel.etcd.v3.kv.KeyRange;
+import dev.pinwheel.etcd.v3.watch.WatchEvent;
+import dev.pinwheel.etcd.v3.watch.WatchOptions;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+
+/** Everything that the applications of one run have asked for and were told. The judge reads it afterwards. */
+final class Journal {
+
+    final List<Call> calls = new ArrayList<>();
+    final List<Holding> holdings = new ArrayList<>();
+    final List<Registered> registrations = new ArrayList<>();
+    final List<Watched> watches = new ArrayList<>();
+    final List<Copy> copies = new ArrayList<>();
+
+    /** The leases that the applications have asked to revoke, with the time of the request. */
+    final Map<Long, Moment> revoked = new HashMap<>();
+
+    /** The client and key of each {@code registrationLost}, with a space between them. */
+    final Set<String> lostRegistrations = new HashSet<>();
+
+    final Map<String, Moment> closings = new HashMap<>();
+    final Map<String, Duration> pauses = new HashMap<>();
+
+    /** What no thread has caught, and what has remained after all clients were closed. */
+    final List<Throwable> uncaught = new ArrayList<>();
+
+    final List<String> remains = new ArrayList<>();
+
+    /** Whether the cluster or the network has failed in any way. */
+    boolean hadTrouble;
+
+    /** When the clients have had their time to recover from the last fault. */
+    Moment recovered = Moment.NEVER;
+
+    /** When each client has written again. What is still open must soon show these writes. */
+    Moment current = Moment.NEVER;
+
+    /** When the applications begin to close what is still open. */
+    Moment releasing = Moment.NEVER;
+
+    /** When the clients have had their time to clean up after that. They are closed next. */
+    Moment released = Moment.NEVER;
+
+    Moment closingOf(String client) {
+        return closings.getOrDefault(client, Moment.NEVER);
+    }
+
+    /** Returns whether the client was closed while the cluster may not have worked, so that it could not clean up. */
+    boolean wasClosedInTrouble(String client) {
+        return hadTrouble && closingOf(client).isBefore(recovered);
+    }
+
+    /** Returns whether something was in use until the applications began to close everything. */
+    boolean lasted(Call opening, Moment closing) {
+        return opening.end.isBefore(current)
+                && !closing.isBefore(releasing)
+                && !closingOf(opening.client).isBefore(releasing);
+    }
+
+    /** A lock, a leadership or a kept lease. The id is the fencing token or the id of the lease. */
+    static final class Holding {
+        final Call opening;
+        final long id;
+        final Duration ttl;
+        final BooleanSupplier belief;
+        Moment since = Moment.NEVER;
+        Optional<Moment> lastBelieved = Optional.empty();
+        Moment doubted = Moment.NEVER;
+        Moment closing = Moment.NEVER;
+        int lossReports;
+
+        Holding(Call opening, long id, Duration ttl, BooleanSupplier belief) {
+            this.opening = opening;
+            this.id = id;
+            this.ttl = ttl;
+            this.belief = belief;
+        }
+
+        boolean isLock() {
+            return opening.contendsFor.isPresent();
+        }
+
+        void ask(Moment now) {
+            if (belief.getAsBoolean()) {
+                lastBelieved = Optional.of(now);
+            } else if (!doubted.hasCome()) {
+                doubted = now;
+            }
+        }
+
+        boolean isBelievedAfter(Duration time) {
+            return lastBelieved.filter(last -> last.isAfter(time)).isPresent();
+        }
+
+        @Override
+        public String toString() {
+            return (isLock() ? "lock " : "lease ") + id + " of " + opening + ", last believed at "
+                    + lastBelieved.orElse(Moment.NEVER) + ", doubted at " + doubted + ", closed at " + closing;
+        }
+    }
+
+    /** A registration, or a leadership: a key whose owner gives it one value after the other. */
+    static final class Registered {
+        final String key;
+        final List<Call> writes = new ArrayList<>();
+        Moment closing = Moment.NEVER;
+
+        /** The key has its namespace. That of a leadership is the name of the election. */
+        Registered(String key) {
+            this.key = key;
+        }
+
+        Call opening() {
+            return writes.get(0);
+        }
+
+        /** Returns the number of the call that has asked for the value; -1 if none has. */
+        int indexOf(Optional<String> value) {
+            return writes.stream().map(call -> call.announces).toList().indexOf(value);
+        }
+
+        @Override
+        public String toString() {
+            return key + " of " + writes + ", closed at " + closing;
+        }
+    }
+
+    /** What a watch has given the application: an event, or only a position. */
+    record Delivery(Optional<WatchEvent> event, long position) {}
+
+    /** A watch. One that is not blocking can make its first read after the call has returned. */
+    static final class Watched {
+        final Call opening;
+        final KeyRange range;
+        final WatchOptions options;
+        final boolean isBlocking;
+        final List<Delivery> deliveries = new ArrayList<>();
+        Optional<Throwable> failure = Optional.empty();
+        Moment closing = Moment.NEVER;
+
+        Watched(Call opening, KeyRange range, WatchOptions options, boolean isBlocking) {
+            this.opening = opening;
+            this.range = range;
+            this.options = options;
+            this.isBlocking = isBlocking;
+        }
+
+        void add(WatchEvent event) {
+            deliveries.add(new Delivery(Optional.of(event), event.position().revision()));
+        }
+
+        @Override
+        public String toString() {
+            return options + " of " + range + " of " + opening;
+        }
+    }
+
+    /** A value that must be that of the store at a revision between the two, both included. */
+    record Sight(Object value, long first, long last) {}
+
+    /** What a mirror, an observation or a read shows of the store. Its sights never go back in time. */
+    record Copy(Call opening, Truth truth, List<Sight> sights) {}
+
+    /** Computes what a copy must show. */
+    interface Truth {
+        Object at(Past past, long revision);
+    }
+}

@@ -1,0 +1,64 @@
+package dev.pinwheel.etcd.tests.simulation;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Checks the promises of the public API. It sees the journal of the applications and the past of the store, and knows
+ * neither the script nor the faults.
+ */
+final class Judge {
+
+    enum Promise {
+        OUTCOMES_ARE_TRUE,
+        NOTHING_IS_UNDONE,
+        WATCHES_ARE_COMPLETE,
+        BELIEFS_ARE_TRUE,
+        EVERYTHING_ENDS,
+        EVERYTHING_RETURNS,
+        NOTHING_REMAINS
+    }
+
+    /** A broken promise. The rule is the same for all violations of a kind, and the evidence differs. */
+    record Violation(Promise promise, String rule, String evidence) {
+        @Override
+        public String toString() {
+            return promise + ": " + rule + "\n    " + evidence;
+        }
+    }
+
+    final Journal journal;
+    final Past past;
+    private final List<Violation> violations = new ArrayList<>();
+
+    private Judge(Journal journal, Past past) {
+        this.journal = journal;
+        this.past = past;
+    }
+
+    static List<Violation> violations(Journal journal, Past past) {
+        Judge judge = new Judge(journal, past);
+        new WriteRules(judge).check();
+        new WatchRules(judge).check();
+        new HoldingRules(judge).check();
+        new RegistrationRules(judge).check();
+        new EndRules(judge).check();
+        return List.copyOf(judge.violations);
+    }
+
+    /** Records a violation unless the rule holds, and returns whether it does. */
+    boolean require(boolean holds, Promise promise, String rule, Object... evidence) {
+        if (!holds) {
+            violations.add(new Violation(
+                    promise, rule, Stream.of(evidence).map(String::valueOf).collect(Collectors.joining("\n    "))));
+        }
+        return holds;
+    }
+
+    /** Returns the past with the keys as the view of the call names them. */
+    Past pastOf(Call call) {
+        return past.within(call.view.namespace());
+    }
+}

@@ -1,0 +1,86 @@
+package dev.pinwheel.etcd.tests.simulation;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.pinwheel.etcd.DeadlineExceededException;
+import dev.pinwheel.etcd.Outcome;
+import dev.pinwheel.etcd.tests.simulation.Judge.Promise;
+import dev.pinwheel.etcd.tests.simulation.Script.Step;
+import dev.pinwheel.etcd.tests.simulation.world.WorldOptions;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Disabled;
+import org.junit.jupiter.api.Test;
+
+/** The judge objects if the journal of a correct run is falsified. */
+@Disabled("SimulatedThread never has the state NEW, so no thread for callbacks starts")
+class JudgeTest {
+
+    @Test
+    void appliedPut_reportedAsNotApplied_isFound() {
+        assertFinds(
+                Promise.OUTCOMES_ARE_TRUE,
+                "put",
+                journal -> journal.calls.get(0).failure =
+                        Optional.of(new DeadlineExceededException("forged", Outcome.NOT_APPLIED)));
+    }
+
+    @Test
+    void deletion_thatNoCallAskedFor_isFound() {
+        assertFinds(Promise.NOTHING_IS_UNDONE, "deleteRange", journal -> journal.calls.remove(0));
+    }
+
+    @Test
+    void lostEvent_isFound() {
+        assertFinds(
+                Promise.WATCHES_ARE_COMPLETE,
+                "watchAndResume",
+                journal -> journal.watches.forEach(watch ->
+                        watch.deliveries.removeIf(delivery -> delivery.event().isPresent())));
+    }
+
+    @Test
+    void lock_believedAfterItsRelease_isFound() {
+        assertFinds(
+                Promise.BELIEFS_ARE_TRUE,
+                "acquire",
+                journal -> journal.holdings.get(0).lastBelieved = Optional.of(journal.released));
+    }
+
+    @Test
+    void call_thatEndsLate_isFound() {
+        assertFinds(Promise.EVERYTHING_ENDS, "get", journal -> journal.calls.get(0).end = journal.recovered);
+    }
+
+    @Test
+    void failure_afterTheRecovery_isFound() {
+        assertFinds(
+                Promise.EVERYTHING_RETURNS,
+                "get",
+                journal -> journal.calls.get(1).failure =
+                        Optional.of(new DeadlineExceededException("forged", Outcome.UNKNOWN)));
+    }
+
+    @Test
+    void key_thatOutlastsItsLock_isFound() {
+        assertFinds(Promise.NOTHING_REMAINS, "acquire", journal -> journal.released = journal.holdings.get(0).since);
+    }
+
+    private static void assertFinds(Promise promise, String usage, Consumer<Journal> forgery) {
+        List<Step> steps = new ArrayList<>();
+        for (int key = 0; key < 6; key++) {
+            steps.add(new Step(new Script.At(key / 3 * 500), "a", new Script.Disturb(Fault.OTHERS_PUT, key)));
+        }
+        steps.add(new Step(new Script.At(100), "a", new Script.Use(Usage.named(usage), View.PLAIN, 0)));
+        Run.Result result = Run.of(new Script(WorldOptions.of(1), steps));
+        assertEquals(List.of(), result.violations());
+
+        forgery.accept(result.journal());
+
+        List<Judge.Violation> found = result.violations();
+        assertTrue(found.stream().anyMatch(violation -> violation.promise() == promise), found::toString);
+    }
+}

@@ -1,0 +1,308 @@
+package dev.pinwheel.etcd.tests.simulation;
+
+import dev.pinwheel.etcd.Bytes;
+import dev.pinwheel.etcd.v3.kv.Condition;
+import dev.pinwheel.etcd.v3.kv.Delete;
+import dev.pinwheel.etcd.v3.kv.Get;
+import dev.pinwheel.etcd.v3.kv.KeyValue;
+import dev.pinwheel.etcd.v3.kv.Kv;
+import dev.pinwheel.etcd.v3.kv.Operation;
+import dev.pinwheel.etcd.v3.kv.OperationResult;
+import dev.pinwheel.etcd.v3.kv.Put;
+import dev.pinwheel.etcd.v3.kv.Txn;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
+import java.util.function.BiPredicate;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+
+/** The reads and writes of keys. Each says as a transaction what the Javadoc promises that it does. */
+final class KeyUsages {
+
+    private KeyUsages() {}
+
+    static List<Usage> all() {
+        return List.of(
+                Usage.other("get", actor -> read(actor, actor.dataKey())),
+                Usage.other("getRange", KeyUsages::readRange),
+                Usage.other("scan", KeyUsages::scan),
+                Usage.write("put", KeyUsages::put),
+                Usage.write(
+                        "putWithTtl",
+                        actor -> put(actor, newPut(actor, actor.dataKey()).withTtl(actor.ttl()))),
+                Usage.write("putsAtOnce", KeyUsages::putsAtOnce),
+                Usage.write("putAll", KeyUsages::putAll),
+                Usage.write("putIfAbsent", KeyUsages::putIfAbsent),
+                Usage.write("putIfUnchanged", KeyUsages::putIfUnchanged),
+                Usage.write("delete", KeyUsages::delete),
+                Usage.write("deleteRange", KeyUsages::deleteRange),
+                Usage.write("deleteIfUnchanged", KeyUsages::deleteIfUnchanged),
+                Usage.write("commit", KeyUsages::commit),
+                Usage.write("transact", KeyUsages::transact));
+    }
+
+    /** Makes a call that stands for {@code txn}. {@code fits} says whether its result is that of the model. */
+    private static <T> T call(Actor actor, Call call, Txn txn, Callable<T> code, BiPredicate<T, Model> fits) {
+        call.parts = List.of(txn);
+        T result = actor.make(call, code);
+        call.fits = model -> fits.test(result, model);
+        if (result instanceof OperationResult written) {
+            call.revision = OptionalLong.of(written.header().revision());
+        }
+        return result;
+    }
+
+    private static Optional<KeyValue> read(Actor actor, String key) {
+        return call(
+                actor,
+                actor.begin("get", 1),
+                Txn.when().then(Get.key(key)),
+                () -> actor.kv().get(key),
+                (entry, model) -> entry.stream().toList().equals(model.first()));
+    }
+
+    static Get.Result readRange(Actor actor) {
+        Get get = Get.range(actor.dataRange());
+        return call(
+                actor,
+                actor.begin("get", 1),
+                Txn.when().then(get),
+                () -> actor.kv().get(get),
+                (result, model) -> result.entries().equals(model.first()));
+    }
+
+    private static void scan(Actor actor) {
+        Get get = Get.range(actor.dataRange());
+        call(
+                actor,
+                actor.begin("scan", 1),
+                Txn.when().then(get),
+                () -> {
+                    if (!actor.view.futures()) {
+                        return actor.kv().scan(get).stream().toList();
+                    }
+                    List<KeyValue> entries = new ArrayList<>();
+                    actor.await(Subscriptions.consume(actor.asyncKv().scan(get), entries::add));
+                    return entries;
+                },
+                (entries, model) -> entries.equals(model.first()));
+    }
+
+    static Put newPut(Actor actor, String key) {
+        return Put.of(key, actor.run.newValue()).returnPrevious();
+    }
+
+    private static void put(Actor actor) {
+        String key = actor.dataKey();
+        String value = actor.run.newValue();
+        Txn txn = Txn.when().then(Put.of(key, value));
+        switch (actor.random.nextInt(3)) {
+            case 0 ->
+                call(actor, actor.begin("put", 1), txn, () -> actor.kv().put(key, value), (result, model) -> true);
+            case 1 ->
+                call(
+                        actor,
+                        actor.begin("put", 1),
+                        txn,
+                        () -> actor.kv().put(key, Bytes.utf8(value)),
+                        (result, model) -> true);
+            default -> put(actor, newPut(actor, key));
+        }
+    }
+
+    static Put.Result put(Actor actor, Put put) {
+        return call(
+                actor,
+                actor.begin("put", deadlines(put)),
+                Txn.when().then(put),
+                () -> actor.kv().put(put),
+                (result, model) -> result.previous().stream().toList().equals(model.first()));
+    }
+
+    /** The grant for a time to live is a request of its own. */
+    private static int deadlines(Put put) {
+        return put.ttl().isPresent() ? 2 : 1;
+    }
+
+    /** Starts more puts than the client sends at once, so that it can join them. */
+    private static void putsAtOnce(Actor actor) {
+        List<CompletableFuture<?>> ends = new ArrayList<>();
+        for (int i = 0; i < 6; i++) {
+            Put plain = Put.of(actor.dataKey(), actor.run.newValue());
+            Put put = actor.random.nextInt(4) == 0 ? plain.withTtl(actor.ttl()) : plain;
+            Call call = actor.begin("put", deadlines(put));
+            call.parts = List.of(Txn.when().then(put));
+            CompletableFuture<Put.Result> future =
+                    actor.make(call, () -> actor.asyncKv().put(put));
+            call.end = Moment.NEVER;
+            ends.add(future.handle((result, failure) -> {
+                actor.finish(call, Optional.ofNullable(failure));
+                return call;
+            }));
+        }
+        actor.call(
+                "awaitPuts", 2, () -> actor.await(CompletableFuture.allOf(ends.toArray(CompletableFuture<?>[]::new))));
+    }
+
+    /** A key that comes twice needs a second batch. */
+    private static void putAll(Actor actor) {
+        List<Put> puts = IntStream.range(0, 4)
+                .mapToObj(i -> Put.of(actor.view.key(Keys.data(i)), actor.run.newValue()))
+                .toList();
+        Call call = actor.begin("putAll", 2);
+        call.parts = puts.stream().map(put -> Txn.when().then(put)).toList();
+        actor.make(call, Executors.callable(() -> actor.kv().putAll(puts)));
+    }
+
+    private static void putIfAbsent(Actor actor) {
+        String key = actor.dataKey();
+        Put plain = Put.of(key, actor.run.newValue());
+        Put put = actor.random.nextBoolean() ? plain : plain.withTtl(actor.ttl());
+        Call call = actor.begin("putIfAbsent", 1 + deadlines(put));
+        call.onlyNeedsAbsence = true;
+        conditional(
+                actor,
+                call,
+                Txn.when(Condition.missing(key)).then(put),
+                () -> put.ttl().isEmpty()
+                        ? actor.kv().putIfAbsent(key, put.valueBytes().utf8())
+                        : actor.kv().putIfAbsent(put));
+    }
+
+    private static void putIfUnchanged(Actor actor) {
+        read(actor, actor.dataKey()).ifPresent(read -> {
+            String value = actor.run.newValue();
+            boolean asText = actor.random.nextBoolean();
+            conditional(
+                    actor,
+                    actor.begin("putIfUnchanged", 2),
+                    Txn.when(Condition.unchanged(read))
+                            .then(Put.of(read.key(), value).keepLease()),
+                    () -> asText
+                            ? actor.kv().putIfUnchanged(read, value)
+                            : actor.kv().putIfUnchanged(read, Bytes.utf8(value)));
+        });
+    }
+
+    private static void deleteIfUnchanged(Actor actor) {
+        read(actor, actor.dataKey())
+                .ifPresent(read -> conditional(
+                        actor,
+                        actor.begin("deleteIfUnchanged", 2),
+                        Txn.when(Condition.unchanged(read)).then(Delete.key(read.key())),
+                        () -> actor.kv().deleteIfUnchanged(read)));
+    }
+
+    private static void conditional(Actor actor, Call call, Txn txn, Callable<Boolean> code) {
+        call(actor, call, txn, code, (wrote, model) -> wrote == model.succeeded());
+    }
+
+    private static void delete(Actor actor) {
+        String key = actor.dataKey();
+        call(
+                actor,
+                actor.begin("delete", 1),
+                Txn.when().then(Delete.key(key)),
+                () -> actor.kv().delete(key),
+                (existed, model) -> existed != model.first().isEmpty());
+    }
+
+    private static void deleteRange(Actor actor) {
+        Delete delete = Delete.range(actor.dataRange()).returnPrevious();
+        call(
+                actor,
+                actor.begin("delete", 1),
+                Txn.when().then(delete),
+                () -> actor.kv().delete(delete),
+                (result, model) -> result.previous().equals(model.first())
+                        && result.deleted() == model.first().size());
+    }
+
+    private static void commit(Actor actor) {
+        Txn txn = newTxn(actor, 0);
+        call(
+                actor,
+                actor.begin("commit", 2),
+                txn,
+                () -> actor.kv().commit(txn),
+                (result, model) -> model.agreesWith(result));
+    }
+
+    /** Returns a transaction of any shape on the keys from {@code first} on. */
+    private static Txn newTxn(Actor actor, int first) {
+        String key = actor.dataKey();
+        Condition[] conditions = switch (actor.random.nextInt(4)) {
+            case 0 -> new Condition[0];
+            case 1 -> new Condition[] {Condition.missing(key)};
+            case 2 -> new Condition[] {Condition.exists(key)};
+            default ->
+                new Condition[] {
+                    Condition.exists(key), Condition.version(actor.dataKey()).lessThan(2)
+                };
+        };
+        return Txn.when(conditions).then(newBranch(actor, first)).otherwise(newBranch(actor, first));
+    }
+
+    private static Operation[] newBranch(Actor actor, int first) {
+        List<Operation> branch = new ArrayList<>();
+        for (int i = first; i < 3; i++) {
+            String key = actor.view.key(Keys.data(i));
+            int choice = actor.random.nextInt(9);
+            if (choice == 0) {
+                branch.add(newTxn(actor, i + 1));
+                break;
+            } else if (choice <= 3) {
+                branch.add(choice == 3 ? newPut(actor, key).withTtl(actor.ttl()) : newPut(actor, key));
+            } else if (choice <= 5) {
+                branch.add(choice == 4 ? Get.key(key) : Delete.key(key).returnPrevious());
+            }
+        }
+        return branch.toArray(Operation[]::new);
+    }
+
+    /** Reads two keys and writes one or two. The journal has what the last run of the work has asked for. */
+    private static void transact(Actor actor) {
+        int first = actor.random.nextInt(3);
+        int shape = actor.random.nextInt(4);
+        List<String> keys = IntStream.range(first, first + 3)
+                .mapToObj(i -> actor.view.key(Keys.data(i)))
+                .toList();
+        String value = actor.run.newValue();
+        Call call = actor.begin("transact", 4);
+        Function<Kv.Transaction, Kv.Transaction> work = tx -> {
+            Optional<KeyValue> one = tx.get(keys.get(0));
+            Optional<KeyValue> two = tx.get(Bytes.utf8(keys.get(1)));
+            Txn txn = Txn.when(
+                    one.map(Condition::unchanged).orElse(Condition.missing(keys.get(0))),
+                    two.map(Condition::unchanged).orElse(Condition.missing(keys.get(1))));
+            Put again = Put.of(keys.get(0), value).keepLease();
+            Put blind = Put.of(keys.get(2), value);
+            call.onlyNeedsAbsence = one.isEmpty();
+            call.parts = List.of(
+                    switch (shape) {
+                        case 0, 1 -> txn.then(again);
+                        case 2 -> txn.then(blind);
+                        default -> txn.then(blind, Delete.key(keys.get(1)));
+                    });
+            return switch (shape) {
+                case 0 -> tx.put(keys.get(0), value);
+                case 1 -> tx.put(keys.get(0), Bytes.utf8(value));
+                case 2 -> tx.put(blind);
+                default -> tx.put(blind).delete(keys.get(1));
+            };
+        };
+        call.fits = Model::succeeded;
+        if (actor.random.nextBoolean()) {
+            actor.make(call, () -> actor.kv().transact(work));
+        } else {
+            call.revision = OptionalLong.of(actor.make(call, () -> actor.kv().transactWithPosition(work))
+                    .position()
+                    .revision());
+        }
+    }
+}

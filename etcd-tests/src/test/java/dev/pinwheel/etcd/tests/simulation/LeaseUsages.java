@@ -1,0 +1,91 @@
+package dev.pinwheel.etcd.tests.simulation;
+
+import dev.pinwheel.etcd.Bytes;
+import dev.pinwheel.etcd.tests.simulation.Journal.Holding;
+import dev.pinwheel.etcd.tests.simulation.Journal.Registered;
+import dev.pinwheel.etcd.v3.kv.Put;
+import dev.pinwheel.etcd.v3.lease.Lease;
+import dev.pinwheel.etcd.v3.lease.Leases;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+
+/** Leases and registrations. */
+final class LeaseUsages {
+
+    private LeaseUsages() {}
+
+    static List<Usage> all() {
+        return List.of(
+                Usage.other(
+                        "grant",
+                        actor -> keep(actor, "grant", () -> leases(actor).grant(actor.ttl()))),
+                Usage.other("keepAlive", actor -> {
+                    long id = actor.call("grantOnce", 1, () -> leases(actor).grantOnce(actor.ttl()));
+                    keep(actor, "keepAlive", () -> leases(actor).keepAlive(id));
+                }),
+                Usage.other("leaseByHand", LeaseUsages::byHand),
+                Usage.other("register", LeaseUsages::register));
+    }
+
+    private static Leases leases(Actor actor) {
+        Leases leases = actor.etcd().leases();
+        return actor.view.futures()
+                ? AsyncBridge.of(Leases.class, leases, actor.etcd().async().leases(), actor)
+                : leases;
+    }
+
+    private static void keep(Actor actor, String name, Callable<Lease> opener) {
+        Call opening = actor.begin(name, 1);
+        Lease lease = actor.make(opening, opener);
+        Holding held = new Holding(opening, lease.id(), lease.ttl(), lease::isAlive);
+        actor.journal.holdings.add(held);
+        held.ask(actor.run.now());
+        lease.onLost(() -> held.lossReports++);
+        try {
+            KeyUsages.put(actor, KeyUsages.newPut(actor, actor.dataKey()).withLease(lease));
+            actor.rest(actor.holdingTime());
+        } finally {
+            held.closing = actor.run.now();
+            actor.close(actor.begin("close", 1), lease, lease::close);
+        }
+    }
+
+    private static void byHand(Actor actor) {
+        long id = actor.call("grantOnce", 1, () -> leases(actor).grantOnce(actor.ttl()));
+        KeyUsages.put(actor, KeyUsages.newPut(actor, actor.dataKey()).withLease(id));
+        actor.run("renew", 1, () -> leases(actor).renew(id));
+        actor.call("timeToLive", 1, () -> leases(actor).timeToLive(id));
+        actor.call("times", 1, () -> leases(actor).times(id));
+        actor.call("list", 1, () -> leases(actor).list());
+        actor.journal.revoked.put(id, actor.run.now());
+        actor.run("revoke", 1, () -> leases(actor).revoke(id));
+    }
+
+    private static void register(Actor actor) {
+        String name = Keys.service(actor.random.nextInt());
+        Registered registered = new Registered(View.ROOT + name);
+        actor.journal.registrations.add(registered);
+        Call opening = announce(actor, registered, actor.begin("register", 3));
+        Put put = Put.of(actor.view.key(name), opening.announces.orElseThrow());
+        Leases.Registration registration =
+                actor.make(opening, () -> leases(actor).register(put, actor.ttl()));
+        try {
+            Call first = announce(actor, registered, actor.begin("update", 3));
+            actor.attempt(first, () -> registration.update(first.announces.orElseThrow()));
+            Call second = announce(actor, registered, actor.begin("update", 3));
+            actor.attempt(second, () -> registration.update(Bytes.utf8(second.announces.orElseThrow())));
+            actor.rest(actor.holdingTime());
+        } finally {
+            registered.closing = actor.run.now();
+            actor.close(actor.begin("close", 1), registration, registration::close);
+        }
+    }
+
+    /** Gives the call a new value for the key. */
+    static Call announce(Actor actor, Registered registered, Call call) {
+        call.announces = Optional.of(actor.run.newValue());
+        registered.writes.add(call);
+        return call;
+    }
+}

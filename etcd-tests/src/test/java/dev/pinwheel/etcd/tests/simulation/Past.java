@@ -1,0 +1,219 @@
+package dev.pinwheel.etcd.tests.simulation;
+
+import dev.pinwheel.etcd.Bytes;
+import dev.pinwheel.etcd.embedded.state.v3.LeaseRevocation;
+import dev.pinwheel.etcd.tests.simulation.world.Cause;
+import dev.pinwheel.etcd.tests.simulation.world.Commit;
+import dev.pinwheel.etcd.tests.simulation.world.History;
+import dev.pinwheel.etcd.v3.kv.KeyRange;
+import dev.pinwheel.etcd.v3.kv.KeyValue;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+
+/** What has really happened in the store, in the types of the public API. The guards of clients are left out. */
+final class Past {
+
+    private static final String GUARDS = "pinwheel/";
+
+    /** Why the store has changed. */
+    enum Origin {
+        WRITE,
+        REVOCATION,
+        EXPIRY,
+        OTHERS
+    }
+
+    /** A change of one key. The entry is empty after a deletion. */
+    record Change(long revision, String key, Optional<KeyValue> entry, Optional<KeyValue> previous) {
+
+        Optional<String> value() {
+            return entry.map(KeyValue::value);
+        }
+
+        @Override
+        public String toString() {
+            return key + value().map(value -> "=" + value).orElse(" deleted") + " at revision " + revision;
+        }
+    }
+
+    /** An entry of the log. The client is empty unless one has sent it. */
+    record Entry(long revision, Duration time, Origin origin, String client, Duration sentAt, List<Change> changes) {
+
+        boolean onlyDeletes() {
+            return !changes.isEmpty() && changes.stream().allMatch(change -> change.entry.isEmpty());
+        }
+
+        @Override
+        public String toString() {
+            return changes + " by " + origin + " " + client + ", sent at " + sentAt.toMillis() + " ms, applied at "
+                    + time.toMillis() + " ms";
+        }
+    }
+
+    private final List<Entry> entries;
+    private final Map<Long, Entry> leaseEnds;
+    private final long compacted;
+    private final NavigableMap<Long, SortedMap<String, KeyValue>> states = new TreeMap<>();
+    private final Map<String, Past> namespaces = new HashMap<>();
+
+    Past(List<Entry> entries, Map<Long, Entry> leaseEnds, long compacted) {
+        this.entries = entries;
+        this.leaseEnds = leaseEnds;
+        this.compacted = compacted;
+        SortedMap<String, KeyValue> state = new TreeMap<>();
+        states.put(-1L, new TreeMap<>());
+        for (Entry entry : entries) {
+            for (Change change : entry.changes) {
+                state.compute(change.key, (key, old) -> change.entry.orElse(null));
+            }
+            states.put(entry.revision, new TreeMap<>(state));
+        }
+    }
+
+    static Past of(History history) {
+        List<Entry> entries = new ArrayList<>();
+        Map<Long, Entry> leaseEnds = new HashMap<>();
+        for (Commit commit : history.commits()) {
+            Entry entry = entry(commit);
+            if (!entry.changes.isEmpty()) {
+                entries.add(entry);
+            }
+            if (commit.operation() instanceof LeaseRevocation revocation
+                    && commit.result().isPresent()) {
+                leaseEnds.putIfAbsent(revocation.id(), entry);
+            }
+        }
+        return new Past(entries, leaseEnds, history.compacted());
+    }
+
+    private static Entry entry(Commit commit) {
+        List<Change> changes = commit.changes().stream()
+                .map(event -> new Change(
+                        commit.revision(),
+                        event.keyValue().key().toString(),
+                        Optional.of(event.keyValue())
+                                .filter(stored -> !stored.isDeletion())
+                                .map(Past::convert),
+                        event.previous().map(Past::convert)))
+                .filter(change -> !change.key.startsWith(GUARDS))
+                .toList();
+        if (commit.cause() instanceof Cause.Client by) {
+            Origin origin = commit.operation() instanceof LeaseRevocation ? Origin.REVOCATION : Origin.WRITE;
+            return new Entry(
+                    commit.revision(),
+                    commit.time(),
+                    origin,
+                    by.request().client(),
+                    by.request().sentAt(),
+                    changes);
+        }
+        Origin origin = commit.cause() instanceof Cause.Expiry ? Origin.EXPIRY : Origin.OTHERS;
+        return new Entry(commit.revision(), commit.time(), origin, "", commit.time(), changes);
+    }
+
+    private static KeyValue convert(dev.pinwheel.etcd.embedded.state.v3.KeyValue stored) {
+        return new KeyValue(
+                Bytes.of(stored.key().toByteArray()),
+                Bytes.of(stored.value().toByteArray()),
+                stored.createRevision(),
+                stored.modRevision(),
+                stored.version(),
+                stored.lease());
+    }
+
+    /** Returns the past as a view with this namespace must see it. */
+    Past within(String namespace) {
+        return namespaces.computeIfAbsent(
+                namespace,
+                prefix -> new Past(
+                        entries.stream().map(entry -> strip(prefix, entry)).toList(), leaseEnds, compacted));
+    }
+
+    private static Entry strip(String prefix, Entry entry) {
+        List<Change> changes = entry.changes.stream()
+                .filter(change -> change.key.startsWith(prefix))
+                .map(change -> {
+                    String key = change.key.substring(prefix.length());
+                    Function<KeyValue, KeyValue> rename = old -> new KeyValue(
+                            Bytes.utf8(key),
+                            old.valueBytes(),
+                            old.createRevision(),
+                            old.modRevision(),
+                            old.version(),
+                            old.leaseId());
+                    return new Change(change.revision, key, change.entry.map(rename), change.previous.map(rename));
+                })
+                .toList();
+        return new Entry(entry.revision, entry.time, entry.origin, entry.client, entry.sentAt, changes);
+    }
+
+    List<Entry> entries() {
+        return entries;
+    }
+
+    Stream<Change> changes() {
+        return entries.stream().flatMap(entry -> entry.changes.stream());
+    }
+
+    Entry entryOf(Change change) {
+        return entries.stream()
+                .filter(entry -> entry.revision == change.revision)
+                .findFirst()
+                .orElseThrow();
+    }
+
+    SortedMap<String, KeyValue> at(long revision) {
+        return states.floorEntry(revision).getValue();
+    }
+
+    List<KeyValue> at(long revision, KeyRange range) {
+        return at(revision).values().stream()
+                .filter(entry -> range.contains(entry.keyBytes()))
+                .toList();
+    }
+
+    /** Returns one revision for each state that the store has had between two revisions, both included. */
+    LongStream between(long first, long last) {
+        return first > last
+                ? LongStream.empty()
+                : LongStream.concat(
+                        LongStream.of(first),
+                        states.subMap(first, false, last, true).keySet().stream()
+                                .mapToLong(r -> r));
+    }
+
+    /** Returns the contenders for a lock or an election, the oldest first. */
+    List<KeyValue> queue(long revision, String name) {
+        return at(revision, KeyRange.prefix(name + "/")).stream()
+                .sorted(Comparator.comparingLong(KeyValue::createRevision))
+                .toList();
+    }
+
+    Optional<Entry> endOfLease(long id) {
+        return Optional.ofNullable(leaseEnds.get(id));
+    }
+
+    /** Returns the entry of the log that has deleted the key with this create revision. */
+    Optional<Entry> endOfKey(long createRevision) {
+        return changes()
+                .filter(change ->
+                        change.entry.isEmpty() && change.previous.orElseThrow().createRevision() == createRevision)
+                .findFirst()
+                .map(this::entryOf);
+    }
+
+    long compacted() {
+        return compacted;
+    }
+}

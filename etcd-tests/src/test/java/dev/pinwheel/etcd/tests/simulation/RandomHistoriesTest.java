@@ -1,0 +1,30 @@
+package dev.pinwheel.etcd.tests.simulation;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Disabled;
+import org.junit.jupiter.api.Test;
+
+/** Three clients use all features on a few keys, while the world fails at random. */
+@Disabled("SimulatedThread never has the state NEW, so no thread for callbacks starts")
+class RandomHistoriesTest {
+
+    @Test
+    void histories_keepAllPromises() {
+        long first = Long.getLong("simulation.seed", 1);
+        long count = Long.getLong("simulation.histories", Long.getLong("simulation.seed") == null ? 60 : 1);
+        Search search = new Search("RandomHistoriesTest");
+        LongStream.range(first, first + count)
+                .forEach(seed -> search.run(RandomScripts.of(seed), "-Dsimulation.seed=" + seed));
+        search.conclude();
+    }
+
+    @Test
+    void sameSeed_givesSameTrace() {
+        for (long seed = 1; seed <= 3; seed++) {
+            Script script = RandomScripts.of(seed);
+            assertEquals(Run.of(script).trace().lines(), Run.of(script).trace().lines(), "seed " + seed);
+        }
+    }
+}

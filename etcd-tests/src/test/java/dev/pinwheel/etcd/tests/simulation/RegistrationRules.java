@@ -1,0 +1,135 @@
+package dev.pinwheel.etcd.tests.simulation;
+
+import static dev.pinwheel.etcd.tests.simulation.Judge.Promise.BELIEFS_ARE_TRUE;
+import static dev.pinwheel.etcd.tests.simulation.Judge.Promise.EVERYTHING_RETURNS;
+import static dev.pinwheel.etcd.tests.simulation.Judge.Promise.NOTHING_IS_UNDONE;
+import static dev.pinwheel.etcd.tests.simulation.Judge.Promise.NOTHING_REMAINS;
+import static dev.pinwheel.etcd.tests.simulation.Judge.Promise.OUTCOMES_ARE_TRUE;
+
+import dev.pinwheel.etcd.Outcome;
+import dev.pinwheel.etcd.tests.simulation.Journal.Registered;
+import dev.pinwheel.etcd.tests.simulation.Past.Change;
+import dev.pinwheel.etcd.tests.simulation.Past.Entry;
+import dev.pinwheel.etcd.tests.simulation.Past.Origin;
+import dev.pinwheel.etcd.v3.kv.KeyValue;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Checks the values of registrations and of leaders. */
+final class RegistrationRules {
+
+    private final Judge judge;
+    private final Journal journal;
+
+    RegistrationRules(Judge judge) {
+        this.judge = judge;
+        this.journal = judge.journal;
+    }
+
+    void check() {
+        for (Registered registered : journal.registrations) {
+            checkValues(registered);
+            if (Keys.isService(registered.key)) {
+                judge.past
+                        .changes()
+                        .filter(change -> change.entry().isEmpty() && isOwn(registered, change.previous()))
+                        .forEach(deletion -> checkDeletion(registered, deletion));
+                checkPresence(registered);
+            }
+        }
+    }
+
+    private void checkValues(Registered registered) {
+        List<Change> own = judge.past
+                .changes()
+                .filter(change -> isOwn(registered, change.entry()))
+                .toList();
+        for (Call call : registered.writes) {
+            int index = registered.writes.indexOf(call);
+            List<Change> written = own.stream()
+                    .filter(change -> change.value().equals(call.announces))
+                    .toList();
+            if (call.hasReturned()) {
+                judge.require(
+                        written.stream().anyMatch(change -> change.revision() <= call.end.revision()),
+                        OUTCOMES_ARE_TRUE,
+                        "a call has returned, and its value was not written",
+                        call);
+                own.stream()
+                        .filter(change ->
+                                change.revision() > call.end.revision() && registered.indexOf(change.value()) < index)
+                        .forEach(change ->
+                                judge.require(false, NOTHING_IS_UNDONE, "an older value came back", call, change));
+            } else if (call.isDenied() && call.contendsFor.isEmpty()) {
+                judge.require(
+                        written.isEmpty(),
+                        OUTCOMES_ARE_TRUE,
+                        "a value was written, and reported as not applied",
+                        call,
+                        written);
+            }
+        }
+    }
+
+    /** A client deletes a registered key only if its application has given it up, or has been told of the loss. */
+    private void checkDeletion(Registered registered, Change deletion) {
+        Entry entry = judge.past.entryOf(deletion);
+        Call opening = registered.opening();
+        if (entry.origin() == Origin.EXPIRY || entry.origin() == Origin.OTHERS) {
+            return;
+        }
+        boolean isGivenUp = !registered.closing.isAfter(entry.sentAt())
+                || !journal.closingOf(opening.client).isAfter(entry.sentAt())
+                || (!opening.hasReturned()
+                        && (opening.wasCancelled
+                                || deletion.previous().orElseThrow().version() == 1));
+        judge.require(
+                entry.client().equals(opening.client) && (isGivenUp || isReportedLost(registered)),
+                NOTHING_IS_UNDONE,
+                "a client has deleted a registered key",
+                registered,
+                entry);
+    }
+
+    private void checkPresence(Registered registered) {
+        Call opening = registered.opening();
+        if (opening.hasReturned() && journal.lasted(opening, registered.closing)) {
+            List<Optional<KeyValue>> entries = Stream.of(journal.current, journal.releasing)
+                    .map(moment ->
+                            Optional.ofNullable(judge.past.at(moment.revision()).get(registered.key)))
+                    .toList();
+            judge.require(
+                    entries.stream().anyMatch(Optional::isPresent),
+                    EVERYTHING_RETURNS,
+                    "a registration is not back",
+                    registered);
+            judge.require(
+                    isReportedLost(registered) || entries.stream().anyMatch(entry -> isOwn(registered, entry)),
+                    BELIEFS_ARE_TRUE,
+                    "a registration has lost its key without a report",
+                    registered,
+                    entries);
+        }
+        boolean mayExpire = journal.wasClosedInTrouble(opening.client)
+                || (opening.outcome().equals(Optional.of(Outcome.UNKNOWN)) && !opening.wasCancelled);
+        Optional<KeyValue> last =
+                Optional.ofNullable(judge.past.at(journal.released.revision()).get(registered.key));
+        judge.require(
+                mayExpire || !isOwn(registered, last),
+                NOTHING_REMAINS,
+                "the key of a registration remains",
+                registered,
+                last);
+    }
+
+    private boolean isReportedLost(Registered registered) {
+        String client = registered.opening().client + " ";
+        return journal.lostRegistrations.contains(client + registered.key)
+                || journal.lostRegistrations.contains(client + registered.key.substring(View.ROOT.length()));
+    }
+
+    private static boolean isOwn(Registered registered, Optional<KeyValue> entry) {
+        return entry.isPresent() && registered.indexOf(entry.map(KeyValue::value)) >= 0;
+    }
+}

@@ -1,0 +1,96 @@
+package dev.pinwheel.etcd.tests.simulation;
+
+import dev.pinwheel.etcd.tests.simulation.world.Mishap;
+import dev.pinwheel.etcd.tests.simulation.world.WorldOptions;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** What happens in one run. Steps do not depend on each other, so any of them can be left out. */
+record Script(WorldOptions world, List<Step> steps) {
+
+    /** When a step happens. */
+    sealed interface Trigger {}
+
+    /** At a time from the start of the run. */
+    record At(int millis) implements Trigger {
+        @Override
+        public String toString() {
+            return "at " + millis + " ms";
+        }
+    }
+
+    /** At a request of the step's client, counted from 0. Probes do not count. */
+    record AtRequest(int number) implements Trigger {
+        @Override
+        public String toString() {
+            return "at request " + number;
+        }
+    }
+
+    /** What a step does. */
+    sealed interface Action {}
+
+    /** Starts a thread of the application. The variant chooses the arguments. */
+    record Use(Usage usage, View view, int variant) implements Action {
+        @Override
+        public String toString() {
+            return usage + " " + view + " variant " + variant;
+        }
+    }
+
+    /** Causes a fault. The variant chooses the member, the key and the duration. */
+    record Disturb(Fault fault, int variant) implements Action {
+        @Override
+        public String toString() {
+            return fault + " variant " + variant;
+        }
+    }
+
+    /** Lets something happen to the request that triggers the step, or to the client's next one. */
+    record Hit(Mishap mishap) implements Action {
+        @Override
+        public String toString() {
+            return mishap.toString();
+        }
+    }
+
+    record Step(Trigger trigger, String client, Action action) {
+        @Override
+        public String toString() {
+            return trigger + ", " + client + ": " + action;
+        }
+    }
+
+    Script with(Step step) {
+        return new Script(world, Stream.concat(steps.stream(), Stream.of(step)).toList());
+    }
+
+    /** Returns a script that still fails, and does not if any one step is left out. */
+    Script shrink(Predicate<Script> fails) {
+        Script shortest = this;
+        for (int size = Math.max(1, steps.size() / 2); ; size = Math.max(1, size / 2)) {
+            int before = shortest.steps.size();
+            for (int from = 0; from < shortest.steps.size(); ) {
+                List<Step> fewer = new ArrayList<>(shortest.steps);
+                fewer.subList(from, Math.min(fewer.size(), from + size)).clear();
+                Script candidate = new Script(world, List.copyOf(fewer));
+                if (fails.test(candidate)) {
+                    shortest = candidate;
+                } else {
+                    from += size;
+                }
+            }
+            if (size == 1 && shortest.steps.size() == before) {
+                return shortest;
+            }
+        }
+    }
+
+    @Override
+    public String toString() {
+        return world + steps.stream().map(step -> "\n  " + step).collect(Collectors.joining());
+    }
+}

@@ -1,0 +1,50 @@
+package dev.pinwheel.etcd.tests.simulation;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/** The form in which an application uses its client. */
+record View(boolean futures, boolean namespaced, int guards, Writes writes) {
+
+    /** The prefix of all keys. Views with and without a namespace work on the same keys. */
+    static final String ROOT = "app/";
+
+    static final View PLAIN = new View(false, false, 0, Writes.PLAIN);
+
+    enum Writes {
+        PLAIN,
+        ONCE,
+        JOINED
+    }
+
+    static List<View> all() {
+        List<View> views = new ArrayList<>();
+        for (Writes writes : Writes.values()) {
+            for (int guards = 0; guards <= 2; guards++) {
+                for (int form = 0; form < 4; form++) {
+                    views.add(new View(form % 2 == 1, form / 2 == 1, guards, writes));
+                }
+            }
+        }
+        return views;
+    }
+
+    String namespace() {
+        return namespaced ? ROOT : "";
+    }
+
+    /** Returns the name under which this view knows a key below the root. */
+    String key(String name) {
+        return namespaced ? name : ROOT + name;
+    }
+
+    boolean isOnce() {
+        return writes != Writes.PLAIN;
+    }
+
+    @Override
+    public String toString() {
+        return "[" + (futures ? "futures" : "blocking") + (namespaced ? ", namespace" : "")
+                + (guards > 0 ? ", guards: " + guards : "") + (isOnce() ? ", " + writes : "") + "]";
+    }
+}

@@ -1,0 +1,175 @@
+package dev.pinwheel.etcd.tests.simulation;
+
+import dev.pinwheel.etcd.EtcdException;
+import dev.pinwheel.etcd.WatchPosition;
+import dev.pinwheel.etcd.tests.simulation.Journal.Copy;
+import dev.pinwheel.etcd.tests.simulation.Journal.Sight;
+import dev.pinwheel.etcd.tests.simulation.Journal.Watched;
+import dev.pinwheel.etcd.v3.kv.KeyRange;
+import dev.pinwheel.etcd.v3.watch.Mirror;
+import dev.pinwheel.etcd.v3.watch.WatchOptions;
+import dev.pinwheel.etcd.v3.watch.Watcher;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+
+/** Watches and mirrors. Each writes a key as soon as it is open, and some of their callbacks throw. */
+final class WatchUsages {
+
+    private WatchUsages() {}
+
+    static List<Usage> all() {
+        return List.of(
+                Usage.other("watch", actor -> iterate(actor, newRange(actor), newOptions(actor), actor.holdingTime())),
+                Usage.other("watchAndResume", WatchUsages::resume),
+                Usage.other("watchWithConsumer", actor -> listen(actor, false)),
+                Usage.other("watchWithPublisher", actor -> listen(actor, true)),
+                Usage.other("mirror", WatchUsages::mirror));
+    }
+
+    private static KeyRange newRange(Actor actor) {
+        return switch (actor.random.nextInt(3)) {
+            case 0 -> KeyRange.key(actor.dataKey());
+            case 1 -> actor.dataRange();
+            default -> actor.view.namespaced() ? KeyRange.all() : KeyRange.prefix(View.ROOT);
+        };
+    }
+
+    private static WatchOptions newOptions(Actor actor) {
+        WatchOptions start = switch (actor.random.nextInt(5)) {
+            case 0 -> WatchOptions.fromSnapshot();
+            case 1 -> WatchOptions.from(KeyUsages.readRange(actor).position());
+            case 2 -> WatchOptions.after(1);
+            default -> WatchOptions.fromNow();
+        };
+        return switch (actor.random.nextInt(6)) {
+            case 0 -> start.withPrevious();
+            case 1 -> start.withoutPuts();
+            case 2 -> start.withoutDeletes();
+            case 3 -> start.snapshotAfterGap();
+            default -> start;
+        };
+    }
+
+    private static void resume(Actor actor) {
+        KeyRange range = newRange(actor);
+        WatchPosition position = iterate(actor, range, WatchOptions.fromNow(), Duration.ofSeconds(1));
+        actor.rest(Duration.ofSeconds(1));
+        iterate(actor, range, WatchOptions.from(position), actor.holdingTime());
+    }
+
+    /** Reads from a blocking watch for some time, and returns its last position. */
+    private static WatchPosition iterate(Actor actor, KeyRange range, WatchOptions options, Duration time) {
+        Watched watch = new Watched(actor.begin("watch", 1), range, options, true);
+        Watcher watcher = actor.make(
+                watch.opening,
+                () -> options.equals(WatchOptions.fromNow())
+                        ? actor.kv().watch(range)
+                        : actor.kv().watch(range, options));
+        actor.journal.watches.add(watch);
+        Duration until = actor.run.world.now().plus(time);
+        try (watcher) {
+            write(actor);
+            while (actor.run.now().isBefore(until) && !actor.run.releasing.isDone()) {
+                watch.deliveries.add(new Journal.Delivery(
+                        Optional.empty(), watcher.position().revision()));
+                watcher.next(Duration.ofSeconds(1)).ifPresent(watch::add);
+            }
+            return watcher.position();
+        } catch (EtcdException | IllegalStateException failure) {
+            watch.failure = Optional.<Throwable>of(failure)
+                    .filter(thrown -> !Thread.currentThread().isInterrupted());
+            throw new Actor.Stop();
+        } finally {
+            watch.closing = actor.run.now();
+        }
+    }
+
+    private static void listen(Actor actor, boolean isPublisher) {
+        KeyRange range = newRange(actor);
+        WatchOptions options = newOptions(actor);
+        boolean throwsAlways = actor.random.nextBoolean();
+        Watched watch = new Watched(actor.begin("watch", 1), range, options, false);
+        CompletableFuture<Void> end = actor.make(
+                watch.opening,
+                () -> isPublisher
+                        ? Subscriptions.consume(actor.asyncKv().watch(range, options), watch::add)
+                        : actor.asyncKv().watch(range, options, event -> {
+                            watch.add(event);
+                            failIf(throwsAlways);
+                        }));
+        actor.journal.watches.add(watch);
+        var unused = end.whenComplete((value, failure) -> {
+            watch.failure = Optional.ofNullable(failure).filter(thrown -> !(thrown instanceof CancellationException));
+            watch.closing = actor.run.now();
+        });
+        write(actor);
+        actor.rest(actor.holdingTime());
+        end.cancel(true);
+    }
+
+    private static void mirror(Actor actor) {
+        KeyRange range = newRange(actor);
+        Call opening = actor.begin("mirror", 1);
+        try (Mirror mirror = actor.make(opening, () -> actor.kv().mirror(range))) {
+            List<Sight> heard = newCopy(actor, opening, (past, revision) -> past.at(revision, range));
+            List<Sight> read = newCopy(actor, opening, (past, revision) -> past.at(revision, range));
+            boolean throwsLater = actor.random.nextBoolean();
+            actor.run(
+                    "onChange",
+                    1,
+                    () -> mirror.onChange(entries -> {
+                        heard.add(new Sight(
+                                entries,
+                                opening.start.revision(),
+                                actor.run.now().revision()));
+                        failIf(throwsLater && heard.size() > 1);
+                    }));
+            write(actor)
+                    .ifPresent(position -> actor.attempt(actor.begin("await", 1), () -> {
+                        mirror.await(position);
+                        read.add(new Sight(
+                                mirror.entries(),
+                                position.revision(),
+                                actor.run.now().revision()));
+                    }));
+            actor.rest(actor.holdingTime());
+            read.add(finalSight(actor, actor.call("entries", 1, mirror::entries)));
+            heard.add(finalSight(actor, heard.get(heard.size() - 1).value()));
+        }
+    }
+
+    static List<Sight> newCopy(Actor actor, Call opening, Journal.Truth truth) {
+        Copy copy = new Copy(opening, truth, new ArrayList<>());
+        actor.journal.copies.add(copy);
+        return copy.sights();
+    }
+
+    /** At the end of a run a copy must be current. */
+    static Sight finalSight(Actor actor, Object value) {
+        boolean mustBeCurrent = actor.run.releasing.isDone()
+                && !actor.journal.closingOf(actor.client).hasCome();
+        return new Sight(
+                value,
+                mustBeCurrent ? actor.journal.current.revision() : 0,
+                actor.run.now().revision());
+    }
+
+    private static Optional<WatchPosition> write(Actor actor) {
+        try {
+            return Optional.of(KeyUsages.put(actor, KeyUsages.newPut(actor, actor.dataKey()))
+                    .position());
+        } catch (Actor.Stop failed) {
+            return Optional.empty();
+        }
+    }
+
+    static void failIf(boolean fails) {
+        if (fails) {
+            throw new AssertionError("a callback fails on purpose");
+        }
+    }
+}
