@@ -12,11 +12,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
-import org.junit.jupiter.api.Disabled;
 import org.junit.jupiter.api.Test;
 
 /** The judge objects if the journal of a correct run is falsified. */
-@Disabled("SimulatedThread never has the state NEW, so no thread for callbacks starts")
 class JudgeTest {
 
     @Test

@@ -3,11 +3,9 @@ package dev.pinwheel.etcd.tests.simulation;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.util.stream.LongStream;
-import org.junit.jupiter.api.Disabled;
 import org.junit.jupiter.api.Test;
 
 /** Three clients use all features on a few keys, while the world fails at random. */
-@Disabled("SimulatedThread never has the state NEW, so no thread for callbacks starts")
 class RandomHistoriesTest {
 
     @Test

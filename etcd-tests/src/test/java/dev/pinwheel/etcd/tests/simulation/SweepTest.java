@@ -8,14 +8,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import org.junit.jupiter.api.Disabled;
 import org.junit.jupiter.api.Test;
 
 /**
  * Runs each usage in each view without a fault, and then again with each mishap and each fault at each of its requests.
  * By default it runs a fixed sample of the second kind; {@code -Dsimulation.every=1} runs all.
  */
-@Disabled("SimulatedThread never has the state NEW, so no thread for callbacks starts")
 class SweepTest {
 
     private static final String CLIENT = "a";

@@ -75,6 +75,9 @@ final class SimulatedThread extends Thread {
 
     @Override
     public State getState() {
+        if (super.getState() == State.NEW) {
+            return State.NEW;
+        }
         return wakeAt == 0 ? State.RUNNABLE : wakeAt == Scheduler.NEVER ? State.WAITING : State.TIMED_WAITING;
     }
 
