@@ -2,6 +2,7 @@ package dev.pinwheel.etcd.internal.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.concurrent.Executor;
 import dev.pinwheel.etcd.internal.client.ScriptedTransport.Reaction;
 import dev.pinwheel.etcd.spi.Headers;
 import dev.pinwheel.etcd.v3.EtcdClient;
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.Test;
 /** Keys that the client keeps in etcd, when single requests fail. */
 class RegistrationTest {
     private static final Duration LONGEST = Duration.ofSeconds(5);
+    private static final Executor OWN_THREAD = task -> new Thread(task).start(); // The common pool may have only one.
     private static final RandomGenerator LONG_PAUSES = new RandomGenerator() {
         @Override
         public long nextLong() {
@@ -32,17 +34,17 @@ class RegistrationTest {
     @Test
     void closeDuringAFailingWrite_doesNotWaitForTheNextAttempt() {
         CompletableFuture<Void> answered = new CompletableFuture<>();
-        try (EtcdClient client = etcd.builder().random(LONG_PAUSES).build()) {
+        try (EtcdClient client = etcd.builder().random(LONG_PAUSES).responseTimeout(ScriptedClients.LONG).build()) {
             Registration registration = client.leases().register(Put.of("a", "1"), Duration.ofSeconds(60));
             CompletableFuture<Void> sent = new CompletableFuture<>();
-            etcd.then(write -> {
-                sent.complete(null);
-                return new Reaction.Held(Headers.of(), "not of etcd", answered, true);
-            });
-            CompletableFuture<Void> update = CompletableFuture.runAsync(() -> registration.update("2"));
+            // The registration also reads its key, at any time.
+            etcd.transport().onAny(request -> FakeMember.is(request, "Txn") && sent.complete(null)
+                    ? new Reaction.Held(Headers.of(), "not of etcd", answered, true)
+                    : etcd.answer(request));
+            CompletableFuture<Void> update = CompletableFuture.runAsync(() -> registration.update("2"), OWN_THREAD);
             assertThat(sent).succeedsWithin(LONGEST);
 
-            CompletableFuture<Void> closing = CompletableFuture.runAsync(registration::close);
+            CompletableFuture<Void> closing = CompletableFuture.runAsync(registration::close, OWN_THREAD);
             assertThat(update).failsWithin(LONGEST);
             answered.complete(null);
             assertThat(closing).succeedsWithin(LONGEST);
