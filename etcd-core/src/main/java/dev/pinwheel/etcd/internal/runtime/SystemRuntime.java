@@ -1,5 +1,6 @@
 package dev.pinwheel.etcd.internal.runtime;
 
+import java.util.concurrent.CompletableFuture;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Instant;
@@ -59,6 +60,12 @@ public class SystemRuntime implements ClientRuntime {
     @Override
     public void unpark(Thread thread) {
         LockSupport.unpark(thread);
+    }
+
+    /** Lets a fork-join pool start another thread meanwhile, which parking would not. */
+    @Override
+    public void awaitEnd(CompletableFuture<?> future) {
+        future.handle((value, failure) -> true).join();
     }
 
     @Override
