@@ -1,10 +1,10 @@
 package dev.pinwheel.etcd.internal.runtime;
 
-import java.util.concurrent.CompletableFuture;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Instant;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;

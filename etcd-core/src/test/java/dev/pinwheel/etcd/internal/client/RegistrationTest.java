@@ -2,7 +2,6 @@ package dev.pinwheel.etcd.internal.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.concurrent.Executor;
 import dev.pinwheel.etcd.internal.client.ScriptedTransport.Reaction;
 import dev.pinwheel.etcd.spi.Headers;
 import dev.pinwheel.etcd.v3.EtcdClient;
@@ -10,6 +9,7 @@ import dev.pinwheel.etcd.v3.kv.Put;
 import dev.pinwheel.etcd.v3.lease.Leases.Registration;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Test;
 
@@ -34,13 +34,17 @@ class RegistrationTest {
     @Test
     void closeDuringAFailingWrite_doesNotWaitForTheNextAttempt() {
         CompletableFuture<Void> answered = new CompletableFuture<>();
-        try (EtcdClient client = etcd.builder().random(LONG_PAUSES).responseTimeout(ScriptedClients.LONG).build()) {
+        try (EtcdClient client = etcd.builder()
+                .random(LONG_PAUSES)
+                .responseTimeout(ScriptedClients.LONG)
+                .build()) {
             Registration registration = client.leases().register(Put.of("a", "1"), Duration.ofSeconds(60));
             CompletableFuture<Void> sent = new CompletableFuture<>();
             // The registration also reads its key, at any time.
-            etcd.transport().onAny(request -> FakeMember.is(request, "Txn") && sent.complete(null)
-                    ? new Reaction.Held(Headers.of(), "not of etcd", answered, true)
-                    : etcd.answer(request));
+            etcd.transport()
+                    .onAny(request -> FakeMember.is(request, "Txn") && sent.complete(null)
+                            ? new Reaction.Held(Headers.of(), "not of etcd", answered, true)
+                            : etcd.answer(request));
             CompletableFuture<Void> update = CompletableFuture.runAsync(() -> registration.update("2"), OWN_THREAD);
             assertThat(sent).succeedsWithin(LONGEST);
 
