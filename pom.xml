@@ -280,7 +280,7 @@
     <pluginManagement>
       <plugins>
         <plugin>
-          <!-- Compares two builds: see docs/releasing.md. -->
+          <!-- Compares two builds: see docs/internals/releasing.md. -->
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-artifact-plugin</artifactId>
           <version>3.7.0</version>
@@ -511,7 +511,7 @@
       </build>
     </profile>
     <profile>
-      <!-- What a release has in addition: see docs/releasing.md. -->
+      <!-- What a release has in addition: see docs/internals/releasing.md. -->
       <id>release</id>
       <build>
         <plugins>

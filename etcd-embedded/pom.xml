@@ -46,7 +46,7 @@
       <artifactId>jackson-core</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- Another client, for the test that docs/embedded.md shows. -->
+    <!-- Another client, for the test that docs/start/embedded.md shows. -->
     <dependency>
       <groupId>io.etcd</groupId>
       <artifactId>jetcd-core</artifactId>

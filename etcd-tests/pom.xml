@@ -54,7 +54,7 @@
       <artifactId>etcd-migrate</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- For the transport on java.net.http, which docs/writing-a-transport.md was tried with. -->
+    <!-- For the transport on java.net.http, which docs/transports/writing-a-transport.md was tried with. -->
     <dependency>
       <groupId>dev.pinwheel.etcd</groupId>
       <artifactId>etcd-tck</artifactId>
@@ -65,7 +65,7 @@
       <artifactId>archunit</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- For the program of docs/reactive.md. -->
+    <!-- For the program of docs/start/reactive.md. -->
     <dependency>
       <groupId>io.projectreactor</groupId>
       <artifactId>reactor-core</artifactId>
@@ -95,7 +95,7 @@
 
   <profiles>
     <profile>
-      <!-- For the program of docs/kotlin.md. Kotlin has the version that OkHttp brings. -->
+      <!-- For the program of docs/start/kotlin.md. Kotlin has the version that OkHttp brings. -->
       <id>kotlin</id>
       <activation>
         <activeByDefault>true</activeByDefault>

@@ -137,7 +137,10 @@ class OldNamesTest {
         }
     }
 
-    /** The file lists the public members of the first versions, apart from those that docs/v2.md names as changed. */
+    /**
+     * The file lists the public members of the first versions, apart from those that docs/migration/v2.md names as
+     * changed.
+     */
     @Test
     void membersOfFirstVersions_exist() throws IOException, ClassNotFoundException {
         for (String member : Files.readAllLines(Path.of("src/test/resources/first-members.txt"))) {

@@ -44,7 +44,7 @@ class DashboardTest {
 
     @Test
     void everyAlert_isInTheManual() throws IOException {
-        assertThat(Files.readString(Path.of("../docs/operations.md")))
+        assertThat(Files.readString(Path.of("../docs/production/operations.md")))
                 .contains(find("- alert: (\\w+)", Files.readString(FILES.resolve("prometheus-alerts.yml"))));
     }
 

@@ -34,7 +34,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * The messages for common mistakes with addresses and certificates (C8, E11). They are the same with each transport and
- * with a real and an embedded etcd, and docs/errors.md contains them.
+ * with a real and an embedded etcd, and docs/programming/errors.md contains them.
  */
 @Tag("real-etcd")
 @Timeout(180)
@@ -210,7 +210,7 @@ class AddressMistakesTest {
 
     /** Returns the messages below these titles. */
     private static List<String> documented(String... titles) throws Exception {
-        String page = Files.readString(Path.of("..", "docs", "errors.md"));
+        String page = Files.readString(Path.of("..", "docs", "programming", "errors.md"));
         return List.of(titles).stream()
                 .map(title -> {
                     var block = Pattern.compile(

@@ -28,11 +28,11 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Loads certificates and keys as people save them, and connects with those that are accepted. Writes the table in
- * docs/tls-files.md, which must not differ.
+ * docs/production/tls-files.md, which must not differ.
  */
 @Tag("real-etcd") // Because it needs the program openssl.
 class CertificateFilesTest {
-    private static final Path PAGE = Path.of("..", "docs", "tls-files.md");
+    private static final Path PAGE = Path.of("..", "docs", "production", "tls-files.md");
     private static final Path WRITTEN = Path.of("target", "tls-files.md");
 
     private final CertificateAuthority authority = CertificateAuthority.create();

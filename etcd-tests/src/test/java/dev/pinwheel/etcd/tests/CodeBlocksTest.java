@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Every Java code block of the documentation compiles, if the variables exist that it uses. */
 class CodeBlocksTest {
-    private static final Path SPRING_BOOT = Path.of("../docs/spring-boot.md");
+    private static final Path SPRING_BOOT = Path.of("../docs/start/spring-boot.md");
     private static final Pattern BLOCK = Pattern.compile("```java\n(.*?)```", Pattern.DOTALL);
     private static final Pattern LAST_COLUMN = Pattern.compile("`([^`]+)` \\|\n");
 
@@ -87,10 +87,10 @@ class CodeBlocksTest {
     private Path dir;
 
     static Stream<Path> pages() throws IOException {
-        try (Stream<Path> docs = Files.list(Path.of("../docs"))) {
+        try (Stream<Path> docs = Files.walk(Path.of("../docs"))) {
             return Stream.concat(
                     Stream.of(Path.of("../README.md")),
-                    docs.filter(Files::isRegularFile)
+                    docs.filter(page -> page.toString().endsWith(".md"))
                             .filter(page -> !page.equals(SPRING_BOOT))
                             .sorted())
                     .toList()
@@ -136,7 +136,7 @@ class CodeBlocksTest {
     @ParameterizedTest
     @ValueSource(strings = {"from-v3-clients.md", "from-jetcd.md"})
     void everyCallInTheTableOfOtherClients_compiles(String page) throws IOException {
-        Matcher calls = LAST_COLUMN.matcher(Files.readString(Path.of("../docs", page)));
+        Matcher calls = LAST_COLUMN.matcher(Files.readString(Path.of("../docs/migration", page)));
         String statements = calls.results().map(call -> call.group(1) + ";\n").collect(Collectors.joining());
 
         StringWriter errors = new StringWriter();

@@ -13,9 +13,9 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** The form of docs/contract.md. */
+/** The form of docs/internals/contract.md. */
 class ContractTest {
-    private static final Path CONTRACT = Path.of("../docs/contract.md");
+    private static final Path CONTRACT = Path.of("../docs/internals/contract.md");
     private static final Pattern NUMBER = Pattern.compile("\\*\\*[A-Z]+[0-9.]+\\*\\*");
 
     @Test

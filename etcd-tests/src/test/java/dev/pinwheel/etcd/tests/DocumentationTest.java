@@ -13,14 +13,14 @@ class DocumentationTest {
 
     @ParameterizedTest
     @CsvSource({
-        "../docs/administration.md, administration.md, AdministrationExample",
-        "../docs/exactly-once.md, exactly-once.md, ExactlyOnceExample",
-        "../docs/keys-and-values.md, keys-and-values.md, KeysAndValuesExample",
-        "../docs/leases-and-locks.md, leases-and-locks.md, LocksExample",
-        "../docs/tls.md, tls.md, TlsExample",
-        "../docs/v2.md, v2.md, V2Example",
-        "../docs/watches.md, watches.md, WatchesExample",
-        "../docs/watches.md, watches.md, WatchesV3Example"
+        "../docs/production/administration.md, administration.md, AdministrationExample",
+        "../docs/programming/exactly-once.md, exactly-once.md, ExactlyOnceExample",
+        "../docs/programming/keys-and-values.md, keys-and-values.md, KeysAndValuesExample",
+        "../docs/programming/leases-and-locks.md, leases-and-locks.md, LocksExample",
+        "../docs/production/tls.md, tls.md, TlsExample",
+        "../docs/migration/v2.md, v2.md, V2Example",
+        "../docs/programming/watches.md, watches.md, WatchesExample",
+        "../docs/programming/watches.md, watches.md, WatchesV3Example"
     })
     void document_containsExampleThatRuns(Path document, String marker, String example) throws IOException {
         assertContains(
@@ -32,7 +32,7 @@ class DocumentationTest {
     @Test
     void guideToEmbeddedCluster_containsTestThatRuns() throws IOException {
         Path test = Path.of("../etcd-embedded/src/test/java/dev/pinwheel/etcd/embedded/api/v3/JetcdTest.java");
-        assertContains(Path.of("../docs/embedded.md"), "embedded.md", test);
+        assertContains(Path.of("../docs/start/embedded.md"), "embedded.md", test);
     }
 
     private static void assertContains(Path document, String marker, Path program) throws IOException {

@@ -34,7 +34,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Every error code of the v2 keys API: which request causes it, and how the client reports it. */
 @Timeout(60)
 class ErrorCodesTest {
-    private static final Path LIST = Path.of("../docs/errors.md");
+    private static final Path LIST = Path.of("../docs/programming/errors.md");
     private static final Set<ErrorCode> SERVER_FAILURES =
             EnumSet.of(ErrorCode.RAFT_INTERNAL, ErrorCode.DURING_LEADER_ELECTION, ErrorCode.CLIENT_INTERNAL);
 

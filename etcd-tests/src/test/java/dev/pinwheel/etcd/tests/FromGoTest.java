@@ -14,14 +14,14 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
- * The table in "docs/from-go.md" for users who know Go's etcd/client. It is generated from "from-go.txt", which lists
- * every exported name of Go's client and the names in Pinwheel that replace it.
+ * The table in "docs/migration/from-go.md" for users who know Go's etcd/client. It is generated from "from-go.txt",
+ * which lists every exported name of Go's client and the names in Pinwheel that replace it.
  */
 class FromGoTest {
     private static final List<String> PACKAGES =
             List.of("", ".v2", ".v2.keys", ".v2.members", ".v2.auth", ".v2.stats", ".auth", ".spi");
     private static final Path RESOURCES = Path.of("src/test/resources");
-    private static final Path TABLE = Path.of("../docs/from-go.md");
+    private static final Path TABLE = Path.of("../docs/migration/from-go.md");
 
     /** One name of Go's, what it is here, and a word on the difference. */
     private record Row(String go, List<String> ours, String note) {

@@ -30,13 +30,13 @@ class GuideProgramsTest {
 
     @Test
     void reactorProgram_writesAndWatches() throws Exception {
-        assertSeesChange(save("reactive.md", "Colors.java"));
+        assertSeesChange(save("start/reactive.md", "Colors.java"));
     }
 
     @Test
     @Tag("slow")
     void kotlinProgram_writesAndWatches() throws Exception {
-        String source = save("kotlin.md", "Colors.kt");
+        String source = save("start/kotlin.md", "Colors.kt");
         java(
                 "org.jetbrains.kotlin.cli.jvm.K2JVMCompiler",
                 "-no-stdlib",

@@ -1,4 +1,4 @@
-/** Measures the performance figures in docs/embedded.md. */
+/** Measures the performance figures in docs/start/embedded.md. */
 @NullMarked
 package dev.pinwheel.etcd.embedded.figures;
 

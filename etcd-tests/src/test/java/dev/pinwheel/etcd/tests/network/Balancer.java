@@ -12,7 +12,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** A real HAProxy or nginx in front of a cluster, with the settings of docs/proxies.md. */
+/** A real HAProxy or nginx in front of a cluster, with the settings of docs/production/proxies.md. */
 record Balancer(Kind kind, Process process, URI endpoint) implements AutoCloseable {
     enum Kind {
         HAPROXY_TCP,
