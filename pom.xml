@@ -58,6 +58,7 @@
     <errorprone.version>2.42.0</errorprone.version>
     <httpclient5.version>5.6.5</httpclient5.version>
     <jackson.version>3.1.8</jackson.version>
+    <jazzer.version>0.30.0</jazzer.version>
     <jetcd.version>0.8.7</jetcd.version>
     <jetty.version>12.1.14</jetty.version>
     <jmh.version>1.37</jmh.version>
@@ -210,6 +211,11 @@
         <version>${junit.version}</version>
         <type>pom</type>
         <scope>import</scope>
+      </dependency>
+      <dependency>
+        <groupId>com.code-intelligence</groupId>
+        <artifactId>jazzer-junit</artifactId>
+        <version>${jazzer.version}</version>
       </dependency>
       <dependency>
         <groupId>com.google.protobuf</groupId>

@@ -39,5 +39,11 @@
       <version>1.0.4</version>
       <scope>test</scope>
     </dependency>
+    <!-- Searches for input that breaks the codecs: see bin/fuzz. -->
+    <dependency>
+      <groupId>com.code-intelligence</groupId>
+      <artifactId>jazzer-junit</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 </project>
