@@ -60,16 +60,16 @@ final class Actor {
     }
 
     void start() {
-        var unused = run.world.spawn(client, () -> {
+        run.stage.spawn(client, () -> {
             thread = Optional.of(Thread.currentThread());
             try {
                 guard(view.guards());
             } catch (Stop stop) {
-                run.world.trace().add(client + " ends " + usage + " early");
+                run.stage.note(client + " ends " + usage + " early");
             } catch (Throwable failure) {
                 journal.uncaught.add(failure);
             }
-            return end.complete(null);
+            end.complete(null);
         });
     }
 
@@ -155,7 +155,7 @@ final class Actor {
         call.failure = failure;
         call.wasApplied =
                 failure.filter(EtcdException.class::isInstance).map(thrown -> ((EtcdException) thrown).wasApplied());
-        run.world.trace().add("call " + call);
+        run.stage.note("call " + call);
     }
 
     <T> T call(String name, int deadlines, Callable<T> code) {
@@ -190,7 +190,7 @@ final class Actor {
     /** Waits for a future as an application does that may cancel it, and throws what it has failed with. */
     <T> T await(CompletableFuture<T> future) throws Exception {
         futures.add(future);
-        if (!run.world.await(future, Duration.ofHours(1))) {
+        if (!run.stage.await(future, Duration.ofHours(1))) {
             future.cancel(true);
         }
         try {
@@ -211,7 +211,7 @@ final class Actor {
 
     /** Waits for some time, but not past the end of the run or an interrupt. Returns whether the time has passed. */
     boolean rest(Duration time) {
-        return !run.world.await(run.releasing, time) && !Thread.currentThread().isInterrupted();
+        return !run.stage.await(run.releasing, time) && !Thread.currentThread().isInterrupted();
     }
 
     /** Returns a time to live: one that a fault can outlast, or one that outlasts the run. */

@@ -34,7 +34,7 @@ final class EndRules {
         if (!judge.require(call.end.hasCome(), EVERYTHING_ENDS, "a call never ends", call)) {
             return;
         }
-        Duration limit = call.limit.plus(TOLERANCE).plus(journal.pauses.getOrDefault(call.client, Duration.ZERO));
+        Duration limit = call.limit.plus(TOLERANCE).plus(journal.delayOf(call.client));
         judge.require(
                 !call.end.isAfter(call.start.time().plus(limit)),
                 EVERYTHING_ENDS,

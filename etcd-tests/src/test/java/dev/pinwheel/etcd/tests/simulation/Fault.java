@@ -12,34 +12,35 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /** What can happen around the clients, apart from the mishaps of single requests. */
-enum Fault {
-    STOP_MEMBER(at -> at.member(Cluster::stop, Cluster::start)),
-    FREEZE_MEMBER(at -> at.member(Cluster::freeze, Cluster::thaw)),
-    CUT_OFF_MEMBER(at -> at.member(Cluster::cutOff, Cluster::reconnect)),
-    LAG(at -> at.member(
+public enum Fault {
+    STOP_MEMBER((world, at) -> at.member(world, Cluster::stop, Cluster::start)),
+    FREEZE_MEMBER((world, at) -> at.member(world, Cluster::freeze, Cluster::thaw)),
+    CUT_OFF_MEMBER((world, at) -> at.member(world, Cluster::cutOff, Cluster::reconnect)),
+    LAG((world, at) -> at.member(
+            world,
             (cluster, member) -> cluster.lag(member, at.duration()),
             (cluster, member) -> cluster.lag(member, Duration.ZERO))),
-    NEW_TERM(at -> at.cluster().newTerm()),
-    FULL_DISK(
-            at -> at.member((cluster, member) -> cluster.fillDisk(true), (cluster, member) -> cluster.fillDisk(false))),
-    EXPIRE_TOKENS(at -> at.cluster().expireTokens()),
-    COMPACT(at -> at.cluster().compact()),
+    NEW_TERM((world, at) -> world.cluster().newTerm()),
+    FULL_DISK((world, at) -> at.member(
+            world, (cluster, member) -> cluster.fillDisk(true), (cluster, member) -> cluster.fillDisk(false))),
+    EXPIRE_TOKENS((world, at) -> world.cluster().expireTokens()),
+    COMPACT((world, at) -> world.cluster().compact()),
 
-    SILENCE_CONNECTIONS(at -> at.world().network().silenceConnections(at.client)),
-    RESET_CONNECTIONS(at -> at.world().network().resetConnections(at.client)),
-    GO_AWAY(at -> at.world().network().goAway(at.client)),
-    CUT_OFF_CLIENT(at -> {
-        at.world().network().cutOff(at.client);
-        at.later(() -> at.world().network().reconnect(at.client));
+    SILENCE_CONNECTIONS((world, at) -> world.network().silenceConnections(at.client)),
+    RESET_CONNECTIONS((world, at) -> world.network().resetConnections(at.client)),
+    GO_AWAY((world, at) -> world.network().goAway(at.client)),
+    CUT_OFF_CLIENT((world, at) -> {
+        world.network().cutOff(at.client);
+        at.later(() -> world.network().reconnect(at.client));
     }),
-    RELEASE_HELD_REQUESTS(at -> at.world().releaseHeld()),
+    RELEASE_HELD_REQUESTS((world, at) -> world.releaseHeld()),
 
-    OTHERS_PUT(at -> at.cluster().put(View.ROOT + Keys.data(at.variant), at.run.newValue())),
-    OTHERS_REGISTER(at -> at.cluster().put(View.ROOT + Keys.service(at.variant), at.run.newValue())),
+    OTHERS_PUT((world, at) -> world.cluster().put(at.dataKey(), at.newValue())),
+    OTHERS_REGISTER((world, at) -> world.cluster().put(at.serviceKey(), at.newValue())),
     /** Any key, those of locks, registrations and guards included. */
-    OTHERS_DELETE(at -> at.one(at.world().history().current().keySet())
-            .ifPresent(key -> at.cluster().delete(key.toString()))),
-    OTHERS_REVOKE(at -> at.one(at.world().remains().leases()).ifPresent(at.cluster()::revoke)),
+    OTHERS_DELETE((world, at) -> at.one(world.history().current().keySet())
+            .ifPresent(key -> world.cluster().delete(key.toString()))),
+    OTHERS_REVOKE((world, at) -> at.one(world.remains().leases()).ifPresent(world.cluster()::revoke)),
 
     PAUSE(at -> at.run.pause(at.client, at.duration())),
     CANCEL(at -> at.one(at.run.actorsOf(at.client)).ifPresent(actor -> actor.cancel(future -> future.cancel(true)))),
@@ -53,12 +54,27 @@ enum Fault {
     @SuppressWarnings("ImmutableEnumChecker") // The functions have no state.
     private final Consumer<Place> effect;
 
+    @SuppressWarnings("ImmutableEnumChecker")
+    private final BiConsumer<World, Place> simulation;
+
+    /** Creates a fault of the application, which is the same on each stage. */
     Fault(Consumer<Place> effect) {
         this.effect = effect;
+        this.simulation = (world, at) -> effect.accept(at);
+    }
+
+    /** Creates a fault that each stage causes in its own way. */
+    Fault(BiConsumer<World, Place> simulation) {
+        this.effect = at -> at.run.stage.cause(this, at);
+        this.simulation = simulation;
     }
 
     void cause(Run run, String client, int variant) {
         effect.accept(new Place(run, client, variant));
+    }
+
+    void simulate(World world, Place at) {
+        simulation.accept(world, at);
     }
 
     /** Returns whether this can keep a client from reaching a working cluster. */
@@ -75,32 +91,38 @@ enum Fault {
                 .contains(this);
     }
 
-    private record Place(Run run, String client, int variant) {
+    /** Where a fault happens. The variant chooses the member, the key and the duration. */
+    public record Place(Run run, String client, int variant) {
 
-        World world() {
-            return run.world;
-        }
-
-        Cluster cluster() {
-            return run.world.cluster();
-        }
-
-        Duration duration() {
+        public Duration duration() {
             return Duration.ofMillis(MILLIS.get(variant % MILLIS.size()));
         }
 
-        <T> Optional<T> one(Collection<T> all) {
+        public <T> Optional<T> one(Collection<T> all) {
             return all.stream().skip(variant % Math.max(1, all.size())).findFirst();
         }
 
-        void member(BiConsumer<Cluster, Integer> begin, BiConsumer<Cluster, Integer> end) {
-            int member = variant % cluster().size();
-            begin.accept(cluster(), member);
-            later(() -> end.accept(cluster(), member));
+        public String dataKey() {
+            return View.ROOT + Keys.data(variant);
         }
 
-        void later(Runnable end) {
+        public String serviceKey() {
+            return View.ROOT + Keys.service(variant);
+        }
+
+        public String newValue() {
+            return run.newValue();
+        }
+
+        /** Ends the fault after its duration. */
+        public void later(Runnable end) {
             run.after(duration(), end);
+        }
+
+        void member(World world, BiConsumer<Cluster, Integer> begin, BiConsumer<Cluster, Integer> end) {
+            int member = variant % world.cluster().size();
+            begin.accept(world.cluster(), member);
+            later(() -> end.accept(world.cluster(), member));
         }
     }
 }

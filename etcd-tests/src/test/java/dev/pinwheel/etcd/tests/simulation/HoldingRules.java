@@ -60,7 +60,7 @@ final class HoldingRules {
         Moment closing = held.closing.isBefore(journal.closingOf(opening.client))
                 ? held.closing
                 : journal.closingOf(opening.client);
-        Duration due = held.doubted.time().plus(SOON).plus(journal.pauses.getOrDefault(opening.client, Duration.ZERO));
+        Duration due = held.doubted.time().plus(SOON).plus(journal.delayOf(opening.client));
         judge.require(held.lossReports > 0 || !closing.isAfter(due), BELIEFS_ARE_TRUE, "onLost did not run", held);
 
         Optional<Entry> end = held.isLock() ? judge.past.endOfKey(held.id) : judge.past.endOfLease(held.id);

@@ -39,6 +39,9 @@ final class Journal {
     /** Whether the cluster or the network has failed in any way. */
     boolean hadTrouble;
 
+    /** How late a thread may have been because the machine was busy. Zero in virtual time. */
+    Duration slack = Duration.ZERO;
+
     /** When the clients have had their time to recover from the last fault. */
     Moment recovered = Moment.NEVER;
 
@@ -50,6 +53,11 @@ final class Journal {
 
     /** When the clients have had their time to clean up after that. They are closed next. */
     Moment released = Moment.NEVER;
+
+    /** Returns how long the threads of a client may have been kept from running. */
+    Duration delayOf(String client) {
+        return pauses.getOrDefault(client, Duration.ZERO).plus(slack);
+    }
 
     Moment closingOf(String client) {
         return closings.getOrDefault(client, Moment.NEVER);

@@ -9,9 +9,9 @@ import java.util.stream.Stream;
  * Checks the promises of the public API. It sees the journal of the applications and the past of the store, and knows
  * neither the script nor the faults.
  */
-final class Judge {
+public final class Judge {
 
-    enum Promise {
+    public enum Promise {
         OUTCOMES_ARE_TRUE,
         NOTHING_IS_UNDONE,
         WATCHES_ARE_COMPLETE,
@@ -22,7 +22,7 @@ final class Judge {
     }
 
     /** A broken promise. The rule is the same for all violations of a kind, and the evidence differs. */
-    record Violation(Promise promise, String rule, String evidence) {
+    public record Violation(Promise promise, String rule, String evidence) {
         @Override
         public String toString() {
             return promise + ": " + rule + "\n    " + evidence;

@@ -1,14 +1,9 @@
 package dev.pinwheel.etcd.tests.simulation;
 
 import dev.pinwheel.etcd.Bytes;
-import dev.pinwheel.etcd.embedded.state.v3.LeaseRevocation;
-import dev.pinwheel.etcd.tests.simulation.world.Cause;
-import dev.pinwheel.etcd.tests.simulation.world.Commit;
-import dev.pinwheel.etcd.tests.simulation.world.History;
 import dev.pinwheel.etcd.v3.kv.KeyRange;
 import dev.pinwheel.etcd.v3.kv.KeyValue;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -22,12 +17,13 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /** What has really happened in the store, in the types of the public API. The guards of clients are left out. */
-final class Past {
+public final class Past {
 
-    private static final String GUARDS = "pinwheel/";
+    /** The prefix of the keys that are left out. */
+    public static final String GUARDS = "pinwheel/";
 
     /** Why the store has changed. */
-    enum Origin {
+    public enum Origin {
         WRITE,
         REVOCATION,
         EXPIRY,
@@ -35,7 +31,7 @@ final class Past {
     }
 
     /** A change of one key. The entry is empty after a deletion. */
-    record Change(long revision, String key, Optional<KeyValue> entry, Optional<KeyValue> previous) {
+    public record Change(long revision, String key, Optional<KeyValue> entry, Optional<KeyValue> previous) {
 
         Optional<String> value() {
             return entry.map(KeyValue::value);
@@ -48,7 +44,8 @@ final class Past {
     }
 
     /** An entry of the log. The client is empty unless one has sent it. */
-    record Entry(long revision, Duration time, Origin origin, String client, Duration sentAt, List<Change> changes) {
+    public record Entry(
+            long revision, Duration time, Origin origin, String client, Duration sentAt, List<Change> changes) {
 
         boolean onlyDeletes() {
             return !changes.isEmpty() && changes.stream().allMatch(change -> change.entry.isEmpty());
@@ -67,7 +64,8 @@ final class Past {
     private final NavigableMap<Long, SortedMap<String, KeyValue>> states = new TreeMap<>();
     private final Map<String, Past> namespaces = new HashMap<>();
 
-    Past(List<Entry> entries, Map<Long, Entry> leaseEnds, long compacted) {
+    /** Takes the entries that have changed keys, the entry that has ended each lease, and the last compaction. */
+    public Past(List<Entry> entries, Map<Long, Entry> leaseEnds, long compacted) {
         this.entries = entries;
         this.leaseEnds = leaseEnds;
         this.compacted = compacted;
@@ -79,57 +77,6 @@ final class Past {
             }
             states.put(entry.revision, new TreeMap<>(state));
         }
-    }
-
-    static Past of(History history) {
-        List<Entry> entries = new ArrayList<>();
-        Map<Long, Entry> leaseEnds = new HashMap<>();
-        for (Commit commit : history.commits()) {
-            Entry entry = entry(commit);
-            if (!entry.changes.isEmpty()) {
-                entries.add(entry);
-            }
-            if (commit.operation() instanceof LeaseRevocation revocation
-                    && commit.result().isPresent()) {
-                leaseEnds.putIfAbsent(revocation.id(), entry);
-            }
-        }
-        return new Past(entries, leaseEnds, history.compacted());
-    }
-
-    private static Entry entry(Commit commit) {
-        List<Change> changes = commit.changes().stream()
-                .map(event -> new Change(
-                        commit.revision(),
-                        event.keyValue().key().toString(),
-                        Optional.of(event.keyValue())
-                                .filter(stored -> !stored.isDeletion())
-                                .map(Past::convert),
-                        event.previous().map(Past::convert)))
-                .filter(change -> !change.key.startsWith(GUARDS))
-                .toList();
-        if (commit.cause() instanceof Cause.Client by) {
-            Origin origin = commit.operation() instanceof LeaseRevocation ? Origin.REVOCATION : Origin.WRITE;
-            return new Entry(
-                    commit.revision(),
-                    commit.time(),
-                    origin,
-                    by.request().client(),
-                    by.request().sentAt(),
-                    changes);
-        }
-        Origin origin = commit.cause() instanceof Cause.Expiry ? Origin.EXPIRY : Origin.OTHERS;
-        return new Entry(commit.revision(), commit.time(), origin, "", commit.time(), changes);
-    }
-
-    private static KeyValue convert(dev.pinwheel.etcd.embedded.state.v3.KeyValue stored) {
-        return new KeyValue(
-                Bytes.of(stored.key().toByteArray()),
-                Bytes.of(stored.value().toByteArray()),
-                stored.createRevision(),
-                stored.modRevision(),
-                stored.version(),
-                stored.lease());
     }
 
     /** Returns the past as a view with this namespace must see it. */

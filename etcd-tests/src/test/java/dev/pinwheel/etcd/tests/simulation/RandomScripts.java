@@ -11,13 +11,13 @@ import java.util.SplittableRandom;
  * Draws a history of three clients. Each seed uses its own subset of usages and faults: subsets find more than all at
  * once.
  */
-final class RandomScripts {
+public final class RandomScripts {
 
     private static final List<String> CLIENTS = List.of("a", "b", "c");
 
     private RandomScripts() {}
 
-    static Script of(long seed) {
+    public static Script of(long seed) {
         SplittableRandom random = new SplittableRandom(seed);
         List<Usage> usages = subset(Usage.all(), random);
         List<Fault> faults = subset(List.of(Fault.values()), random);

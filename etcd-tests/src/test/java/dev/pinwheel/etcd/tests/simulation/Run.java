@@ -3,8 +3,6 @@ package dev.pinwheel.etcd.tests.simulation;
 import dev.pinwheel.etcd.ClientListener;
 import dev.pinwheel.etcd.tests.simulation.Script.Step;
 import dev.pinwheel.etcd.tests.simulation.world.Mishap;
-import dev.pinwheel.etcd.tests.simulation.world.Remains;
-import dev.pinwheel.etcd.tests.simulation.world.Request;
 import dev.pinwheel.etcd.tests.simulation.world.Trace;
 import dev.pinwheel.etcd.tests.simulation.world.World;
 import dev.pinwheel.etcd.v3.EtcdClient;
@@ -21,8 +19,8 @@ import java.util.logging.Level;
 import java.util.logging.Logger;
 import java.util.stream.Stream;
 
-/** Plays a script in a world, lets the world recover, closes everything, and keeps the journal of all that. */
-final class Run {
+/** Plays a script on a stage, lets the cluster recover, closes everything, and keeps the journal of all that. */
+public final class Run {
 
     /** The deadline of each client. */
     static final Duration DEADLINE = Duration.ofSeconds(5);
@@ -46,7 +44,10 @@ final class Run {
         }
     }
 
-    final World world;
+    /** How many calls the applications have made, how many of them have failed, and what the judge says. */
+    public record Verdict(long calls, long failures, List<Judge.Violation> violations) {}
+
+    final Stage stage;
     final Journal journal = new Journal();
     final CompletableFuture<Void> releasing = new CompletableFuture<>();
 
@@ -58,11 +59,12 @@ final class Run {
     private Duration faultsEnd = Duration.ZERO;
     private int values;
 
-    private Run(World world, Script script) {
-        this.world = world;
+    private Run(Stage stage, Script script) {
+        this.stage = stage;
         this.script = script;
     }
 
+    /** Plays a script in the simulated world. */
     static Result of(Script script) {
         List<Run> runs = new ArrayList<>();
         Logger log = Logger.getLogger("dev.pinwheel.etcd");
@@ -70,60 +72,72 @@ final class Run {
         log.setLevel(Level.OFF);
         try {
             Trace trace = World.run(script.world(), world -> {
-                runs.add(new Run(world, script));
+                runs.add(new Run(new SimulatedStage(world), script));
                 runs.get(0).play();
             });
             Run run = runs.get(0);
-            return new Result(run.journal, Past.of(run.world.history()), run.requests, trace);
+            return new Result(run.journal, run.stage.past(), run.requests, trace);
         } finally {
             log.setLevel(level);
         }
     }
 
-    private void play() throws Exception {
+    /** Plays a script on another stage, on a thread of that stage. */
+    public static Verdict on(Stage stage, Script script) {
+        Run run = new Run(stage, script);
+        run.play();
+        List<Call> calls = run.journal.calls;
+        return new Verdict(
+                calls.size(),
+                calls.stream().filter(call -> !call.hasReturned()).count(),
+                Judge.violations(run.journal, stage.past()));
+    }
+
+    private void play() {
         for (Step step : script.steps()) {
             clients.computeIfAbsent(step.client(), this::connect);
             if (step.trigger() instanceof Script.At at) {
                 after(Duration.ofMillis(at.millis()), () -> perform(step));
             }
         }
-        world.mishaps(this::mishapOf);
+        stage.mishaps(this::mishapOf);
         sample();
-        while (world.now().compareTo(faultsEnd.plus(AFTERMATH)) < 0) {
-            world.sleep(faultsEnd.plus(AFTERMATH).minus(world.now()));
+        while (stage.now().compareTo(faultsEnd.plus(AFTERMATH)) < 0) {
+            stage.sleep(faultsEnd.plus(AFTERMATH).minus(stage.now()));
         }
-        world.settle();
-        world.sleep(RECOVERY);
+        stage.settle();
+        stage.sleep(RECOVERY);
         journal.recovered = now();
         clients.keySet().stream()
                 .filter(client -> !journal.closingOf(client).hasCome())
                 .flatMap(client -> Stream.of(View.PLAIN, new View(true, true, 0, View.Writes.ONCE))
                         .map(view -> start(client, new Script.Use(Usage.named("put"), view, 0))))
                 .toList()
-                .forEach(actor -> world.await(actor.end(), ENDING));
+                .forEach(actor -> stage.await(actor.end(), ENDING));
         journal.current = now();
-        world.sleep(CATCHING_UP);
+        stage.sleep(CATCHING_UP);
         journal.releasing = now();
         releasing.complete(null);
         awaitActors();
-        world.sleep(CATCHING_UP);
+        stage.sleep(CATCHING_UP);
         journal.released = now();
         clients.keySet().forEach(this::close);
         awaitActors();
-        world.sleep(Duration.ofSeconds(6));
-        Remains remains = world.remains();
-        Stream.of(remains.exchanges(), remains.threads(), remains.timers()).forEach(journal.remains::addAll);
-        journal.uncaught.addAll(world.uncaught());
+        stage.sleep(Duration.ofSeconds(6));
+        journal.remains.addAll(stage.remains());
+        journal.hadTrouble |= stage.hadOtherTrouble();
+        journal.slack = stage.slack();
+        journal.uncaught.addAll(stage.uncaught());
     }
 
     private void awaitActors() {
-        world.await(
+        stage.await(
                 CompletableFuture.allOf(actors.stream().map(Actor::end).toArray(CompletableFuture<?>[]::new)), ENDING);
     }
 
     private EtcdClient connect(String client) {
         requests.put(client, new ArrayList<>());
-        return world.client(
+        return stage.client(
                 client,
                 builder -> builder.deadline(DEADLINE).listener(new ClientListener() {
                     @Override
@@ -133,13 +147,10 @@ final class Run {
                 }));
     }
 
-    private Mishap mishapOf(Request request) {
-        if (request.isProbe()) {
-            return Mishap.NONE;
-        }
-        List<Duration> sent = requests.get(request.client());
+    private Mishap mishapOf(String client) {
+        List<Duration> sent = requests.get(client);
         for (Step step : script.steps()) {
-            if (step.client().equals(request.client()) && step.trigger().equals(new Script.AtRequest(sent.size()))) {
+            if (step.client().equals(client) && step.trigger().equals(new Script.AtRequest(sent.size()))) {
                 if (step.action() instanceof Script.Hit) {
                     perform(step);
                 } else {
@@ -147,12 +158,12 @@ final class Run {
                 }
             }
         }
-        sent.add(world.now());
-        return Objects.requireNonNullElse(nextMishaps.remove(request.client()), Mishap.NONE);
+        sent.add(stage.now());
+        return Objects.requireNonNullElse(nextMishaps.remove(client), Mishap.NONE);
     }
 
     private void perform(Step step) {
-        world.trace().add("step " + step);
+        stage.note("step " + step);
         if (step.action() instanceof Script.Use use) {
             start(step.client(), use);
         } else if (step.action() instanceof Script.Disturb disturb) {
@@ -175,25 +186,25 @@ final class Run {
     private void sample() {
         journal.holdings.stream().filter(held -> !held.closing.hasCome()).forEach(held -> held.ask(now()));
         if (!journal.released.hasCome()) {
-            world.after(Duration.ofMillis(100), this::sample);
+            stage.after(Duration.ofMillis(100), this::sample);
         }
     }
 
     /** Runs a task of the script later. The world does not recover before. */
     void after(Duration delay, Runnable task) {
-        faultsEnd = Collections.max(List.of(faultsEnd, world.now().plus(delay)));
-        world.after(delay, task);
+        faultsEnd = Collections.max(List.of(faultsEnd, stage.now().plus(delay)));
+        stage.after(delay, task);
     }
 
     void pause(String client, Duration time) {
         journal.pauses.merge(client, time, Duration::plus);
-        world.pause(client, time);
+        stage.pause(client, time);
         after(time, () -> {});
     }
 
     void close(String client) {
         if (journal.closings.putIfAbsent(client, now()) == null) {
-            Usage closing = Usage.other("close", actor -> actor.run("close", 1, clients.get(client)::close));
+            Usage closing = Usage.other("close", actor -> actor.run("close", 1, () -> stage.close(client)));
             start(client, new Script.Use(closing, View.PLAIN, 0));
         }
     }
@@ -206,7 +217,7 @@ final class Run {
     }
 
     Moment now() {
-        return new Moment(world.now(), world.history().revision());
+        return new Moment(stage.now(), stage.revision());
     }
 
     /** Returns a value that nothing else in this run writes. */

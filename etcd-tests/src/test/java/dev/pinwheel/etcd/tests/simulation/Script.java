@@ -9,7 +9,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** What happens in one run. Steps do not depend on each other, so any of them can be left out. */
-record Script(WorldOptions world, List<Step> steps) {
+public record Script(WorldOptions world, List<Step> steps) {
 
     /** When a step happens. */
     sealed interface Trigger {}

@@ -70,7 +70,7 @@ final class WatchUsages {
                         ? actor.kv().watch(range)
                         : actor.kv().watch(range, options));
         actor.journal.watches.add(watch);
-        Duration until = actor.run.world.now().plus(time);
+        Duration until = actor.run.stage.now().plus(time);
         try (watcher) {
             write(actor);
             while (actor.run.now().isBefore(until) && !actor.run.releasing.isDone()) {

@@ -1,0 +1,163 @@
+package dev.pinwheel.etcd.tests.simulation;
+
+import dev.pinwheel.etcd.Bytes;
+import dev.pinwheel.etcd.embedded.state.v3.LeaseRevocation;
+import dev.pinwheel.etcd.tests.simulation.Past.Change;
+import dev.pinwheel.etcd.tests.simulation.Past.Entry;
+import dev.pinwheel.etcd.tests.simulation.Past.Origin;
+import dev.pinwheel.etcd.tests.simulation.world.Cause;
+import dev.pinwheel.etcd.tests.simulation.world.Commit;
+import dev.pinwheel.etcd.tests.simulation.world.History;
+import dev.pinwheel.etcd.tests.simulation.world.Mishap;
+import dev.pinwheel.etcd.tests.simulation.world.Remains;
+import dev.pinwheel.etcd.tests.simulation.world.World;
+import dev.pinwheel.etcd.v3.EtcdClient;
+import dev.pinwheel.etcd.v3.kv.KeyValue;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/** Lets a script run in the simulated world. */
+final class SimulatedStage implements Stage {
+
+    private final World world;
+    private final Map<String, EtcdClient> clients = new HashMap<>();
+
+    SimulatedStage(World world) {
+        this.world = world;
+    }
+
+    @Override
+    public Duration now() {
+        return world.now();
+    }
+
+    @Override
+    public long revision() {
+        return world.history().revision();
+    }
+
+    @Override
+    public EtcdClient client(String name, Consumer<EtcdClient.Builder> settings) {
+        return clients.computeIfAbsent(name, unused -> world.client(name, settings));
+    }
+
+    @Override
+    public void close(String client) {
+        clients.get(client).close();
+    }
+
+    @Override
+    public void spawn(String client, Runnable work) {
+        var unused = world.spawn(client, Executors.callable(work));
+    }
+
+    @Override
+    public void pause(String client, Duration time) {
+        world.pause(client, time);
+    }
+
+    @Override
+    public void after(Duration delay, Runnable task) {
+        world.after(delay, task);
+    }
+
+    @Override
+    public boolean await(CompletableFuture<?> future, Duration limit) {
+        return world.await(future, limit);
+    }
+
+    @Override
+    public void note(String line) {
+        world.trace().add(line);
+    }
+
+    @Override
+    public void mishaps(Function<String, Mishap> ofClient) {
+        world.mishaps(request -> request.isProbe() ? Mishap.NONE : ofClient.apply(request.client()));
+    }
+
+    @Override
+    public void cause(Fault fault, Fault.Place at) {
+        fault.simulate(world, at);
+    }
+
+    @Override
+    public void settle() {
+        world.settle();
+    }
+
+    @Override
+    public List<String> remains() {
+        Remains remains = world.remains();
+        return Stream.of(remains.exchanges(), remains.threads(), remains.timers())
+                .flatMap(List::stream)
+                .toList();
+    }
+
+    @Override
+    public List<Throwable> uncaught() {
+        return world.uncaught();
+    }
+
+    @Override
+    public Past past() {
+        History history = world.history();
+        List<Entry> entries = new ArrayList<>();
+        Map<Long, Entry> leaseEnds = new HashMap<>();
+        for (Commit commit : history.commits()) {
+            Entry entry = entry(commit);
+            if (!entry.changes().isEmpty()) {
+                entries.add(entry);
+            }
+            if (commit.operation() instanceof LeaseRevocation revocation
+                    && commit.result().isPresent()) {
+                leaseEnds.putIfAbsent(revocation.id(), entry);
+            }
+        }
+        return new Past(entries, leaseEnds, history.compacted());
+    }
+
+    private static Entry entry(Commit commit) {
+        List<Change> changes = commit.changes().stream()
+                .map(event -> new Change(
+                        commit.revision(),
+                        event.keyValue().key().toString(),
+                        Optional.of(event.keyValue())
+                                .filter(stored -> !stored.isDeletion())
+                                .map(SimulatedStage::convert),
+                        event.previous().map(SimulatedStage::convert)))
+                .filter(change -> !change.key().startsWith(Past.GUARDS))
+                .toList();
+        if (commit.cause() instanceof Cause.Client by) {
+            Origin origin = commit.operation() instanceof LeaseRevocation ? Origin.REVOCATION : Origin.WRITE;
+            return new Entry(
+                    commit.revision(),
+                    commit.time(),
+                    origin,
+                    by.request().client(),
+                    by.request().sentAt(),
+                    changes);
+        }
+        Origin origin = commit.cause() instanceof Cause.Expiry ? Origin.EXPIRY : Origin.OTHERS;
+        return new Entry(commit.revision(), commit.time(), origin, "", commit.time(), changes);
+    }
+
+    private static KeyValue convert(dev.pinwheel.etcd.embedded.state.v3.KeyValue stored) {
+        return new KeyValue(
+                Bytes.of(stored.key().toByteArray()),
+                Bytes.of(stored.value().toByteArray()),
+                stored.createRevision(),
+                stored.modRevision(),
+                stored.version(),
+                stored.lease());
+    }
+}
