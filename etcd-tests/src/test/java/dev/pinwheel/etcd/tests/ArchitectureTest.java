@@ -41,9 +41,19 @@ class ArchitectureTest {
     private static final String CLIENT = ROOT + ".internal.client..";
     private static final String FAILOVER = ROOT + ".internal.failover..";
     private static final String ENGINE = ROOT + ".internal.engine..";
-    private static final List<String> SHARED_CORE = List.of(
-            ENGINE, FAILOVER, ROOT + ".internal.cluster..", ROOT + ".internal.explain..", ROOT + ".internal.stream..");
     private static final String RUNTIME = ROOT + ".internal.runtime..";
+    private static final String HEALTH = ROOT + ".internal.health..";
+    private static final String OBSERVE = ROOT + ".internal.observe..";
+    private static final List<String> SHARED_CORE = List.of(
+            RUNTIME,
+            OBSERVE,
+            ENGINE,
+            HEALTH,
+            FAILOVER,
+            ROOT + ".internal.cluster..",
+            ROOT + ".internal.explain..",
+            ROOT + ".internal.stream..");
+
     private static final Pattern OF_THE_RUNTIME = Pattern.compile("java.lang.(System.nanoTime|Thread.(<init>|sleep))"
             + "|java.util.concurrent.(locks.LockSupport.(un)?park|locks.Condition|ThreadLocalRandom|Executors"
             + "|ThreadPoolExecutor.<init>|CompletableFuture.(delayedExecutor|orTimeout|completeOnTimeout))"
@@ -71,7 +81,16 @@ class ArchitectureTest {
                         independent("v2", List.of(V2, CORE_V2), List.of(V3, CORE_V3)),
                         independent("v3", List.of(V3, CORE_V3), List.of(V2, CORE_V2)),
                         independent("migration", List.of(ROOT + ".migrate.."), List.of(CORE, EMBEDDED, ADAPTERS)),
-                        independent("failover", List.of(FAILOVER), List.of(ENGINE)),
+                        independent("failover", List.of(FAILOVER), List.of(RUNTIME, OBSERVE, ENGINE, HEALTH)),
+                        independent("observe", List.of(OBSERVE), List.of(ENGINE, HEALTH)),
+                        independent("engine", List.of(ENGINE), List.of(HEALTH)),
+                        noClasses()
+                                .that()
+                                .resideInAPackage(RUNTIME)
+                                .should()
+                                .dependOnClassesThat(
+                                        resideInAnyPackage(ROOT + "..").and(not(resideInAnyPackage(RUNTIME))))
+                                .as("the runtime uses no other package of the project"),
                         noClasses()
                                 .that()
                                 .resideInAnyPackage(array(SHARED_CORE))

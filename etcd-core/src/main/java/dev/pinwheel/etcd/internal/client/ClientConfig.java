@@ -4,8 +4,9 @@ import dev.pinwheel.etcd.internal.cluster.ClusterSettings;
 import dev.pinwheel.etcd.internal.engine.Engine;
 import dev.pinwheel.etcd.internal.engine.Protocol;
 import dev.pinwheel.etcd.internal.engine.Settings;
-import dev.pinwheel.etcd.internal.engine.Timer;
 import dev.pinwheel.etcd.internal.failover.Rings;
+import dev.pinwheel.etcd.internal.health.HealthChecks;
+import dev.pinwheel.etcd.internal.runtime.Timer;
 import dev.pinwheel.etcd.spi.Capability;
 import dev.pinwheel.etcd.spi.Transport;
 import dev.pinwheel.etcd.spi.TransportConfig;
@@ -35,6 +36,6 @@ record ClientConfig(
     }
 
     Engine newEngine(Transport over, Protocol protocol) {
-        return new Engine(over, protocol, settings, rings, new Timer(settings.runtime()));
+        return new Engine(over, protocol, settings, rings, new Timer(settings.runtime()), HealthChecks::new);
     }
 }

@@ -1,7 +1,7 @@
 package dev.pinwheel.etcd.internal.client;
 
-import dev.pinwheel.etcd.internal.engine.Futures;
 import dev.pinwheel.etcd.internal.runtime.ClientRuntime;
+import dev.pinwheel.etcd.internal.runtime.Futures;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 

@@ -4,7 +4,6 @@ import dev.pinwheel.etcd.ClientStats;
 import dev.pinwheel.etcd.internal.cluster.Cluster;
 import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.engine.Engine;
-import dev.pinwheel.etcd.internal.engine.Stats;
 import dev.pinwheel.etcd.internal.failover.CallKind;
 import dev.pinwheel.etcd.internal.v2.Redirects;
 import dev.pinwheel.etcd.internal.v2.V2Protocol;
@@ -57,6 +56,6 @@ record V2Parts(
     }
 
     ClientStats clientStats() {
-        return Stats.of(calls.engine(), watches.lags(), 0, 0, 0);
+        return calls.engine().stats(watches.lags(), 0, 0, 0);
     }
 }

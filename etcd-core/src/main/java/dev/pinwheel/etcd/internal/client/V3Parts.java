@@ -5,8 +5,7 @@ import dev.pinwheel.etcd.internal.cluster.Cluster;
 import dev.pinwheel.etcd.internal.engine.CallOptions;
 import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.engine.Engine;
-import dev.pinwheel.etcd.internal.engine.Stats;
-import dev.pinwheel.etcd.internal.engine.UnclosedResources;
+import dev.pinwheel.etcd.internal.observe.UnclosedResources;
 import dev.pinwheel.etcd.internal.v3.GrpcStreams;
 import dev.pinwheel.etcd.internal.v3.V3Protocol;
 import dev.pinwheel.etcd.internal.v3.kv.GuardKeys;
@@ -77,6 +76,6 @@ record V3Parts(
 
     ClientStats clientStats() {
         OpenLocks open = locks.open();
-        return Stats.of(calls.engine(), kv.watches().lags(), leases.leases().count(), open.held(), open.waiting());
+        return calls.engine().stats(kv.watches().lags(), leases.leases().count(), open.held(), open.waiting());
     }
 }

@@ -2,8 +2,8 @@ package dev.pinwheel.etcd.internal.cluster;
 
 import dev.pinwheel.etcd.AutoSync;
 import dev.pinwheel.etcd.internal.engine.Engine;
-import dev.pinwheel.etcd.internal.engine.Futures;
-import dev.pinwheel.etcd.internal.engine.Timer;
+import dev.pinwheel.etcd.internal.runtime.Futures;
+import dev.pinwheel.etcd.internal.runtime.Timer;
 import java.time.Duration;
 
 /** Syncs at intervals until it or the client is closed. A failure does not end it (C4). Thread-safe. */

@@ -13,6 +13,7 @@ import dev.pinwheel.etcd.internal.engine.Steps;
 import dev.pinwheel.etcd.internal.failover.EndpointRing;
 import dev.pinwheel.etcd.internal.failover.Endpoints;
 import dev.pinwheel.etcd.internal.failover.Targets;
+import dev.pinwheel.etcd.internal.health.Probes;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
@@ -33,7 +34,7 @@ public final class Cluster {
         Calls calls = new Calls(engine).onEngine();
         this.engine = engine;
         this.sync = new ClusterSync(calls, settings);
-        this.health = new HealthCheck(calls, engine.protocol(), engine.probes());
+        this.health = new HealthCheck(calls, engine.protocol(), new Probes(engine));
         this.settings = settings;
         engine.discoverWith(settings.discovery().map(search -> () -> rediscover(search)));
     }

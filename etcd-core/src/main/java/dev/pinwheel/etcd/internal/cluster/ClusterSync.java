@@ -7,15 +7,15 @@ import dev.pinwheel.etcd.MemberAddress;
 import dev.pinwheel.etcd.NoLeaderException;
 import dev.pinwheel.etcd.Outcome;
 import dev.pinwheel.etcd.internal.engine.Calls;
-import dev.pinwheel.etcd.internal.engine.ClientEvents;
-import dev.pinwheel.etcd.internal.engine.Futures;
-import dev.pinwheel.etcd.internal.engine.Probes;
 import dev.pinwheel.etcd.internal.engine.Protocol;
 import dev.pinwheel.etcd.internal.engine.Steps;
 import dev.pinwheel.etcd.internal.failover.EndpointRing;
 import dev.pinwheel.etcd.internal.failover.Probe;
 import dev.pinwheel.etcd.internal.failover.Rings;
 import dev.pinwheel.etcd.internal.failover.Targets;
+import dev.pinwheel.etcd.internal.health.Probes;
+import dev.pinwheel.etcd.internal.observe.ClientEvents;
+import dev.pinwheel.etcd.internal.runtime.Futures;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -42,7 +42,7 @@ public final class ClusterSync {
     ClusterSync(Calls calls, ClusterSettings settings) {
         this.calls = calls;
         this.protocol = calls.engine().protocol();
-        this.probes = calls.engine().probes();
+        this.probes = new Probes(calls.engine());
         this.rings = calls.engine().rings();
         this.settings = settings;
         this.events = calls.engine().events();

@@ -4,6 +4,8 @@ import static java.util.Objects.requireNonNull;
 
 import dev.pinwheel.etcd.EndpointFailure;
 import dev.pinwheel.etcd.Outcome;
+import dev.pinwheel.etcd.internal.runtime.Futures;
+import dev.pinwheel.etcd.internal.runtime.Timer;
 import dev.pinwheel.etcd.spi.Exchange;
 import dev.pinwheel.etcd.spi.Headers;
 import dev.pinwheel.etcd.spi.HttpRequest;
@@ -191,7 +193,8 @@ abstract class Attempt implements ResponseListener {
      */
     Optional<FailedAttempt> checkCluster(Origin origin) {
         boolean isChecked = options.needsOwnCluster() || options.purpose() == CallOptions.Purpose.LOGIN;
-        Optional<String> objection = isChecked ? engine.foreign().check(connection.target(), origin) : Optional.empty();
+        Optional<String> objection =
+                isChecked ? engine.membership().check(connection.target(), origin) : Optional.empty();
         return objection.isPresent() && options.needsOwnCluster()
                 ? Optional.of(failures().foreign(objection.get()))
                 : Optional.empty();

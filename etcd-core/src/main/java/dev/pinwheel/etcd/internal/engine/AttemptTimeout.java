@@ -3,6 +3,8 @@ package dev.pinwheel.etcd.internal.engine;
 import dev.pinwheel.etcd.internal.engine.Attempt.Abort;
 import dev.pinwheel.etcd.internal.engine.SilenceCheck.Waiting;
 import dev.pinwheel.etcd.internal.engine.SlowWrite.Prospect;
+import dev.pinwheel.etcd.internal.runtime.Deadline;
+import dev.pinwheel.etcd.internal.runtime.Timer;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.Optional;
@@ -35,7 +37,7 @@ final class AttemptTimeout {
     private volatile boolean hasHead;
     private volatile boolean isStopped;
     private volatile Timer.Task check = Timer.Task.NEVER;
-    private volatile EndpointMonitor.Use waiting = EndpointMonitor.Use.ENDED;
+    private volatile Health.Use waiting = Health.Use.ENDED;
     private volatile Duration waitedLonger = Duration.ZERO;
 
     // Only the timer's thread uses the fields below.
@@ -51,7 +53,7 @@ final class AttemptTimeout {
         this.connection = connection;
         this.request = request;
         this.alternatives = alternatives;
-        this.termBefore = options.engine().shared().identity().term();
+        this.termBefore = options.engine().membership().term();
         this.usual = options.responseTimeout();
         this.share = alternatives > 0 && deadline.isPresent() ? deadline.get().share(alternatives + 1) : Duration.ZERO;
         this.abort = abort;
@@ -175,9 +177,9 @@ final class AttemptTimeout {
     private void reportWait() {
         isWaitReported = true;
         write = SlowWrite.of(options, connection, request.kind(), startedAt, termBefore, alternatives);
-        EndpointMonitor.Use ofEndpoint = options.monitor()
+        Health.Use ofEndpoint = options.monitor()
                 .map(monitor -> monitor.callWaits(connection.target(), () -> abort.accept(Abort.SUSPECT)))
-                .orElse(EndpointMonitor.Use.ENDED);
+                .orElse(Health.Use.ENDED);
         RequestBody body = request.body();
         Waiting what = body != null && body.bytes().length > LARGE_REQUEST ? Waiting.LARGE_CALL : Waiting.CALL;
         waiting = ofEndpoint.and(connection.silence().waits(what, () -> {

@@ -3,6 +3,8 @@ package dev.pinwheel.etcd.internal.engine;
 import dev.pinwheel.etcd.EtcdException;
 import dev.pinwheel.etcd.Outcome;
 import dev.pinwheel.etcd.internal.failover.Rings;
+import dev.pinwheel.etcd.internal.runtime.Deadline;
+import dev.pinwheel.etcd.internal.runtime.Futures;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
@@ -16,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * The value of the Authorization header. When a server refuses a token, one login replaces it for all calls (K4).
  * {@link #toString} shows no secret (E9). Thread-safe.
  */
-final class Authorization {
+public final class Authorization {
 
     private static final Duration LOGIN_TIMEOUT = Duration.ofSeconds(10);
 
@@ -41,11 +43,11 @@ final class Authorization {
     }
 
     /** Returns the value of the header; empty if there is none. */
-    String value() {
+    public String value() {
         return value;
     }
 
-    boolean isLoggingIn() {
+    public boolean isLoggingIn() {
         return running.get() != null;
     }
 

@@ -8,6 +8,10 @@ import dev.pinwheel.etcd.internal.failover.FailoverCall;
 import dev.pinwheel.etcd.internal.failover.FailoverCall.Reason;
 import dev.pinwheel.etcd.internal.failover.RingChange;
 import dev.pinwheel.etcd.internal.failover.Targets;
+import dev.pinwheel.etcd.internal.runtime.Caller;
+import dev.pinwheel.etcd.internal.runtime.Deadline;
+import dev.pinwheel.etcd.internal.runtime.Futures;
+import dev.pinwheel.etcd.internal.runtime.Timer;
 import dev.pinwheel.etcd.spi.TransportException.Kind;
 import java.net.URI;
 import java.time.Duration;
@@ -121,7 +125,7 @@ public final class Call {
     private void attempt(FailoverCall failover) {
         URI target = failover.endpoint();
         Optional<String> objection =
-                options.needsOwnCluster() ? engine.foreign().objection(target) : Optional.empty();
+                options.needsOwnCluster() ? engine.membership().objection(target) : Optional.empty();
         if (objection.isPresent()) {
             skip(failover, objection.get());
             return;

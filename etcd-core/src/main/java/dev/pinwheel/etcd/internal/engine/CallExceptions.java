@@ -8,6 +8,7 @@ import dev.pinwheel.etcd.EtcdException;
 import dev.pinwheel.etcd.InvalidResponseException;
 import dev.pinwheel.etcd.Outcome;
 import dev.pinwheel.etcd.internal.failover.FailoverCall;
+import dev.pinwheel.etcd.internal.runtime.Caller;
 import dev.pinwheel.etcd.spi.ServerText;
 import dev.pinwheel.etcd.spi.TransportException.Kind;
 import java.util.List;
@@ -17,7 +18,7 @@ import java.util.stream.Stream;
 public final class CallExceptions {
     private CallExceptions() {}
 
-    static EtcdException of(Request request, CallResult result) {
+    public static EtcdException of(Request request, CallResult result) {
         if (result instanceof RefusedLogin refused) {
             return refusal(refused);
         }
@@ -54,10 +55,6 @@ public final class CallExceptions {
                 invalid.status(),
                 outcome,
                 invalid.cause());
-    }
-
-    public static IllegalStateException clientClosed() {
-        return new IllegalStateException("the client is closed; build a new one, or close it later");
     }
 
     public static CallCancelledException interruptedBefore(Object request) {

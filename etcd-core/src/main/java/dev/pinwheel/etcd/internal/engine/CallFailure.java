@@ -2,6 +2,7 @@ package dev.pinwheel.etcd.internal.engine;
 
 import dev.pinwheel.etcd.internal.failover.FailoverCall;
 import dev.pinwheel.etcd.internal.failover.FailoverCall.Reason;
+import dev.pinwheel.etcd.internal.runtime.Caller;
 
 /**
  * A call without a response.

@@ -3,6 +3,7 @@ package dev.pinwheel.etcd.internal.engine;
 import static java.util.Objects.requireNonNull;
 
 import dev.pinwheel.etcd.internal.callback.Work;
+import dev.pinwheel.etcd.internal.runtime.Futures;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;

@@ -2,6 +2,7 @@ package dev.pinwheel.etcd.internal.engine;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.pinwheel.etcd.internal.runtime.Futures;
 import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;

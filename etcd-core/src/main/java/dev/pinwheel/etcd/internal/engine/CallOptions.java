@@ -4,6 +4,10 @@ import dev.pinwheel.etcd.EndpointFailure;
 import dev.pinwheel.etcd.internal.failover.EndpointRing;
 import dev.pinwheel.etcd.internal.failover.Rings;
 import dev.pinwheel.etcd.internal.failover.Targets;
+import dev.pinwheel.etcd.internal.observe.ObservedCall;
+import dev.pinwheel.etcd.internal.runtime.Caller;
+import dev.pinwheel.etcd.internal.runtime.Deadline;
+import dev.pinwheel.etcd.internal.runtime.Interruptible;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
@@ -116,7 +120,7 @@ public record CallOptions(
         return isTrusted ? engine.shared().authorization() : Authorization.NONE;
     }
 
-    Optional<EndpointMonitor> monitor() {
+    Optional<Health.Monitor> monitor() {
         return purpose == Purpose.CLUSTER ? Optional.of(engine.monitor()) : Optional.empty();
     }
 
@@ -134,21 +138,21 @@ public record CallOptions(
         return purpose == Purpose.CLUSTER || purpose == Purpose.PROBE;
     }
 
-    /** Tells the log, the listeners and the {@link Availability} why an attempt has failed (F17). */
+    /** Tells the log, the listeners and the {@link Health.Outages} why an attempt has failed (F17). */
     void reportFailure(Request request, URI target, Duration took, String reason) {
         if (!isProbe()) {
             engine.events().attemptFailed(request, Targets.endpointOf(target), took, reason);
         }
         if (purpose == Purpose.CLUSTER || purpose == Purpose.LOGIN) {
-            engine.shared().availability().failed(engine, target, reason);
+            engine.outages().failed(engine, target, reason);
         }
     }
 
-    /** Tells the observers and the {@link Availability} that an endpoint has answered. */
+    /** Tells the observers and the {@link Health.Outages} that an endpoint has answered. */
     void reportResponse(Request request, URI endpoint) {
         observeResponse(endpoint);
         if (purpose == Purpose.CLUSTER) {
-            engine.shared().availability().answered(request);
+            engine.outages().answered(request);
         }
     }
 

@@ -8,6 +8,10 @@ import dev.pinwheel.etcd.internal.callback.Completions;
 import dev.pinwheel.etcd.internal.failover.EndpointRing;
 import dev.pinwheel.etcd.internal.failover.Rings;
 import dev.pinwheel.etcd.internal.failover.Targets;
+import dev.pinwheel.etcd.internal.observe.ObservedCall;
+import dev.pinwheel.etcd.internal.observe.Observers;
+import dev.pinwheel.etcd.internal.runtime.Caller;
+import dev.pinwheel.etcd.internal.runtime.Deadline;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
@@ -68,7 +72,7 @@ public record Calls(CallOptions options, Supplier<Optional<Deadline>> deadlines,
             return work.apply(this);
         }
         ObservedCall call = new ObservedCall(observers, name, subject);
-        T result = call.run(work, this);
+        T result = call.run(() -> work.apply(observedAs(List.of(call))));
         call.end(result, null);
         return result;
     }
@@ -94,7 +98,7 @@ public record Calls(CallOptions options, Supplier<Optional<Deadline>> deadlines,
             return work.apply(this);
         }
         ObservedCall call = new ObservedCall(observers, name, subject);
-        return new ObservedFuture<>(call.run(work, this), call);
+        return new ObservedFuture<>(call.run(() -> work.apply(observedAs(List.of(call)))), call);
     }
 
     /** Starts a call of the application that is one request. */

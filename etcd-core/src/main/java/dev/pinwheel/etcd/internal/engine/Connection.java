@@ -2,6 +2,7 @@ package dev.pinwheel.etcd.internal.engine;
 
 import dev.pinwheel.etcd.internal.failover.ConnectionLimits;
 import dev.pinwheel.etcd.internal.failover.Targets;
+import dev.pinwheel.etcd.internal.runtime.Deadline;
 import dev.pinwheel.etcd.spi.HttpRequest;
 import dev.pinwheel.etcd.spi.Route;
 import java.net.InetAddress;

@@ -1,6 +1,7 @@
 package dev.pinwheel.etcd.internal.engine;
 
 import dev.pinwheel.etcd.internal.explain.OtherServers;
+import dev.pinwheel.etcd.internal.runtime.Deadline;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -32,7 +33,7 @@ final class Diagnosis {
             CompletableFuture<String> answer = new CompletableFuture<>();
             answers.add(answer);
             options.engine()
-                    .probes()
+                    .direct()
                     .ask(response.endpoint(), question, deadline, result -> answer.complete(text(result)));
         }
         return CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new))

@@ -2,14 +2,29 @@ package dev.pinwheel.etcd.internal.engine;
 
 import dev.pinwheel.etcd.internal.callback.Callbacks;
 import dev.pinwheel.etcd.internal.failover.Rings;
+import dev.pinwheel.etcd.internal.failover.Targets;
+import dev.pinwheel.etcd.internal.observe.ClientEvents;
+import dev.pinwheel.etcd.internal.observe.Observers;
+import dev.pinwheel.etcd.internal.observe.Stats;
+import dev.pinwheel.etcd.internal.runtime.Caller;
+import dev.pinwheel.etcd.internal.runtime.ClientClosed;
 import dev.pinwheel.etcd.internal.runtime.ClientRuntime;
+import dev.pinwheel.etcd.internal.runtime.Futures;
+import dev.pinwheel.etcd.internal.runtime.Pauses;
+import dev.pinwheel.etcd.internal.runtime.Timer;
 import dev.pinwheel.etcd.spi.HttpRequest;
 import dev.pinwheel.etcd.spi.ResponseListener;
 import dev.pinwheel.etcd.spi.Transport;
+import java.net.URI;
+import java.time.Duration;
+import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.LongStream;
 
 /** The parts that all calls and streams over one transport share. Thread-safe. */
 public final class Engine implements AutoCloseable {
@@ -21,10 +36,10 @@ public final class Engine implements AutoCloseable {
     private final Timer timer;
     private final Shared shared;
     private final StreamTargets streamTargets;
-    private final Probes probes = new Probes(this);
-    private final EndpointMonitor monitor = new EndpointMonitor(this);
+    private final Health health;
+    private final DirectCalls direct = new DirectCalls(this);
     private final Connections connections = new Connections(this);
-    private final ForeignMembers foreign = new ForeignMembers(this);
+
     private volatile Optional<Engine> sibling = Optional.empty();
 
     /** The state that a client has once, also if it has two engines. */
@@ -37,14 +52,19 @@ public final class Engine implements AutoCloseable {
             Pauses pauses,
             ClientEvents events,
             Observers observers,
-            Availability availability,
-            ClusterIdentity identity,
+
             Lookups lookups,
             Preparation preparation,
             AtomicBoolean isClosed) {}
 
     /** An engine that closes its transport, its timer and the client's own threads for callbacks. */
-    public Engine(Transport transport, Protocol protocol, Settings settings, Rings rings, Timer timer) {
+    public Engine(
+            Transport transport,
+            Protocol protocol,
+            Settings settings,
+            Rings rings,
+            Timer timer,
+            Function<Engine, Health> checks) {
         this.transport = transport;
         this.protocol = protocol;
         this.settings = settings;
@@ -54,7 +74,8 @@ public final class Engine implements AutoCloseable {
         ClientEvents events = new ClientEvents(
                 settings.listeners(),
                 settings.callbacks(),
-                new Suspicions(() -> rings.current().all(), settings.runtime()));
+                () -> rings.current().all(),
+                settings.runtime());
         this.shared = new Shared(
                 Authorization.of(protocol, settings, rings.current().all()),
                 new HighestRevision(this),
@@ -64,14 +85,13 @@ public final class Engine implements AutoCloseable {
                 new Pauses(timer),
                 events,
                 new Observers(settings.observers()),
-                new Availability(),
-                new ClusterIdentity(events, settings.runtime()),
                 new Lookups(settings, rings, timer),
                 new Preparation(this),
                 new AtomicBoolean());
+        this.health = checks.apply(this);
         rings.whenChanged(() -> {
             events.targetsChanged();
-            monitor.targetsChanged();
+            health.monitor().targetsChanged();
         });
     }
 
@@ -83,7 +103,8 @@ public final class Engine implements AutoCloseable {
         this.timer = ofCalls.timer;
         this.shared = ofCalls.shared;
         this.streamTargets = new StreamTargets(rings);
-        rings.whenChanged(monitor::targetsChanged);
+        this.health = ofCalls.health.over(this);
+        rings.whenChanged(health.monitor()::targetsChanged);
     }
 
     /**
@@ -146,8 +167,24 @@ public final class Engine implements AutoCloseable {
         return streamTargets;
     }
 
-    public Probes probes() {
-        return probes;
+    public DirectCalls direct() {
+        return direct;
+    }
+
+    public Health.Membership membership() {
+        return health.membership();
+    }
+
+    public Pauses pauses() {
+        return shared.pauses();
+    }
+
+    public Lookups lookups() {
+        return shared.lookups();
+    }
+
+    public Authorization authorization() {
+        return shared.authorization();
     }
 
     public ClientEvents events() {
@@ -163,12 +200,12 @@ public final class Engine implements AutoCloseable {
      * not block.
      */
     public void onNewCluster(Runnable action) {
-        shared.identity().onNewCluster(action);
+        membership().onNewCluster(action);
     }
 
     /** Lets the client belong to the cluster that its endpoints name next, because the user has set them. */
     public void forgetCluster() {
-        shared.identity().reset();
+        membership().reset();
         shared.preparation().reset();
     }
 
@@ -188,35 +225,66 @@ public final class Engine implements AutoCloseable {
     }
 
     /** Returns the request that asks a member for its cluster; empty if the client does not check that. */
-    Optional<Request> identityProbe() {
+    public Optional<Request> identityProbe() {
         return settings.probes().isOff() ? Optional.empty() : protocol.identityProbe();
     }
 
     /** Returns the client's other engine, if it has two. */
-    Optional<Engine> sibling() {
+    public Optional<Engine> sibling() {
         return sibling;
+    }
+
+    /** Lets later requests to a target take a new connection. */
+    public void reconnect(URI target) {
+        connections.replace(connections.to(target));
+    }
+
+    /** Returns the targets of the ring to which this engine has sent requests. */
+    public List<URI> usedTargets() {
+        return connections.used();
     }
 
     Connections connections() {
         return connections;
     }
 
-    ForeignMembers foreign() {
-        return foreign;
+    Health.Outages outages() {
+        return health.outages();
     }
 
-    EndpointMonitor monitor() {
-        return monitor;
+    Health.Monitor monitor() {
+        return health.monitor();
     }
 
     Shared shared() {
         return shared;
     }
 
+    /** Adds the engine's numbers to those of an API. {@code lags} has the nanoseconds of each open watch. */
+    public Stats stats(LongStream lags, int leases, int locksHeld, int locksWaiting) {
+        List<URI> endpoints = Targets.endpointsOf(rings.current().endpoints());
+        Optional<Duration> outage = health.outages().current();
+        // A member without a quorum can keep a watch open, and knows nothing of newer changes.
+        long atLeast = outage.orElse(Duration.ZERO).toNanos();
+        LongSummaryStatistics watches = lags.map(lag -> Math.max(lag, atLeast)).summaryStatistics();
+        return new Stats(
+                shared.isClosed().get(),
+                outage.isEmpty(),
+                endpoints.size(),
+                (int) endpoints.stream().filter(rings::isSuspectAnywhere).count(),
+                settings.mostCalls() - shared.limit().free(),
+                shared.limit().waiting(),
+                (int) watches.getCount(),
+                Duration.ofNanos(Math.max(0, watches.getMax())),
+                leases,
+                locksHeld,
+                locksWaiting);
+    }
+
     /** Checks that the client is not closed. */
     public void requireOpen() {
         if (shared.isClosed().get()) {
-            throw CallExceptions.clientClosed();
+            throw ClientClosed.exception();
         }
     }
 

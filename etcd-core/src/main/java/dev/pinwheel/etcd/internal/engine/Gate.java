@@ -1,5 +1,6 @@
 package dev.pinwheel.etcd.internal.engine;
 
+import dev.pinwheel.etcd.internal.runtime.Futures;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;

@@ -92,7 +92,7 @@ final class HighestRevision {
     /** Lets a client that only reads without a quorum notice a restore, too. */
     private void probe(Request lagging, URI target) {
         if (!engine.settings().probes().isOff() && isProbing.compareAndSet(false, true)) {
-            engine.probes().askAsUser(target, engine.protocol().quorumRead(lagging), PROBE_TIMEOUT, result -> {
+            engine.direct().askAsUser(target, engine.protocol().quorumRead(lagging), PROBE_TIMEOUT, result -> {
                 isProbing.set(false);
                 if (result instanceof Response response) {
                     lowerTo(response);

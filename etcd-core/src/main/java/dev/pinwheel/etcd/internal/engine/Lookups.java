@@ -3,6 +3,8 @@ package dev.pinwheel.etcd.internal.engine;
 import dev.pinwheel.etcd.internal.failover.Addresses;
 import dev.pinwheel.etcd.internal.failover.Rings;
 import dev.pinwheel.etcd.internal.failover.Targets;
+import dev.pinwheel.etcd.internal.runtime.Futures;
+import dev.pinwheel.etcd.internal.runtime.Timer;
 import dev.pinwheel.etcd.spi.support.HttpUris;
 import java.net.UnknownHostException;
 import java.time.Duration;
@@ -24,7 +26,7 @@ import java.util.stream.Stream;
  * Keeps the addresses of the endpoints' names current (F18), and repeats the discovery of endpoints when all of them
  * fail (C7). One lookup runs at a time, on a thread that ends with it. Thread-safe.
  */
-final class Lookups {
+public final class Lookups {
     private static final Duration IN_USE = Duration.ofSeconds(30);
     private static final Duration AFTER_FAILURE = Duration.ofSeconds(1);
     private static final Duration BETWEEN_DISCOVERIES = Duration.ofSeconds(3);
@@ -82,14 +84,14 @@ final class Lookups {
     }
 
     /** An attempt has failed, perhaps because an address is out of date. */
-    void oneFailed() {
+    public void oneFailed() {
         if (take(mayRepeat, AFTER_FAILURE)) {
             var unused = lookUp();
         }
     }
 
     /** Each endpoint has failed. */
-    void allFailed() {
+    public void allFailed() {
         if (discovery.isPresent() && take(mayDiscover, BETWEEN_DISCOVERIES)) {
             isDiscoveryDue.set(true);
             var unused = lookUp();

@@ -7,6 +7,7 @@ import dev.pinwheel.etcd.internal.engine.SilenceCheck.Waiting;
 import dev.pinwheel.etcd.internal.failover.EndpointRing;
 import dev.pinwheel.etcd.internal.failover.FailoverCall;
 import dev.pinwheel.etcd.internal.failover.RingChange;
+import dev.pinwheel.etcd.internal.runtime.Futures;
 import dev.pinwheel.etcd.spi.ResponseHead;
 import dev.pinwheel.etcd.spi.TransportException.Kind;
 import java.net.URI;
@@ -155,7 +156,7 @@ public final class MessageStream {
         /** 1 until the end, plus 1 while the listener has a part: the timer can end an aborted attempt at any time. */
         private final AtomicInteger uses = new AtomicInteger(1);
 
-        private volatile EndpointMonitor.Use monitored = EndpointMonitor.Use.ENDED;
+        private volatile Health.Use monitored = Health.Use.ENDED;
         private volatile @Nullable AttemptResult end;
         private boolean isAccepted;
 
@@ -179,9 +180,9 @@ public final class MessageStream {
             timeout().stop(); // The body may pause for hours.
             options.reportResponse(request, target);
             // Over HTTP/1.1 a probe takes another connection, and so says nothing about this one.
-            EndpointMonitor.Use ofConnection = head.protocol().startsWith("HTTP/2")
+            Health.Use ofConnection = head.protocol().startsWith("HTTP/2")
                     ? connection().silence().waits(Waiting.OPEN_STREAM, () -> abort(Abort.DEAD_CONNECTION))
-                    : EndpointMonitor.Use.ENDED;
+                    : Health.Use.ENDED;
             monitored = ofConnection.and(options.engine().monitor().streamOpened(target, () -> abort(Abort.SUSPECT)));
             if (hasEnded()) {
                 monitored.end();

@@ -1,6 +1,8 @@
 package dev.pinwheel.etcd.internal.engine;
 
 import dev.pinwheel.etcd.internal.callback.Work;
+import dev.pinwheel.etcd.internal.observe.ObservedCall;
+import dev.pinwheel.etcd.internal.runtime.Futures;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 

@@ -1,5 +1,7 @@
 package dev.pinwheel.etcd.internal.engine;
 
+import dev.pinwheel.etcd.internal.runtime.Futures;
+import dev.pinwheel.etcd.internal.runtime.Timer;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
@@ -50,7 +52,7 @@ final class Preparation {
                 found,
                 (yes, never) -> {
                     limit.cancel();
-                    Futures.forward(FirstProbes.send(engine), mine);
+                    Futures.forward(engine.membership().askTargets(), mine);
                 },
                 thrown -> skip(mine, thrown));
     }

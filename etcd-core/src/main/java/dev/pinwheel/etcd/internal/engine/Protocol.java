@@ -5,6 +5,7 @@ import dev.pinwheel.etcd.EndpointFailure;
 import dev.pinwheel.etcd.EndpointHealth;
 import dev.pinwheel.etcd.MemberAddress;
 import dev.pinwheel.etcd.internal.failover.Probe;
+import dev.pinwheel.etcd.internal.runtime.Deadline;
 import dev.pinwheel.etcd.spi.HttpRequest;
 import dev.pinwheel.etcd.spi.TransportException;
 import java.net.URI;

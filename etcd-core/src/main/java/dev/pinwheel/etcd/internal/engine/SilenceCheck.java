@@ -1,7 +1,9 @@
 package dev.pinwheel.etcd.internal.engine;
 
-import dev.pinwheel.etcd.internal.engine.EndpointMonitor.Use;
+import dev.pinwheel.etcd.internal.engine.Health.Use;
+import dev.pinwheel.etcd.internal.runtime.Futures;
 import dev.pinwheel.etcd.internal.runtime.OrderedSet;
+import dev.pinwheel.etcd.internal.runtime.Timer;
 import dev.pinwheel.etcd.spi.Exchange;
 import dev.pinwheel.etcd.spi.ResponseHead;
 import dev.pinwheel.etcd.spi.ResponseListener;

@@ -1,6 +1,7 @@
 package dev.pinwheel.etcd.internal.engine;
 
 import dev.pinwheel.etcd.EtcdException;
+import dev.pinwheel.etcd.internal.runtime.Futures;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;

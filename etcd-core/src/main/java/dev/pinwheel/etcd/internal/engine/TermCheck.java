@@ -31,10 +31,10 @@ final class TermCheck {
     void ask(Request probe) {
         long now = engine.runtime().nanoTime();
         if (now - last.askedAt() >= INTERVAL.toNanos() / 2 && isAsking.compareAndSet(false, true)) {
-            engine.probes().askOrigin(target, probe, TIMEOUT, origin -> {
+            engine.direct().askOrigin(target, probe, TIMEOUT, origin -> {
                 // The check also tells the client the term, which it has no other way to learn if all writes are slow.
-                Optional<Origin> ours =
-                        origin.filter(one -> engine.foreign().check(target, one).isEmpty());
+                Optional<Origin> ours = origin.filter(
+                        one -> engine.membership().check(target, one).isEmpty());
                 last = new Answer(ours.map(Origin::term).orElse(0L), now);
                 isAsking.set(false);
             });

@@ -1,4 +1,4 @@
-/** Runs the calls and streams of every API version, and monitors the health of endpoints. */
+/** Runs the calls and streams of every API version. */
 @NullMarked
 package dev.pinwheel.etcd.internal.engine;
 

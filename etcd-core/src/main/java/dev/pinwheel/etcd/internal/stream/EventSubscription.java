@@ -1,7 +1,8 @@
 package dev.pinwheel.etcd.internal.stream;
 
-import dev.pinwheel.etcd.internal.engine.Futures;
 import dev.pinwheel.etcd.internal.runtime.ClientRuntime;
+import dev.pinwheel.etcd.internal.runtime.Futures;
+import dev.pinwheel.etcd.internal.runtime.Mailbox;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Flow;
 import java.util.concurrent.atomic.AtomicReference;
@@ -14,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 final class EventSubscription<E> implements Flow.Subscription, Source.Listener<E> {
     private final Source source;
     private final Demand demand = new Demand();
-    private final SerialExecutor signals;
+    private final Mailbox signals;
     private final AtomicReference<Flow.@Nullable Subscriber<? super E>> subscriber;
 
     EventSubscription(
@@ -23,7 +24,7 @@ final class EventSubscription<E> implements Flow.Subscription, Source.Listener<E
             Function<Source.Listener<E>, Source> opening,
             Flow.Subscriber<? super E> subscriber) {
         this.source = opening.apply(this);
-        this.signals = SerialExecutor.sharing(callbacks, runtime, this::broken);
+        this.signals = Mailbox.sharing(callbacks, runtime, this::broken);
         this.subscriber = new AtomicReference<>(subscriber);
     }
 

@@ -3,9 +3,10 @@ package dev.pinwheel.etcd.internal.v3;
 import dev.pinwheel.etcd.EndpointHealth;
 import dev.pinwheel.etcd.internal.engine.CallOptions;
 import dev.pinwheel.etcd.internal.engine.Engine;
-import dev.pinwheel.etcd.internal.engine.Futures;
 import dev.pinwheel.etcd.internal.engine.Request;
-import dev.pinwheel.etcd.internal.engine.Timer;
+import dev.pinwheel.etcd.internal.health.Probes;
+import dev.pinwheel.etcd.internal.runtime.Futures;
+import dev.pinwheel.etcd.internal.runtime.Timer;
 import dev.pinwheel.etcd.internal.v3.wire.GrpcMessageReader;
 import java.net.URI;
 import java.util.List;
@@ -60,7 +61,7 @@ public record GrpcStreams(CallOptions options, int messageLimit) {
      * client.
      */
     public void ifUnreachable(URI endpoint, Runnable action) {
-        Futures.onSuccess(engine().probes().health(endpoint, Optional.empty()), health -> {
+        Futures.onSuccess(new Probes(engine()).health(endpoint, Optional.empty()), health -> {
             if (health.status() == EndpointHealth.Status.UNREACHABLE) {
                 action.run();
             }

@@ -15,11 +15,12 @@ import dev.pinwheel.etcd.internal.engine.MessageStream;
 import dev.pinwheel.etcd.internal.engine.Protocol;
 import dev.pinwheel.etcd.internal.engine.Request;
 import dev.pinwheel.etcd.internal.engine.Settings;
-import dev.pinwheel.etcd.internal.engine.Timer;
 import dev.pinwheel.etcd.internal.failover.EndpointRing;
 import dev.pinwheel.etcd.internal.failover.ProbeSettings;
 import dev.pinwheel.etcd.internal.failover.Rings;
+import dev.pinwheel.etcd.internal.health.HealthChecks;
 import dev.pinwheel.etcd.internal.runtime.SystemRuntime;
+import dev.pinwheel.etcd.internal.runtime.Timer;
 import dev.pinwheel.etcd.internal.v2.Redirects;
 import dev.pinwheel.etcd.internal.v2.V2Protocol;
 import dev.pinwheel.etcd.internal.v2.members.MembersOperations;
@@ -204,7 +205,7 @@ class PollProbesTest {
         JsonFactory json = new JsonFactory();
         Protocol protocol =
                 new V2Protocol(json, new MembersOperations(json), new Redirects(RedirectPolicy.always(), rings));
-        return new Engine(transport, protocol, settings, rings, new Timer(new SystemRuntime()));
+        return new Engine(transport, protocol, settings, rings, new Timer(new SystemRuntime()), HealthChecks::new);
     }
 
     private static URI uri(String host) {

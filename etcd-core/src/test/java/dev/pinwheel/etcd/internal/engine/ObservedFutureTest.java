@@ -2,6 +2,8 @@ package dev.pinwheel.etcd.internal.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pinwheel.etcd.internal.observe.ObservedCall;
+import dev.pinwheel.etcd.internal.observe.Observers;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;

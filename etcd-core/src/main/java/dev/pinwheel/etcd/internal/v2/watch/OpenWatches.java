@@ -2,9 +2,9 @@ package dev.pinwheel.etcd.internal.v2.watch;
 
 import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.engine.Engine;
-import dev.pinwheel.etcd.internal.engine.Timer;
 import dev.pinwheel.etcd.internal.failover.EndpointRing;
 import dev.pinwheel.etcd.internal.runtime.OrderedSet;
+import dev.pinwheel.etcd.internal.runtime.Timer;
 import dev.pinwheel.etcd.internal.stream.BlockingWatcher;
 import dev.pinwheel.etcd.internal.stream.EventPublisher;
 import dev.pinwheel.etcd.v2.keys.WatchEvent;

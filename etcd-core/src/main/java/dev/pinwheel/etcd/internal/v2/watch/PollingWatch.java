@@ -4,11 +4,11 @@ import dev.pinwheel.etcd.CallCancelledException;
 import dev.pinwheel.etcd.Outcome;
 import dev.pinwheel.etcd.WatchPosition;
 import dev.pinwheel.etcd.internal.engine.Calls;
-import dev.pinwheel.etcd.internal.engine.Futures;
 import dev.pinwheel.etcd.internal.engine.Steps;
-import dev.pinwheel.etcd.internal.engine.WatchLag;
+import dev.pinwheel.etcd.internal.observe.WatchLag;
+import dev.pinwheel.etcd.internal.runtime.Futures;
+import dev.pinwheel.etcd.internal.runtime.Mailbox;
 import dev.pinwheel.etcd.internal.stream.EventSource;
-import dev.pinwheel.etcd.internal.stream.SerialExecutor;
 import dev.pinwheel.etcd.v2.keys.OnGap;
 import dev.pinwheel.etcd.v2.keys.WatchEvent;
 import dev.pinwheel.etcd.v2.keys.WatchOptions;
@@ -29,7 +29,7 @@ final class PollingWatch implements EventSource {
     private final Optional<KnownNodes> known;
     private final Calls calls;
     private final Listener<WatchEvent> listener;
-    private final SerialExecutor serial = new SerialExecutor(Runnable::run, this::broken);
+    private final Mailbox serial = new Mailbox(Runnable::run, this::broken);
     private final WatchLag lag;
 
     private volatile WatchPosition position;

@@ -2,7 +2,7 @@ package dev.pinwheel.etcd.internal.v2.watch;
 
 import static java.util.Objects.requireNonNull;
 
-import dev.pinwheel.etcd.internal.engine.Timer;
+import dev.pinwheel.etcd.internal.runtime.Timer;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;

@@ -1,7 +1,7 @@
 package dev.pinwheel.etcd.internal.v3.admin;
 
 import dev.pinwheel.etcd.CallCancelledException;
-import dev.pinwheel.etcd.internal.engine.Caller;
+import dev.pinwheel.etcd.internal.runtime.Caller;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;

@@ -1,8 +1,8 @@
 package dev.pinwheel.etcd.internal.v3.kv;
 
 import dev.pinwheel.etcd.internal.engine.Calls;
-import dev.pinwheel.etcd.internal.engine.Futures;
-import dev.pinwheel.etcd.internal.stream.SerialExecutor;
+import dev.pinwheel.etcd.internal.runtime.Futures;
+import dev.pinwheel.etcd.internal.runtime.Mailbox;
 import dev.pinwheel.etcd.internal.stream.Source;
 import dev.pinwheel.etcd.v3.kv.KeyValue;
 import java.util.Collections;
@@ -16,7 +16,7 @@ final class ScanSource implements Source {
     private final Calls calls;
     private final KvOperations operations;
     private final Listener<KeyValue> listener;
-    private final SerialExecutor steps = new SerialExecutor(Runnable::run, this::broken);
+    private final Mailbox steps = new Mailbox(Runnable::run, this::broken);
 
     // Only the steps use the fields below.
     private Iterator<KeyValue> page = Collections.emptyIterator();

@@ -1,8 +1,8 @@
 package dev.pinwheel.etcd.internal.v3.kv;
 
 import dev.pinwheel.etcd.EtcdException;
-import dev.pinwheel.etcd.internal.engine.Futures;
 import dev.pinwheel.etcd.internal.engine.Steps;
+import dev.pinwheel.etcd.internal.runtime.Futures;
 import dev.pinwheel.etcd.v3.kv.Condition;
 import dev.pinwheel.etcd.v3.kv.Operation;
 import dev.pinwheel.etcd.v3.kv.OperationResult;

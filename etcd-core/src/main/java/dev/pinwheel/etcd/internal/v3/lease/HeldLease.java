@@ -3,7 +3,7 @@ package dev.pinwheel.etcd.internal.v3.lease;
 import dev.pinwheel.etcd.internal.engine.BackgroundWork;
 import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.engine.Steps;
-import dev.pinwheel.etcd.internal.engine.UnclosedResources;
+import dev.pinwheel.etcd.internal.observe.UnclosedResources;
 import dev.pinwheel.etcd.v3.lease.Lease;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;

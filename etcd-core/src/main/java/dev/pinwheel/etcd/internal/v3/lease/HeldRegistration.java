@@ -6,7 +6,7 @@ import dev.pinwheel.etcd.WatchPosition;
 import dev.pinwheel.etcd.internal.engine.BackgroundWork;
 import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.engine.Steps;
-import dev.pinwheel.etcd.internal.engine.UnclosedResources;
+import dev.pinwheel.etcd.internal.observe.UnclosedResources;
 import dev.pinwheel.etcd.v3.kv.Put;
 import dev.pinwheel.etcd.v3.lease.Leases.Registration;
 import java.time.Duration;

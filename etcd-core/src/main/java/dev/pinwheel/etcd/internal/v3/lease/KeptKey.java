@@ -5,10 +5,10 @@ import dev.pinwheel.etcd.Outcome;
 import dev.pinwheel.etcd.RefusedException.Reason;
 import dev.pinwheel.etcd.WatchPosition;
 import dev.pinwheel.etcd.internal.engine.Calls;
-import dev.pinwheel.etcd.internal.engine.Futures;
-import dev.pinwheel.etcd.internal.engine.Timer;
 import dev.pinwheel.etcd.internal.runtime.ClientRuntime;
-import dev.pinwheel.etcd.internal.stream.SerialExecutor;
+import dev.pinwheel.etcd.internal.runtime.Futures;
+import dev.pinwheel.etcd.internal.runtime.Mailbox;
+import dev.pinwheel.etcd.internal.runtime.Timer;
 import dev.pinwheel.etcd.internal.v3.Refusals;
 import dev.pinwheel.etcd.internal.v3.kv.KvOperations;
 import dev.pinwheel.etcd.internal.v3.lease.KeyWrites.Answer;
@@ -32,7 +32,7 @@ final class KeptKey {
     private final Calls calls;
     private final Put first;
     private final Duration ttl;
-    private final SerialExecutor steps = new SerialExecutor(Runnable::run, this::broke);
+    private final Mailbox steps = new Mailbox(Runnable::run, this::broke);
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
 
     // Only the steps use the fields below.

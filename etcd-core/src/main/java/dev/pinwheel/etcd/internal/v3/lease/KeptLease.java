@@ -1,7 +1,7 @@
 package dev.pinwheel.etcd.internal.v3.lease;
 
-import dev.pinwheel.etcd.internal.engine.Futures;
-import dev.pinwheel.etcd.internal.engine.Timer;
+import dev.pinwheel.etcd.internal.runtime.Futures;
+import dev.pinwheel.etcd.internal.runtime.Timer;
 import dev.pinwheel.etcd.internal.v3.wire.LeaseMessages.Renewal;
 import java.net.URI;
 import java.time.Duration;

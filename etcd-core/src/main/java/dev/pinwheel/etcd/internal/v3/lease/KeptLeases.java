@@ -1,11 +1,11 @@
 package dev.pinwheel.etcd.internal.v3.lease;
 
-import dev.pinwheel.etcd.internal.engine.CallExceptions;
 import dev.pinwheel.etcd.internal.engine.Calls;
-import dev.pinwheel.etcd.internal.engine.Pauses;
 import dev.pinwheel.etcd.internal.engine.Steps;
-import dev.pinwheel.etcd.internal.engine.Timer;
+import dev.pinwheel.etcd.internal.runtime.ClientClosed;
 import dev.pinwheel.etcd.internal.runtime.OrderedSet;
+import dev.pinwheel.etcd.internal.runtime.Pauses;
+import dev.pinwheel.etcd.internal.runtime.Timer;
 import dev.pinwheel.etcd.internal.v3.GrpcStreams;
 import dev.pinwheel.etcd.internal.v3.kv.KeyLeases;
 import java.time.Duration;
@@ -90,7 +90,7 @@ public final class KeptLeases implements KeyLeases {
     }
 
     private <T> CompletableFuture<T> unlessClosed(Supplier<CompletableFuture<T>> work) {
-        return isClosed ? CompletableFuture.failedFuture(CallExceptions.clientClosed()) : work.get();
+        return isClosed ? CompletableFuture.failedFuture(ClientClosed.exception()) : work.get();
     }
 
     /** Keeps a lease alive that exists. */

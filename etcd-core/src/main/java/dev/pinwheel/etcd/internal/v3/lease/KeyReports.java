@@ -1,7 +1,7 @@
 package dev.pinwheel.etcd.internal.v3.lease;
 
 import dev.pinwheel.etcd.Bytes;
-import dev.pinwheel.etcd.internal.engine.ClientEvents;
+import dev.pinwheel.etcd.internal.observe.ClientEvents;
 import dev.pinwheel.etcd.internal.v3.lease.KeyState.Finding;
 import java.lang.System.Logger.Level;
 import org.jspecify.annotations.Nullable;

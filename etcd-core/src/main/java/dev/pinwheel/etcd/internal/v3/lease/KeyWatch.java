@@ -1,7 +1,7 @@
 package dev.pinwheel.etcd.internal.v3.lease;
 
 import dev.pinwheel.etcd.WatchPosition;
-import dev.pinwheel.etcd.internal.engine.Timer;
+import dev.pinwheel.etcd.internal.runtime.Timer;
 import dev.pinwheel.etcd.internal.stream.Source;
 import dev.pinwheel.etcd.internal.v3.watch.WatchedRange;
 import dev.pinwheel.etcd.v3.watch.WatchEvent;

@@ -1,7 +1,7 @@
 package dev.pinwheel.etcd.internal.v3.lease;
 
-import dev.pinwheel.etcd.internal.engine.Timer;
-import dev.pinwheel.etcd.internal.engine.UnclosedResources;
+import dev.pinwheel.etcd.internal.observe.UnclosedResources;
+import dev.pinwheel.etcd.internal.runtime.Timer;
 import dev.pinwheel.etcd.internal.v3.watch.Watches;
 import java.util.random.RandomGenerator;
 

@@ -1,6 +1,6 @@
 package dev.pinwheel.etcd.internal.v3.lease;
 
-import dev.pinwheel.etcd.internal.engine.Timer;
+import dev.pinwheel.etcd.internal.runtime.Timer;
 import java.time.Duration;
 
 /**

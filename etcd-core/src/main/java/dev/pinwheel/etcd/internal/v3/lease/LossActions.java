@@ -1,6 +1,6 @@
 package dev.pinwheel.etcd.internal.v3.lease;
 
-import dev.pinwheel.etcd.internal.engine.Futures;
+import dev.pinwheel.etcd.internal.runtime.Futures;
 import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.List;

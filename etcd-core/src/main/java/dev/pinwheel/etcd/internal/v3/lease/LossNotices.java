@@ -1,9 +1,9 @@
 package dev.pinwheel.etcd.internal.v3.lease;
 
 import dev.pinwheel.etcd.internal.callback.ThreadPool;
-import dev.pinwheel.etcd.internal.engine.ClientEvents;
-import dev.pinwheel.etcd.internal.engine.Futures;
+import dev.pinwheel.etcd.internal.observe.ClientEvents;
 import dev.pinwheel.etcd.internal.runtime.ClientRuntime;
+import dev.pinwheel.etcd.internal.runtime.Futures;
 
 /**
  * Runs what the application wants to do when a lease or a lock is lost. This must not wait for other callbacks, so it

@@ -3,7 +3,7 @@ package dev.pinwheel.etcd.internal.v3.lease;
 import static java.util.Objects.requireNonNull;
 
 import dev.pinwheel.etcd.internal.engine.Request;
-import dev.pinwheel.etcd.internal.engine.Timer;
+import dev.pinwheel.etcd.internal.runtime.Timer;
 import dev.pinwheel.etcd.internal.v3.GrpcCalls;
 import dev.pinwheel.etcd.internal.v3.GrpcStream;
 import dev.pinwheel.etcd.internal.v3.GrpcStreams;

@@ -3,10 +3,10 @@ package dev.pinwheel.etcd.internal.v3.lease;
 import dev.pinwheel.etcd.EtcdException;
 import dev.pinwheel.etcd.RefusedException;
 import dev.pinwheel.etcd.internal.engine.Calls;
-import dev.pinwheel.etcd.internal.engine.Futures;
-import dev.pinwheel.etcd.internal.engine.Timer;
+import dev.pinwheel.etcd.internal.runtime.Futures;
+import dev.pinwheel.etcd.internal.runtime.Mailbox;
 import dev.pinwheel.etcd.internal.runtime.OrderedSet;
-import dev.pinwheel.etcd.internal.stream.SerialExecutor;
+import dev.pinwheel.etcd.internal.runtime.Timer;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.LinkedHashSet;
@@ -31,7 +31,7 @@ final class Revocations {
     private final Calls calls;
     private final Timer timer;
     private final RandomGenerator random;
-    private final SerialExecutor steps = new SerialExecutor(Runnable::run, this::broke);
+    private final Mailbox steps = new Mailbox(Runnable::run, this::broke);
 
     /** The leases whose revocation no member has answered yet. */
     private final Set<Long> open = ConcurrentHashMap.newKeySet();

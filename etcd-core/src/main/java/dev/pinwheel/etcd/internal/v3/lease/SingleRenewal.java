@@ -5,7 +5,7 @@ import static java.util.Objects.requireNonNull;
 import dev.pinwheel.etcd.DeadlineExceededException;
 import dev.pinwheel.etcd.Outcome;
 import dev.pinwheel.etcd.RefusedException;
-import dev.pinwheel.etcd.internal.engine.Timer;
+import dev.pinwheel.etcd.internal.runtime.Timer;
 import dev.pinwheel.etcd.internal.v3.GrpcCalls;
 import dev.pinwheel.etcd.internal.v3.GrpcStream;
 import dev.pinwheel.etcd.internal.v3.GrpcStreams;

@@ -3,7 +3,7 @@ package dev.pinwheel.etcd.internal.v3.lease;
 import dev.pinwheel.etcd.EtcdException;
 import dev.pinwheel.etcd.Outcome;
 import dev.pinwheel.etcd.internal.engine.Calls;
-import dev.pinwheel.etcd.internal.engine.Deadline;
+import dev.pinwheel.etcd.internal.runtime.Deadline;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.random.RandomGenerator;

@@ -7,10 +7,10 @@ import dev.pinwheel.etcd.DeadlineExceededException;
 import dev.pinwheel.etcd.EtcdException;
 import dev.pinwheel.etcd.RefusedException.Reason;
 import dev.pinwheel.etcd.internal.engine.Calls;
-import dev.pinwheel.etcd.internal.engine.Deadline;
-import dev.pinwheel.etcd.internal.engine.Futures;
-import dev.pinwheel.etcd.internal.engine.Timer;
-import dev.pinwheel.etcd.internal.stream.SerialExecutor;
+import dev.pinwheel.etcd.internal.runtime.Deadline;
+import dev.pinwheel.etcd.internal.runtime.Futures;
+import dev.pinwheel.etcd.internal.runtime.Mailbox;
+import dev.pinwheel.etcd.internal.runtime.Timer;
 import dev.pinwheel.etcd.internal.v3.Refusals;
 import dev.pinwheel.etcd.internal.v3.lease.KeptLease;
 import dev.pinwheel.etcd.internal.v3.lease.Outcomes;
@@ -39,7 +39,7 @@ final class Acquisition {
     private final Duration ttl;
     private final Optional<WaitLimit> limit;
     private final CompletableFuture<Optional<Holding>> result = new CompletableFuture<>();
-    private final SerialExecutor steps = new SerialExecutor(Runnable::run, this::broke);
+    private final Mailbox steps = new Mailbox(Runnable::run, this::broke);
     private final Retries retries;
 
     // Only the steps use the fields below.

@@ -4,7 +4,7 @@ import dev.pinwheel.etcd.CallCancelledException;
 import dev.pinwheel.etcd.LockLostException;
 import dev.pinwheel.etcd.Outcome;
 import dev.pinwheel.etcd.internal.engine.Calls;
-import dev.pinwheel.etcd.internal.engine.ObservedCall;
+import dev.pinwheel.etcd.internal.observe.ObservedCall;
 import dev.pinwheel.etcd.internal.v3.lease.Ttl;
 import dev.pinwheel.etcd.v3.lock.Lock;
 import dev.pinwheel.etcd.v3.lock.Locks;

@@ -1,7 +1,7 @@
 package dev.pinwheel.etcd.internal.v3.lock;
 
 import dev.pinwheel.etcd.internal.engine.Calls;
-import dev.pinwheel.etcd.internal.engine.ObservedCall;
+import dev.pinwheel.etcd.internal.observe.ObservedCall;
 import dev.pinwheel.etcd.internal.v3.lease.Ttl;
 import dev.pinwheel.etcd.v3.AsyncEtcdClient.AsyncElections;
 import dev.pinwheel.etcd.v3.lock.Elections.Leadership;

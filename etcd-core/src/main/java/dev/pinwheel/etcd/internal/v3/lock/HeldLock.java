@@ -3,7 +3,7 @@ package dev.pinwheel.etcd.internal.v3.lock;
 import dev.pinwheel.etcd.Bytes;
 import dev.pinwheel.etcd.LockLostException;
 import dev.pinwheel.etcd.Outcome;
-import dev.pinwheel.etcd.internal.engine.UnclosedResources;
+import dev.pinwheel.etcd.internal.observe.UnclosedResources;
 import dev.pinwheel.etcd.internal.v3.kv.Guard;
 import dev.pinwheel.etcd.internal.v3.lease.LeaseServices;
 import dev.pinwheel.etcd.internal.v3.lease.LossActions;

@@ -1,6 +1,6 @@
 package dev.pinwheel.etcd.internal.v3.lock;
 
-import dev.pinwheel.etcd.internal.engine.Futures;
+import dev.pinwheel.etcd.internal.runtime.Futures;
 import dev.pinwheel.etcd.internal.v3.lease.KeptLease;
 import dev.pinwheel.etcd.internal.v3.lease.KeptLeases;
 import java.util.concurrent.CompletableFuture;

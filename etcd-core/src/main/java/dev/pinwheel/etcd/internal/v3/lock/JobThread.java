@@ -1,7 +1,7 @@
 package dev.pinwheel.etcd.internal.v3.lock;
 
-import dev.pinwheel.etcd.internal.engine.Futures;
 import dev.pinwheel.etcd.internal.runtime.ClientRuntime;
+import dev.pinwheel.etcd.internal.runtime.Futures;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;

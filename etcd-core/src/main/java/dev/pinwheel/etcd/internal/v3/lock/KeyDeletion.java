@@ -3,7 +3,7 @@ package dev.pinwheel.etcd.internal.v3.lock;
 import dev.pinwheel.etcd.Bytes;
 import dev.pinwheel.etcd.Outcome;
 import dev.pinwheel.etcd.internal.engine.Calls;
-import dev.pinwheel.etcd.internal.engine.Futures;
+import dev.pinwheel.etcd.internal.runtime.Futures;
 import dev.pinwheel.etcd.internal.stream.Source;
 import dev.pinwheel.etcd.internal.v3.kv.KvOperations;
 import dev.pinwheel.etcd.internal.v3.lease.Outcomes;

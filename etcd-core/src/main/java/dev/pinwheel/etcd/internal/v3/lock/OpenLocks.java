@@ -1,7 +1,7 @@
 package dev.pinwheel.etcd.internal.v3.lock;
 
-import dev.pinwheel.etcd.internal.engine.ClientEvents;
-import dev.pinwheel.etcd.internal.engine.Futures;
+import dev.pinwheel.etcd.internal.observe.ClientEvents;
+import dev.pinwheel.etcd.internal.runtime.Futures;
 import dev.pinwheel.etcd.internal.runtime.OrderedSet;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;

@@ -1,7 +1,7 @@
 package dev.pinwheel.etcd.internal.v3.lock;
 
 import dev.pinwheel.etcd.internal.engine.Calls;
-import dev.pinwheel.etcd.internal.engine.Deadline;
+import dev.pinwheel.etcd.internal.runtime.Deadline;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.Optional;

@@ -1,8 +1,8 @@
 package dev.pinwheel.etcd.internal.v3.once;
 
-import dev.pinwheel.etcd.internal.engine.Futures;
-import dev.pinwheel.etcd.internal.engine.Interruptible;
-import dev.pinwheel.etcd.internal.engine.Timer;
+import dev.pinwheel.etcd.internal.runtime.Futures;
+import dev.pinwheel.etcd.internal.runtime.Interruptible;
+import dev.pinwheel.etcd.internal.runtime.Timer;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;

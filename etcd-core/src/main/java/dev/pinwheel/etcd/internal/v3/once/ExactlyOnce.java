@@ -1,14 +1,14 @@
 package dev.pinwheel.etcd.internal.v3.once;
 
 import dev.pinwheel.etcd.internal.engine.BackgroundWork;
-import dev.pinwheel.etcd.internal.engine.CallExceptions;
-import dev.pinwheel.etcd.internal.engine.Caller;
 import dev.pinwheel.etcd.internal.engine.Calls;
-import dev.pinwheel.etcd.internal.engine.Deadline;
-import dev.pinwheel.etcd.internal.engine.ObservedCall;
 import dev.pinwheel.etcd.internal.engine.Steps;
-import dev.pinwheel.etcd.internal.engine.Timer;
+import dev.pinwheel.etcd.internal.observe.ObservedCall;
+import dev.pinwheel.etcd.internal.runtime.Caller;
+import dev.pinwheel.etcd.internal.runtime.ClientClosed;
+import dev.pinwheel.etcd.internal.runtime.Deadline;
 import dev.pinwheel.etcd.internal.runtime.OrderedSet;
+import dev.pinwheel.etcd.internal.runtime.Timer;
 import dev.pinwheel.etcd.internal.v3.kv.GuardKeys;
 import dev.pinwheel.etcd.internal.v3.kv.KvOperations;
 import dev.pinwheel.etcd.internal.v3.kv.OnceWrites;
@@ -67,7 +67,7 @@ public final class ExactlyOnce implements OnceWrites {
 
     void requireOpen() {
         if (isClosed) {
-            throw CallExceptions.clientClosed();
+            throw ClientClosed.exception();
         }
     }
 

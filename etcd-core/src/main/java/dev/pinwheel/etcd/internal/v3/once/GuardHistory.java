@@ -4,7 +4,7 @@ import dev.pinwheel.etcd.GapReason;
 import dev.pinwheel.etcd.RefusedException.Reason;
 import dev.pinwheel.etcd.WatchGapException;
 import dev.pinwheel.etcd.internal.engine.Calls;
-import dev.pinwheel.etcd.internal.engine.Futures;
+import dev.pinwheel.etcd.internal.runtime.Futures;
 import dev.pinwheel.etcd.internal.stream.Source;
 import dev.pinwheel.etcd.internal.v3.Refusals;
 import dev.pinwheel.etcd.internal.v3.kv.KvOperations;

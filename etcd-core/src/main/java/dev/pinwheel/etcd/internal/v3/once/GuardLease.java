@@ -2,7 +2,7 @@ package dev.pinwheel.etcd.internal.v3.once;
 
 import dev.pinwheel.etcd.Bytes;
 import dev.pinwheel.etcd.internal.engine.Calls;
-import dev.pinwheel.etcd.internal.engine.Futures;
+import dev.pinwheel.etcd.internal.runtime.Futures;
 import dev.pinwheel.etcd.internal.v3.lease.KeptLease;
 import dev.pinwheel.etcd.internal.v3.lease.KeptLeases;
 import java.time.Duration;

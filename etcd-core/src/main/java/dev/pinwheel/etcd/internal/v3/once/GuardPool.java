@@ -1,7 +1,7 @@
 package dev.pinwheel.etcd.internal.v3.once;
 
-import dev.pinwheel.etcd.internal.engine.Futures;
-import dev.pinwheel.etcd.internal.stream.SerialExecutor;
+import dev.pinwheel.etcd.internal.runtime.Futures;
+import dev.pinwheel.etcd.internal.runtime.Mailbox;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.LinkedHashSet;
@@ -19,7 +19,7 @@ final class GuardPool {
     private static final int MOST_WRITES = 256;
 
     /** A write whose time is up releases its guard at once. With thousands of them, direct calls overflow the stack. */
-    private final SerialExecutor handovers = new SerialExecutor(Runnable::run, Futures::log);
+    private final Mailbox handovers = new Mailbox(Runnable::run, Futures::log);
 
     // The lock guards the fields below. Nothing else is called while it is held.
     private final ReentrantLock lock = new ReentrantLock();

@@ -2,10 +2,10 @@ package dev.pinwheel.etcd.internal.v3.once;
 
 import dev.pinwheel.etcd.Bytes;
 import dev.pinwheel.etcd.internal.engine.CallOptions;
-import dev.pinwheel.etcd.internal.engine.Caller;
-import dev.pinwheel.etcd.internal.engine.Deadline;
-import dev.pinwheel.etcd.internal.engine.Futures;
-import dev.pinwheel.etcd.internal.engine.ObservedCall;
+import dev.pinwheel.etcd.internal.observe.ObservedCall;
+import dev.pinwheel.etcd.internal.runtime.Caller;
+import dev.pinwheel.etcd.internal.runtime.Deadline;
+import dev.pinwheel.etcd.internal.runtime.Futures;
 import dev.pinwheel.etcd.internal.v3.kv.Guard;
 import dev.pinwheel.etcd.internal.v3.wire.Namespace;
 import dev.pinwheel.etcd.v3.kv.Put;

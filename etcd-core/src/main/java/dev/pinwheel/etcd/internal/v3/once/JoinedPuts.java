@@ -3,11 +3,11 @@ package dev.pinwheel.etcd.internal.v3.once;
 import static java.util.Comparator.comparing;
 
 import dev.pinwheel.etcd.Bytes;
-import dev.pinwheel.etcd.internal.engine.Caller;
-import dev.pinwheel.etcd.internal.engine.Deadline;
-import dev.pinwheel.etcd.internal.engine.Futures;
-import dev.pinwheel.etcd.internal.engine.ObservedCall;
-import dev.pinwheel.etcd.internal.stream.SerialExecutor;
+import dev.pinwheel.etcd.internal.observe.ObservedCall;
+import dev.pinwheel.etcd.internal.runtime.Caller;
+import dev.pinwheel.etcd.internal.runtime.Deadline;
+import dev.pinwheel.etcd.internal.runtime.Futures;
+import dev.pinwheel.etcd.internal.runtime.Mailbox;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -32,7 +32,7 @@ final class JoinedPuts {
     private static final int MOST_TRANSACTIONS = 3;
 
     private final ExactlyOnce client;
-    private final SerialExecutor steps = new SerialExecutor(Runnable::run, this::broken);
+    private final Mailbox steps = new Mailbox(Runnable::run, this::broken);
 
     // Only the steps use the fields below.
     private final Set<JoinedPut> waiting = new LinkedHashSet<>();

@@ -2,14 +2,14 @@ package dev.pinwheel.etcd.internal.v3.once;
 
 import dev.pinwheel.etcd.CallCancelledException;
 import dev.pinwheel.etcd.EtcdException;
-import dev.pinwheel.etcd.internal.engine.CallExceptions;
-import dev.pinwheel.etcd.internal.engine.Caller;
 import dev.pinwheel.etcd.internal.engine.Calls;
-import dev.pinwheel.etcd.internal.engine.Deadline;
-import dev.pinwheel.etcd.internal.engine.Futures;
-import dev.pinwheel.etcd.internal.engine.ObservedCall;
 import dev.pinwheel.etcd.internal.engine.Steps;
-import dev.pinwheel.etcd.internal.stream.SerialExecutor;
+import dev.pinwheel.etcd.internal.observe.ObservedCall;
+import dev.pinwheel.etcd.internal.runtime.Caller;
+import dev.pinwheel.etcd.internal.runtime.ClientClosed;
+import dev.pinwheel.etcd.internal.runtime.Deadline;
+import dev.pinwheel.etcd.internal.runtime.Futures;
+import dev.pinwheel.etcd.internal.runtime.Mailbox;
 import dev.pinwheel.etcd.internal.v3.lease.KeptLease;
 import dev.pinwheel.etcd.internal.v3.once.Answer.Plain;
 import dev.pinwheel.etcd.internal.v3.once.WriteTask.Applied;
@@ -36,7 +36,7 @@ final class OnceWrite implements PendingWrite {
     private final OnceFailures failures;
     private final WriteGuard guard;
     private final WriteResult result;
-    private final SerialExecutor steps = new SerialExecutor(Runnable::run, this::broken);
+    private final Mailbox steps = new Mailbox(Runnable::run, this::broken);
     private final CurrentWork work = new CurrentWork(steps);
     private final Repetitions repetitions = new Repetitions();
 
@@ -319,7 +319,7 @@ final class OnceWrite implements PendingWrite {
                 result.stillOpen(client.calls());
             }
             release(0);
-            result.broken(CallExceptions.clientClosed());
+            result.broken(ClientClosed.exception());
         });
     }
 }

@@ -1,7 +1,7 @@
 package dev.pinwheel.etcd.internal.v3.once;
 
 import dev.pinwheel.etcd.internal.engine.Calls;
-import dev.pinwheel.etcd.internal.engine.Deadline;
+import dev.pinwheel.etcd.internal.runtime.Deadline;
 import dev.pinwheel.etcd.internal.v3.once.WriteTask.Request;
 import java.time.Duration;
 import java.util.Optional;

@@ -1,6 +1,6 @@
 package dev.pinwheel.etcd.internal.v3.once;
 
-import dev.pinwheel.etcd.internal.engine.Futures;
+import dev.pinwheel.etcd.internal.runtime.Futures;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;

@@ -2,7 +2,7 @@ package dev.pinwheel.etcd.internal.v3.once;
 
 import dev.pinwheel.etcd.Outcome;
 import dev.pinwheel.etcd.internal.engine.Calls;
-import dev.pinwheel.etcd.internal.engine.Futures;
+import dev.pinwheel.etcd.internal.runtime.Futures;
 import dev.pinwheel.etcd.internal.v3.once.WriteTask.Applied;
 import dev.pinwheel.etcd.internal.v3.once.WriteTask.Request;
 import dev.pinwheel.etcd.v3.kv.OperationResult;

@@ -1,6 +1,6 @@
 package dev.pinwheel.etcd.internal.v3.watch;
 
-import dev.pinwheel.etcd.internal.engine.WatchLag;
+import dev.pinwheel.etcd.internal.observe.WatchLag;
 import dev.pinwheel.etcd.internal.runtime.ClientRuntime;
 import dev.pinwheel.etcd.internal.stream.Source;
 import dev.pinwheel.etcd.v3.kv.KeyValue;

@@ -1,7 +1,7 @@
 package dev.pinwheel.etcd.internal.v3.watch;
 
-import dev.pinwheel.etcd.internal.engine.ClientEvents;
-import dev.pinwheel.etcd.internal.engine.Futures;
+import dev.pinwheel.etcd.internal.observe.ClientEvents;
+import dev.pinwheel.etcd.internal.runtime.Futures;
 import dev.pinwheel.etcd.v3.kv.KeyValue;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;

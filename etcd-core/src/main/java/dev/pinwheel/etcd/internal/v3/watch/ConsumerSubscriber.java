@@ -1,8 +1,8 @@
 package dev.pinwheel.etcd.internal.v3.watch;
 
 import dev.pinwheel.etcd.internal.engine.CallFuture;
-import dev.pinwheel.etcd.internal.engine.ClientEvents;
-import dev.pinwheel.etcd.internal.engine.Futures;
+import dev.pinwheel.etcd.internal.observe.ClientEvents;
+import dev.pinwheel.etcd.internal.runtime.Futures;
 import dev.pinwheel.etcd.v3.watch.WatchEvent;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;

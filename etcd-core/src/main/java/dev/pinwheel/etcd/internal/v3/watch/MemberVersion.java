@@ -3,7 +3,7 @@ package dev.pinwheel.etcd.internal.v3.watch;
 import dev.pinwheel.etcd.EtcdException;
 import dev.pinwheel.etcd.internal.engine.ApiCall;
 import dev.pinwheel.etcd.internal.engine.CallResult;
-import dev.pinwheel.etcd.internal.engine.Probes;
+import dev.pinwheel.etcd.internal.engine.DirectCalls;
 import dev.pinwheel.etcd.internal.engine.Response;
 import dev.pinwheel.etcd.internal.engine.UnreadableResponseException;
 import dev.pinwheel.etcd.internal.failover.CallKind;
@@ -52,8 +52,8 @@ record MemberVersion(boolean losesDeletions, boolean defersReports) {
     }
 
     /** Asks an endpoint for its version, without credentials. Passes on {@link #UNKNOWN} if it does not say. */
-    static void ask(Probes probes, URI endpoint, Consumer<MemberVersion> then) {
-        probes.ask(endpoint, STATUS.request(), Optional.empty(), result -> then.accept(read(result)));
+    static void ask(DirectCalls calls, URI endpoint, Consumer<MemberVersion> then) {
+        calls.ask(endpoint, STATUS.request(), Optional.empty(), result -> then.accept(read(result)));
     }
 
     private static MemberVersion read(CallResult result) {

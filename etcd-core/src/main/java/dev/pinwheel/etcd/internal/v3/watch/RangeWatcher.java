@@ -1,7 +1,7 @@
 package dev.pinwheel.etcd.internal.v3.watch;
 
 import dev.pinwheel.etcd.WatchPosition;
-import dev.pinwheel.etcd.internal.engine.UnclosedResources;
+import dev.pinwheel.etcd.internal.observe.UnclosedResources;
 import dev.pinwheel.etcd.internal.stream.BlockingWatcher;
 import dev.pinwheel.etcd.v3.watch.WatchEvent;
 import dev.pinwheel.etcd.v3.watch.Watcher;

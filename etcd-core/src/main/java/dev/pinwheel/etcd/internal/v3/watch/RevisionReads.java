@@ -1,7 +1,7 @@
 package dev.pinwheel.etcd.internal.v3.watch;
 
 import dev.pinwheel.etcd.RefusedException;
-import dev.pinwheel.etcd.internal.engine.Futures;
+import dev.pinwheel.etcd.internal.runtime.Futures;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;

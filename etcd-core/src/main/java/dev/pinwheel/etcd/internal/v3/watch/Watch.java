@@ -2,10 +2,10 @@ package dev.pinwheel.etcd.internal.v3.watch;
 
 import dev.pinwheel.etcd.EtcdException;
 import dev.pinwheel.etcd.WatchPosition;
-import dev.pinwheel.etcd.internal.engine.Futures;
 import dev.pinwheel.etcd.internal.engine.Steps;
-import dev.pinwheel.etcd.internal.engine.Timer;
-import dev.pinwheel.etcd.internal.engine.WatchLag;
+import dev.pinwheel.etcd.internal.observe.WatchLag;
+import dev.pinwheel.etcd.internal.runtime.Futures;
+import dev.pinwheel.etcd.internal.runtime.Timer;
 import dev.pinwheel.etcd.internal.stream.EventSource;
 import dev.pinwheel.etcd.internal.v3.GrpcStream;
 import dev.pinwheel.etcd.internal.v3.wire.WatchedChange;

@@ -1,6 +1,6 @@
 package dev.pinwheel.etcd.internal.v3.watch;
 
-import dev.pinwheel.etcd.internal.engine.Futures;
+import dev.pinwheel.etcd.internal.runtime.Futures;
 import dev.pinwheel.etcd.internal.v3.GrpcStream;
 import dev.pinwheel.etcd.internal.v3.wire.MalformedMessageException;
 import dev.pinwheel.etcd.internal.v3.wire.WatchResponse;

@@ -1,7 +1,7 @@
 package dev.pinwheel.etcd.internal.v3.watch;
 
-import dev.pinwheel.etcd.internal.engine.Futures;
-import dev.pinwheel.etcd.internal.stream.SerialExecutor;
+import dev.pinwheel.etcd.internal.runtime.Futures;
+import dev.pinwheel.etcd.internal.runtime.Mailbox;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class WatchSteps {
     private final Consumer<Throwable> onFailure;
-    private final SerialExecutor serial = new SerialExecutor(Runnable::run, this::failed);
+    private final Mailbox serial = new Mailbox(Runnable::run, this::failed);
     private boolean hasEnded;
     private @Nullable Object current;
     private Runnable stopCurrent = () -> {};

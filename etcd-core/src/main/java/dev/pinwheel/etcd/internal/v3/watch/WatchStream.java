@@ -1,7 +1,7 @@
 package dev.pinwheel.etcd.internal.v3.watch;
 
-import dev.pinwheel.etcd.internal.engine.Futures;
-import dev.pinwheel.etcd.internal.stream.SerialExecutor;
+import dev.pinwheel.etcd.internal.runtime.Futures;
+import dev.pinwheel.etcd.internal.runtime.Mailbox;
 import dev.pinwheel.etcd.internal.v3.GrpcStream;
 import dev.pinwheel.etcd.internal.v3.GrpcStreams;
 import dev.pinwheel.etcd.internal.v3.wire.WatchRequests;
@@ -27,7 +27,7 @@ final class WatchStream {
     private final WatchResponses responses;
 
     /** Requests for watches and for reports have to leave in the order in which they are counted. */
-    private final SerialExecutor requests = new SerialExecutor(Runnable::run, this::broke);
+    private final Mailbox requests = new Mailbox(Runnable::run, this::broke);
 
     private volatile @Nullable GrpcStream stream;
     private volatile MemberVersion version = MemberVersion.UNKNOWN;
@@ -83,7 +83,7 @@ final class WatchStream {
         stream = opened;
         opened.fetch(isOwn ? 1 : Long.MAX_VALUE);
         opened.send(WatchRequests.progress()); // See ProgressReports.received.
-        MemberVersion.ask(streams.engine().probes(), opened.endpoint(), told -> {
+        MemberVersion.ask(streams.engine().direct(), opened.endpoint(), told -> {
             version = told;
             after(Duration.ZERO, this::begin);
         });

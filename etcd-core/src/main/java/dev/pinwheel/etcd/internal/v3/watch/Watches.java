@@ -3,12 +3,12 @@ package dev.pinwheel.etcd.internal.v3.watch;
 import static java.util.Objects.requireNonNull;
 
 import dev.pinwheel.etcd.internal.engine.Calls;
-import dev.pinwheel.etcd.internal.engine.ClientEvents;
-import dev.pinwheel.etcd.internal.engine.Timer;
-import dev.pinwheel.etcd.internal.engine.UnclosedResources;
 import dev.pinwheel.etcd.internal.failover.BackOff;
+import dev.pinwheel.etcd.internal.observe.ClientEvents;
+import dev.pinwheel.etcd.internal.observe.UnclosedResources;
 import dev.pinwheel.etcd.internal.runtime.ClientRuntime;
 import dev.pinwheel.etcd.internal.runtime.OrderedSet;
+import dev.pinwheel.etcd.internal.runtime.Timer;
 import dev.pinwheel.etcd.internal.stream.BlockingWatcher;
 import dev.pinwheel.etcd.internal.stream.EventPublisher;
 import dev.pinwheel.etcd.internal.stream.Source;

@@ -3,8 +3,8 @@ package dev.pinwheel.etcd.internal.v3.lease;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.pinwheel.etcd.internal.engine.Timer;
 import dev.pinwheel.etcd.internal.runtime.SystemRuntime;
+import dev.pinwheel.etcd.internal.runtime.Timer;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;

@@ -7,7 +7,7 @@ import dev.pinwheel.etcd.Bytes;
 import dev.pinwheel.etcd.ClientListener;
 import dev.pinwheel.etcd.WatchPosition;
 import dev.pinwheel.etcd.WatchPosition.ApiVersion;
-import dev.pinwheel.etcd.internal.engine.ClientEvents;
+import dev.pinwheel.etcd.internal.observe.ClientEvents;
 import dev.pinwheel.etcd.v3.kv.KeyValue;
 import dev.pinwheel.etcd.v3.watch.WatchEvent;
 import java.util.ArrayDeque;

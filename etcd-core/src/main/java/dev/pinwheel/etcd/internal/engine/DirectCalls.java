@@ -1,0 +1,53 @@
+package dev.pinwheel.etcd.internal.engine;
+
+import dev.pinwheel.etcd.internal.failover.EndpointRing;
+import dev.pinwheel.etcd.internal.failover.Rings;
+import dev.pinwheel.etcd.internal.runtime.Deadline;
+import java.net.URI;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * Sends the client's own requests to one given endpoint, without credentials unless a method says so. They need no
+ * permit, their responses never change the ring, and the endpoint monitor ignores them. Thread-safe.
+ */
+public record DirectCalls(Engine engine) {
+
+    /** Sends a request with the client's response timeout. */
+    public void ask(URI endpoint, Request request, Optional<Deadline> deadline, Consumer<CallResult> then) {
+        new Call(options(endpoint, deadline), request).start(then);
+    }
+
+    private CallOptions options(URI endpoint, Optional<Deadline> deadline) {
+        return CallOptions.of(engine)
+                .to(CallOptions.Purpose.PROBE, new Rings(EndpointRing.of(endpoint)))
+                .until(deadline);
+    }
+
+    /** Sends a request with a timeout of its own. */
+    public void askWithin(URI endpoint, Request request, Duration timeout, Consumer<CallResult> then) {
+        Optional<Deadline> deadline = Optional.of(Deadline.in(engine.runtime(), timeout));
+        new Call(options(endpoint, deadline).withoutResponseTimeout(), request).start(then);
+    }
+
+    /** Sends a probe with credentials to a target of the ring. */
+    void askAsUser(URI target, Request probe, Duration timeout, Consumer<CallResult> then) {
+        CallOptions options = CallOptions.of(engine)
+                .to(CallOptions.Purpose.IDENTITY, new Rings(EndpointRing.of(target)))
+                .until(Optional.of(Deadline.in(engine.runtime(), timeout)))
+                .withoutResponseTimeout();
+        new Call(options, probe).start(then);
+    }
+
+    /** Asks a target of the ring where it belongs. The result is empty if it has not answered. */
+    public void askOrigin(URI target, Request probe, Duration timeout, Consumer<Optional<Origin>> then) {
+        askAsUser(target, probe, timeout, result -> {
+            if (result instanceof Response response) {
+                then.accept(Optional.of(engine.protocol().origin(response)));
+            } else {
+                then.accept(result instanceof RefusedLogin ? Optional.of(Origin.UNKNOWN) : Optional.empty());
+            }
+        });
+    }
+}

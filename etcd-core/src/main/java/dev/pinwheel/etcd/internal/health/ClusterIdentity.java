@@ -1,0 +1,108 @@
+package dev.pinwheel.etcd.internal.health;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.pinwheel.etcd.internal.engine.Origin;
+import dev.pinwheel.etcd.internal.observe.ClientEvents;
+import dev.pinwheel.etcd.internal.runtime.ClientRuntime;
+import dev.pinwheel.etcd.internal.runtime.Futures;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicReference;
+
+/** The cluster that a client belongs to (C10). The first response names it. Thread-safe. */
+final class ClusterIdentity {
+    private final ClientRuntime runtime;
+    private final ClientEvents events;
+    private final List<Runnable> onNewCluster = new CopyOnWriteArrayList<>();
+    private final AtomicReference<Known> known = new AtomicReference<>(new Known(0, 0, 0));
+    private volatile boolean hasAnswered; // Since the last call of listen().
+    private volatile long answeredAt; // Not before the last answer that came before that call.
+    private volatile long term;
+
+    /**
+     * What the client knows.
+     *
+     * @param id 0 if no response has named a cluster since the last reset
+     * @param before the id before that reset
+     * @param changes counts the resets and the changes of the id, so that results of older probes can be ignored
+     */
+    record Known(long id, long before, int changes) {}
+
+    ClusterIdentity(ClientEvents events, ClientRuntime runtime) {
+        this.runtime = runtime;
+        this.events = events;
+        this.answeredAt = runtime.nanoTime();
+    }
+
+    Known known() {
+        return requireNonNull(known.get());
+    }
+
+    /** Returns the raft term of the last response; 0 if there was none. */
+    long term() {
+        return term;
+    }
+
+    /** Returns whether a response comes from the client's cluster, or does not say. */
+    boolean accepts(Origin origin) {
+        if (origin.cluster() == 0) {
+            return true;
+        }
+        Known now = known();
+        if (now.id() == 0) {
+            if (known.compareAndSet(now, new Known(origin.cluster(), 0, now.changes()))
+                    && now.before() != 0
+                    && now.before() != origin.cluster()) {
+                changed();
+            }
+            return accepts(origin);
+        }
+        if (now.id() != origin.cluster()) {
+            return false;
+        }
+        if (!hasAnswered || term != origin.term()) { // A read costs less than a write when many threads do it.
+            hasAnswered = true;
+            term = origin.term();
+        }
+        return true;
+    }
+
+    /** Returns whether a member of the client's cluster has answered since the given time. */
+    boolean hasAnsweredSince(long nanoTime) {
+        return hasAnswered || answeredAt - nanoTime > 0;
+    }
+
+    /** Begins to wait for an answer of the client's cluster. Returns the time for {@link #hasAnsweredSince}. */
+    long listen() {
+        if (hasAnswered) {
+            answeredAt = runtime.nanoTime();
+            hasAnswered = false;
+        }
+        return runtime.nanoTime();
+    }
+
+    /** Lets the client belong to another cluster, unless the identity has changed since {@code seen}. */
+    void follow(Known seen, long id, String why) {
+        if (known().equals(seen)) {
+            changed(); // First, so that nothing of the old cluster is sent to the new one.
+            if (known.compareAndSet(seen, new Known(id, 0, seen.changes() + 1))) {
+                events.clusterReplaced(seen.id(), id, why);
+            }
+        }
+    }
+
+    /** Lets the next response name the cluster. */
+    void reset() {
+        known.updateAndGet(now -> new Known(0, now.id() == 0 ? now.before() : now.id(), now.changes() + 1));
+    }
+
+    void onNewCluster(Runnable action) {
+        onNewCluster.add(action);
+    }
+
+    private void changed() {
+        term = 0;
+        onNewCluster.forEach(action -> Futures.guard(action, Futures::log));
+    }
+}

@@ -1,0 +1,162 @@
+package dev.pinwheel.etcd.internal.health;
+
+import dev.pinwheel.etcd.internal.engine.Engine;
+import dev.pinwheel.etcd.internal.engine.Origin;
+import dev.pinwheel.etcd.internal.failover.Succession;
+import dev.pinwheel.etcd.internal.health.ClusterIdentity.Known;
+import dev.pinwheel.etcd.internal.runtime.Futures;
+import dev.pinwheel.etcd.internal.runtime.Timer;
+import java.net.URI;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiConsumer;
+
+/**
+ * Probes all targets of an engine in rounds, while some are {@link ForeignMembers}. Finds out whether these have
+ * returned, or whether their cluster has replaced the client's (C10). The steps run on the timer's thread.
+ */
+final class ClusterProbes {
+    private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(2);
+
+    private final Engine engine;
+    private final ForeignMembers foreign;
+
+    // Only the timer's thread uses the fields below.
+    private Succession succession = Succession.NONE;
+    private Optional<Known> doubted = Optional.empty(); // The identity that the succession is about.
+    private long listeningSince;
+    private int vainRounds;
+    private boolean isInRound;
+    private Timer.Task nextRound = Timer.Task.NEVER;
+
+    ClusterProbes(Engine engine, ForeignMembers foreign) {
+        this.engine = engine;
+        this.foreign = foreign;
+    }
+
+    /** Begins a round at once, because another target has turned out to be foreign. */
+    void hurry() {
+        after(Duration.ZERO, () -> {
+            vainRounds = 0;
+            if (!isInRound) {
+                nextRound.cancel();
+                round();
+            }
+        });
+    }
+
+    /** Each new connection lets a balancer choose a member again. */
+    private void round() {
+        List<URI> targets = engine.rings().current().all();
+        if (!foreign.hasAnyOf(targets)) {
+            succession = Succession.NONE;
+            return;
+        }
+        Known known = identity().known();
+        if (succession.rounds() == 0 || !doubted.equals(Optional.of(known))) {
+            succession = Succession.NONE;
+            doubted = Optional.of(known);
+            listeningSince = identity().listen();
+        }
+        isInRound = true;
+        targets.stream()
+                .filter(target ->
+                        succession.rounds() > 0 || foreign.idOf(target).isPresent())
+                .forEach(engine::reconnect);
+        Set<Long> seen = new HashSet<>();
+        Set<URI> silent = new HashSet<>(targets);
+        ask(
+                engine,
+                targets,
+                (target, origin) -> {
+                    silent.remove(target);
+                    seen.add(idShownBy(target, origin));
+                },
+                () -> decide(known, seen, !silent.isEmpty()));
+    }
+
+    /**
+     * etcd's proxy answers the probe without an id, and so does a member that cannot log the client in. Then the id of
+     * the last call counts. If that was the client's own, the result 0 keeps the client from following another.
+     */
+    private long idShownBy(URI target, Origin origin) {
+        long id = origin.cluster() == 0 ? foreign.idOf(target).orElse(0L) : origin.cluster();
+        boolean mayHaveReturned = origin.cluster() == 0
+                ? identity().hasAnsweredSince(listeningSince) // Only a call can show it.
+                : foreign.check(target, origin).isEmpty();
+        if (mayHaveReturned) {
+            foreign.forget(target);
+        }
+        return id;
+    }
+
+    private void decide(Known known, Set<Long> seen, boolean hasSilent) {
+        if (identity().hasAnsweredSince(listeningSince)) {
+            seen.add(known.id());
+        }
+        succession =
+                succession.after(known.id(), seen, hasSilent, engine.runtime().nanoTime());
+        Engine other = engine.sibling().orElse(engine);
+        if (succession.isDecided()) {
+            // Its open connections may still lead to the client's cluster, if a balancer avoids the members in use.
+            ask(other, other.usedTargets(), (target, origin) -> identity().accepts(origin), () -> follow(known));
+        } else {
+            endRound();
+        }
+    }
+
+    private void follow(Known known) {
+        if (!identity().hasAnsweredSince(listeningSince)) {
+            identity().follow(known, succession.candidate(), "no endpoint shows another one");
+        }
+        succession = Succession.NONE;
+        endRound();
+    }
+
+    private void endRound() {
+        boolean hasOthers = engine.rings().current().all().stream()
+                .anyMatch(target -> foreign.idOf(target).isEmpty());
+        vainRounds = succession.rounds() == 0 && hasOthers ? vainRounds + 1 : 0;
+        isInRound = false;
+        nextRound = after(succession.pause(vainRounds), this::round);
+    }
+
+    private void ask(Engine over, List<URI> targets, BiConsumer<URI, Origin> answered, Runnable then) {
+        Set<URI> open = new HashSet<>(targets);
+        if (open.isEmpty()) {
+            then.run();
+        }
+        for (URI target : targets) {
+            over.direct()
+                    .askOrigin(
+                            target,
+                            engine.identityProbe().orElseThrow(),
+                            PROBE_TIMEOUT,
+                            origin -> after(Duration.ZERO, () -> {
+                                origin.ifPresent(one -> answered.accept(target, one));
+                                if (open.remove(target) && open.isEmpty()) {
+                                    then.run();
+                                }
+                            }));
+        }
+    }
+
+    private Timer.Task after(Duration time, Runnable step) {
+        return engine.timer()
+                .after(
+                        time,
+                        () -> Futures.guard(step, thrown -> {
+                            Futures.log(thrown);
+                            succession = Succession.NONE;
+                            nextRound.cancel();
+                            endRound();
+                        }));
+    }
+
+    private ClusterIdentity identity() {
+        return foreign.identity();
+    }
+}

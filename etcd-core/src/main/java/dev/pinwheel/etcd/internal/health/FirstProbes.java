@@ -1,0 +1,125 @@
+package dev.pinwheel.etcd.internal.health;
+
+import dev.pinwheel.etcd.internal.engine.Authorization;
+import dev.pinwheel.etcd.internal.engine.Engine;
+import dev.pinwheel.etcd.internal.engine.Origin;
+import dev.pinwheel.etcd.internal.engine.Request;
+import dev.pinwheel.etcd.internal.health.ClusterIdentity.Known;
+import dev.pinwheel.etcd.internal.runtime.Futures;
+import dev.pinwheel.etcd.internal.runtime.Timer;
+import java.net.URI;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Asks the targets of a new client for their cluster, so that the client belongs to that of most of them (C10). Calls
+ * wait for that only briefly. If most targets answer later and name another cluster, the client follows them.
+ */
+final class FirstProbes {
+    private static final int SMALLEST_MAJORITY = 2;
+    private static final Duration AFTER_FIRST_ANSWER = Duration.ofMillis(100);
+    private static final Duration LONGEST_WAIT = Duration.ofSeconds(2);
+    private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(20);
+
+    private final Engine engine;
+    private final ForeignMembers foreign;
+    private final ClusterIdentity identity;
+    private final int changesBefore;
+    private final int targets;
+    private final CompletableFuture<Boolean> mayCall = new CompletableFuture<>();
+
+    // Only the timer's thread uses the fields below.
+    private final Map<URI, Origin> answers = new LinkedHashMap<>();
+    private int ended;
+
+    private FirstProbes(Engine engine, ForeignMembers foreign, int targets) {
+        this.engine = engine;
+        this.foreign = foreign;
+        this.identity = foreign.identity();
+        this.changesBefore = identity.known().changes();
+        this.targets = targets;
+    }
+
+    /** Sends the probes. The future ends when calls may begin. */
+    static CompletableFuture<Boolean> send(Engine engine, ForeignMembers foreign) {
+        List<URI> targets = engine.rings().current().fromPin();
+        Optional<Request> probe = engine.identityProbe();
+        if (probe.isEmpty() || targets.size() <= SMALLEST_MAJORITY) {
+            return CompletableFuture.completedFuture(true); // One target cannot be outvoted by one other.
+        }
+        FirstProbes probes = new FirstProbes(engine, foreign, targets.size());
+        Timer.Task limit = engine.pauses().after(LONGEST_WAIT, () -> probes.mayCall.complete(true));
+        Futures.onSuccess(probes.mayCall, yes -> limit.cancel());
+        for (URI target : targets) {
+            engine.direct()
+                    .askOrigin(
+                            target,
+                            probe.get(),
+                            PROBE_TIMEOUT,
+                            origin -> probes.after(Duration.ZERO, () -> probes.probed(target, origin)));
+        }
+        return probes.mayCall;
+    }
+
+    private void after(Duration time, Runnable step) {
+        engine.timer().after(time, () -> Futures.guard(step, this::broken));
+    }
+
+    private void probed(URI target, Optional<Origin> origin) {
+        ended++;
+        origin.filter(one -> one.cluster() != 0).ifPresent(one -> answers.put(target, one));
+        boolean isMajority =
+                mostNamed().filter(most -> 2 * votes(most.cluster()) > targets).isPresent();
+        if (mayCall.isDone() || isMajority || ended == targets) {
+            decide();
+        } else if (origin.isPresent()) {
+            awaitOthers();
+        }
+    }
+
+    /** A member that has lost its disk needs no login, and so is the first to answer. */
+    private void awaitOthers() {
+        Authorization authorization = engine.authorization();
+        String token = authorization.value();
+        after(AFTER_FIRST_ANSWER, () -> {
+            if (!mayCall.isDone() && (authorization.isLoggingIn() || !token.equals(authorization.value()))) {
+                awaitOthers();
+            } else {
+                decide();
+            }
+        });
+    }
+
+    private void decide() {
+        Known known = identity.known();
+        if (known.changes() == changesBefore) {
+            mostNamed()
+                    .filter(most -> !identity.accepts(most))
+                    .filter(most -> votes(most.cluster()) > Math.max(1, votes(known.id())))
+                    .ifPresent(most -> identity.follow(known, most.cluster(), "most endpoints belong to it"));
+            answers.forEach(foreign::check);
+        }
+        mayCall.complete(true);
+    }
+
+    /** Of equal ones, the first to answer. */
+    private Optional<Origin> mostNamed() {
+        return answers.values().stream()
+                .reduce((one, other) -> votes(other.cluster()) > votes(one.cluster()) ? other : one);
+    }
+
+    private int votes(long cluster) {
+        return Collections.frequency(
+                answers.values().stream().map(Origin::cluster).toList(), cluster);
+    }
+
+    private void broken(Throwable thrown) {
+        Futures.log(thrown);
+        mayCall.complete(true); // The first response names the cluster.
+    }
+}

@@ -1,0 +1,124 @@
+package dev.pinwheel.etcd.internal.health;
+
+import dev.pinwheel.etcd.internal.engine.Engine;
+import dev.pinwheel.etcd.internal.engine.Health;
+import dev.pinwheel.etcd.internal.engine.Origin;
+import dev.pinwheel.etcd.internal.failover.Targets;
+import dev.pinwheel.etcd.internal.health.ClusterIdentity.Known;
+import java.net.URI;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * The targets at which one engine has met another cluster than the client's (C10). They get no calls, until
+ * {@link ClusterProbes} finds that they have returned. Thread-safe.
+ */
+final class ForeignMembers implements Health.Membership {
+    private final Engine engine;
+    private final ClusterIdentity identity;
+    private final Map<URI, Mark> marks = new ConcurrentHashMap<>();
+    private final ClusterProbes probes;
+
+    /** A foreign id, which counts only while the client's identity is the same. */
+    private record Mark(long cluster, Known known) {}
+
+    ForeignMembers(Engine engine, ClusterIdentity identity) {
+        this.engine = engine;
+        this.identity = identity;
+        this.probes = new ClusterProbes(engine, this);
+    }
+
+    @Override
+    public Optional<String> check(URI target, Origin origin) {
+        Known known = identity.known();
+        // An endpoint that the client has left must not name its cluster. Nor is it a failure if it names another.
+        boolean isExempt = origin.cluster() != known.id() && (origin.cluster() == 0 || !isChecked(target));
+        if (isExempt || identity.accepts(origin)) {
+            return Optional.empty();
+        }
+        Mark mark = new Mark(origin.cluster(), identity.known());
+        if (mark.known().id() == 0 || mark.known().id() == mark.cluster()) {
+            return check(target, origin); // The identity has just changed.
+        }
+        if (!mark.equals(marks.put(target, mark))) {
+            report(target, describe(mark));
+            probes.hurry();
+        }
+        return Optional.of(describe(mark));
+    }
+
+    @Override
+    public Optional<String> objection(URI target) {
+        return marks.isEmpty() ? Optional.empty() : markOf(target).map(ForeignMembers::describe);
+    }
+
+    @Override
+    public CompletableFuture<Boolean> askTargets() {
+        return FirstProbes.send(engine, this);
+    }
+
+    @Override
+    public long term() {
+        return identity.term();
+    }
+
+    @Override
+    public void onNewCluster(Runnable action) {
+        identity.onNewCluster(action);
+    }
+
+    @Override
+    public void reset() {
+        identity.reset();
+    }
+
+    ClusterIdentity identity() {
+        return identity;
+    }
+
+    private Optional<Mark> markOf(URI target) {
+        return Optional.ofNullable(marks.get(target))
+                .filter(mark -> mark.known().equals(identity.known()));
+    }
+
+    @Override
+    public boolean isChecked(URI target) {
+        return engine.identityProbe().isPresent()
+                && Targets.endpointsOf(engine.rings().current().all()).contains(Targets.endpointOf(target));
+    }
+
+    private static String describe(Mark mark) {
+        return "belongs to the cluster " + Long.toHexString(mark.cluster()) + ", and this client to "
+                + Long.toHexString(mark.known().id());
+    }
+
+    private void report(URI target, String why) {
+        engine.events().foreignMember(target, why);
+        if (engine.rings().current().endpointCount() > 1
+                && engine.rings().suspect(target).isPresent()) {
+            engine.events().suspected(target, "a response", Duration.ZERO, why);
+        }
+    }
+
+    /** Returns the foreign id of a target; empty if it has none. */
+    Optional<Long> idOf(URI target) {
+        return markOf(target).map(Mark::cluster);
+    }
+
+    /** Lets a target get calls again. */
+    void forget(URI target) {
+        marks.remove(target);
+    }
+
+    /** Forgets what is out of date, and returns whether one of the targets is foreign. */
+    boolean hasAnyOf(List<URI> targets) {
+        Known known = identity.known();
+        marks.keySet().retainAll(targets);
+        marks.values().removeIf(mark -> !mark.known().equals(known));
+        return !marks.isEmpty();
+    }
+}

@@ -1,0 +1,204 @@
+package dev.pinwheel.etcd.internal.health;
+
+import dev.pinwheel.etcd.EndpointFailure;
+import dev.pinwheel.etcd.EndpointHealth;
+import dev.pinwheel.etcd.EndpointHealth.Status;
+import dev.pinwheel.etcd.internal.engine.BrokenStep;
+import dev.pinwheel.etcd.internal.engine.CallExceptions;
+import dev.pinwheel.etcd.internal.engine.CallFailure;
+import dev.pinwheel.etcd.internal.engine.CallResult;
+import dev.pinwheel.etcd.internal.engine.Engine;
+import dev.pinwheel.etcd.internal.engine.InvalidResponse;
+import dev.pinwheel.etcd.internal.engine.Origin;
+import dev.pinwheel.etcd.internal.engine.Request;
+import dev.pinwheel.etcd.internal.engine.Response;
+import dev.pinwheel.etcd.internal.failover.FailoverCall.Reason;
+import dev.pinwheel.etcd.internal.failover.Probe;
+import dev.pinwheel.etcd.internal.failover.Targets;
+import dev.pinwheel.etcd.internal.runtime.Deadline;
+import dev.pinwheel.etcd.internal.runtime.Futures;
+import java.net.URI;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/** Asks given endpoints whether they work. The responses never change the ring. Thread-safe. */
+public record Probes(Engine engine) {
+    /** How long a sync waits for new endpoints to respond. */
+    private static final Duration SYNC_TIMEOUT = Duration.ofSeconds(5);
+
+    /** Returns the timeout of a probe. */
+    static Duration timeout(Probe probe) {
+        return switch (probe) {
+            case LIVENESS -> Duration.ofMillis(250);
+            // A member without a quorum says so at once, or after 1.0 s if it has not yet noticed that it lost its
+            // leader.
+            case QUORUM -> Duration.ofMillis(1500);
+        };
+    }
+
+    /** Sends one probe. */
+    void send(URI endpoint, Probe probe, Consumer<Probe.Result> then) {
+        engine.direct()
+                .askWithin(
+                        endpoint,
+                        engine.protocol().probe(probe),
+                        timeout(probe),
+                        result -> then.accept(read(probe, result)));
+    }
+
+    private Probe.Result read(Probe probe, CallResult result) {
+        if (result instanceof BrokenStep broken) {
+            Futures.log(broken.cause());
+            return Probe.Result.INCONCLUSIVE;
+        }
+        if (result instanceof CallFailure failure) {
+            if (failure.reason() == Reason.CANCELLED) {
+                return Probe.Result.INCONCLUSIVE;
+            }
+            if (!hasResponded(failure.call().lastFailure())) {
+                return Probe.Result.SILENT;
+            }
+            boolean isWell = probe == Probe.LIVENESS && !engine.protocol().livenessNeedsQuorum();
+            return isWell ? Probe.Result.HEALTHY : Probe.Result.UNHEALTHY;
+        }
+        boolean isHealthy = probe == Probe.LIVENESS
+                || (result instanceof Response response
+                        && engine.protocol().health(response).isHealthy());
+        return isHealthy ? Probe.Result.HEALTHY : Probe.Result.INCONCLUSIVE; // Such as a proxy's 404.
+    }
+
+    private static boolean hasResponded(EndpointFailure failure) {
+        return failure instanceof EndpointFailure.ServerFailure || failure instanceof EndpointFailure.NotProcessed;
+    }
+
+    /** Passes on the first healthy endpoint; probes one after the other, because each probe costs a quorum read. */
+    void findHealthy(List<URI> endpoints, Consumer<Optional<URI>> then) {
+        if (endpoints.isEmpty()) {
+            then.accept(Optional.empty());
+            return;
+        }
+        send(endpoints.get(0), Probe.QUORUM, result -> {
+            if (result == Probe.Result.HEALTHY) {
+                then.accept(Optional.of(endpoints.get(0)));
+            } else {
+                findHealthy(endpoints.subList(1, endpoints.size()), then);
+            }
+        });
+    }
+
+    /** Probes all endpoints at once. The cluster is healthy if one of them is, and unhealthy if all have failed. */
+    void checkCluster(List<URI> endpoints, Consumer<Probe.Result> then) {
+        if (engine.settings().probes().quorumInterval().isZero()) {
+            then.accept(Probe.Result.INCONCLUSIVE);
+            return;
+        }
+        Set<Probe.Result> results = ConcurrentHashMap.newKeySet();
+        AtomicInteger left = new AtomicInteger(endpoints.size());
+        for (URI endpoint : endpoints) {
+            send(endpoint, Probe.QUORUM, result -> {
+                results.add(result);
+                if (left.decrementAndGet() == 0) {
+                    then.accept(Stream.of(Probe.Result.HEALTHY, Probe.Result.INCONCLUSIVE)
+                            .filter(results::contains)
+                            .findFirst()
+                            .orElse(Probe.Result.UNHEALTHY));
+                }
+            });
+        }
+    }
+
+    /** Returns the first endpoint that responds, even if it is cut off from the cluster; empty if none does. */
+    CompletableFuture<Optional<URI>> findResponding(List<URI> endpoints) {
+        CompletableFuture<Optional<URI>> found = new CompletableFuture<>();
+        AtomicInteger left = new AtomicInteger(endpoints.size());
+        if (endpoints.isEmpty()) {
+            found.complete(Optional.empty());
+        }
+        for (URI endpoint : endpoints) {
+            send(endpoint, Probe.LIVENESS, result -> {
+                if (result == Probe.Result.HEALTHY || result == Probe.Result.UNHEALTHY) {
+                    found.complete(Optional.of(endpoint));
+                }
+                if (left.decrementAndGet() == 0) {
+                    found.complete(Optional.empty()); // Does nothing if one was found.
+                }
+            });
+        }
+        return found;
+    }
+
+    /** Returns which of the endpoints respond (C5). */
+    public CompletableFuture<Set<URI>> responding(List<URI> endpoints) {
+        CompletableFuture<Set<URI>> all = new CompletableFuture<>();
+        Set<URI> responding = ConcurrentHashMap.newKeySet();
+        AtomicInteger left = new AtomicInteger(endpoints.size());
+        for (URI endpoint : endpoints) {
+            engine.direct()
+                    .ask(
+                            endpoint,
+                            engine.protocol().probe(Probe.LIVENESS),
+                            Optional.of(Deadline.in(engine.runtime(), SYNC_TIMEOUT)),
+                            result -> {
+                                if (result instanceof Response) {
+                                    responding.add(endpoint);
+                                }
+                                if (left.decrementAndGet() == 0) {
+                                    all.complete(Set.copyOf(responding));
+                                }
+                            });
+        }
+        return all;
+    }
+
+    /** Asks a target for its health, with the client's response timeout. A member of another cluster is unhealthy. */
+    public CompletableFuture<EndpointHealth> health(URI target, Optional<Deadline> deadline) {
+        CompletableFuture<CallResult> ended = new CompletableFuture<>();
+        engine.direct().ask(target, engine.protocol().healthCheck(), deadline, ended::complete);
+        return ended.thenCompose(result -> {
+            EndpointHealth health = healthOf(Targets.endpointOf(target), result);
+            boolean isAnonymous = result instanceof Response response
+                    && engine.protocol().origin(response).cluster() == 0;
+            return isAnonymous ? unlessForeign(target, health, deadline) : CompletableFuture.completedFuture(health);
+        });
+    }
+
+    /** A member that wants a login has refused the health check without naming its cluster. */
+    private CompletableFuture<EndpointHealth> unlessForeign(
+            URI target, EndpointHealth health, Optional<Deadline> deadline) {
+        Optional<Request> probe = engine.identityProbe();
+        if (probe.isEmpty() || !engine.membership().isChecked(target)) {
+            return CompletableFuture.completedFuture(health);
+        }
+        CompletableFuture<Optional<Origin>> asked = new CompletableFuture<>();
+        Duration timeout = deadline.map(Deadline::left)
+                .filter(left -> left.compareTo(timeout(Probe.QUORUM)) < 0)
+                .orElse(timeout(Probe.QUORUM));
+        engine.direct().askOrigin(target, probe.get(), timeout, asked::complete);
+        return asked.thenApply(
+                origin -> origin.flatMap(one -> engine.membership().check(target, one))
+                        .map(why -> new EndpointHealth(health.endpoint(), Status.UNHEALTHY, why))
+                        .orElse(health));
+    }
+
+    private EndpointHealth healthOf(URI endpoint, CallResult result) {
+        if (result instanceof BrokenStep) {
+            throw CallExceptions.of(engine.protocol().healthCheck(), result);
+        }
+        if (result instanceof Response response) {
+            return engine.protocol().health(response);
+        }
+        if (result instanceof InvalidResponse invalid) {
+            return new EndpointHealth(endpoint, Status.UNREACHABLE, "answered with " + invalid.fault());
+        }
+        EndpointFailure failure = ((CallFailure) result).call().lastFailure();
+        boolean saysSo = hasResponded(failure);
+        return new EndpointHealth(endpoint, saysSo ? Status.UNHEALTHY : Status.UNREACHABLE, failure.description());
+    }
+}

@@ -1,0 +1,283 @@
+package dev.pinwheel.etcd.internal.observe;
+
+import dev.pinwheel.etcd.Bytes;
+import dev.pinwheel.etcd.ClientListener;
+import dev.pinwheel.etcd.EndpointEvent;
+import dev.pinwheel.etcd.EndpointFailure;
+import dev.pinwheel.etcd.GapReason;
+import dev.pinwheel.etcd.MemberAddress;
+import dev.pinwheel.etcd.internal.failover.RingChange;
+import dev.pinwheel.etcd.internal.failover.Targets;
+import dev.pinwheel.etcd.internal.observe.Suspicions.Suspicion;
+import dev.pinwheel.etcd.internal.runtime.ClientRuntime;
+import dev.pinwheel.etcd.internal.runtime.SystemRuntime;
+import dev.pinwheel.etcd.spi.ServerText;
+import dev.pinwheel.etcd.spi.TransportException;
+import java.lang.System.Logger.Level;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+/**
+ * Reports the events of a client to the log and to the user's listeners. Thread-safe.
+ *
+ * <p>A request is named by its {@code toString}, which must hold no secret.
+ */
+public final class ClientEvents {
+    private static final System.Logger LOG = System.getLogger("dev.pinwheel.etcd");
+
+    // How many events may wait for a listener. A flood of failed attempts leaves room for the changes of state.
+    private static final int MOST_ATTEMPTS = 10_000;
+    private static final int MOST_EVENTS = 100_000;
+
+    private final List<ListenerCalls> listeners;
+    private final Suspicions suspicions;
+    private final Set<URI> unreachable = ConcurrentHashMap.newKeySet();
+    private final Set<URI> suspectedInOutage = ConcurrentHashMap.newKeySet();
+    private volatile boolean isOutage;
+    private volatile boolean isClosing;
+
+    /** Calls the listeners on the executor. */
+    public ClientEvents(List<ClientListener> listeners, Executor executor) {
+        this(listeners, executor, List::of, new SystemRuntime());
+    }
+
+    /** Calls the listeners on the executor, and tells them about whole endpoints, not about single targets. */
+    public ClientEvents(
+            List<ClientListener> listeners, Executor executor, Supplier<List<URI>> targets, ClientRuntime runtime) {
+        this.suspicions = new Suspicions(targets, runtime);
+        this.listeners = listeners.stream()
+                .map(listener -> new ListenerCalls(listener, executor))
+                .toList();
+    }
+
+    /** Stops the reports of losses: leases and locks end with their client. */
+    public void closing() {
+        isClosing = true;
+    }
+
+    public void unavailable(Duration since, String reason) {
+        suspectedInOutage.clear();
+        isOutage = true;
+        warn(
+                "etcd is not available: no endpoint has served a request for " + since.toSeconds()
+                        + " s. Calls fail; watches wait. " + reason,
+                to -> to.unavailable(since, reason));
+    }
+
+    public void available(Duration after) {
+        isOutage = false;
+        LOG.log(Level.INFO, "etcd is available again after " + after.toSeconds() + " s");
+        tell(to -> to.available(after));
+    }
+
+    /** Reports that a lease has ended which the client kept alive. */
+    public void leaseLost(long id, Duration ttl, String reason) {
+        warn(
+                "lease " + Long.toHexString(id) + " (" + ttl.toSeconds() + " s) was lost, and its keys with it: "
+                        + reason,
+                to -> to.leaseLost(id, ttl, reason));
+    }
+
+    /** Reports that a registration has lost its key. */
+    public void registrationLost(Bytes key, String reason) {
+        warn(
+                key + " is no longer registered: " + reason,
+                to -> to.registrationLost(new String(key.toByteArray(), StandardCharsets.UTF_8), reason));
+    }
+
+    /** Reports that the key of a lost registration exists again. */
+    public void registrationRestored(Bytes key) {
+        LOG.log(Level.INFO, key + " is registered again");
+        tell(to -> to.registrationRestored(new String(key.toByteArray(), StandardCharsets.UTF_8)));
+    }
+
+    /** Reports the loss of a lock or a leadership. {@code what} names it in the log. */
+    public void lockLost(String name, String what, String reason) {
+        warn(what + " was lost, and another process may hold it: " + reason, to -> to.lockLost(name, reason));
+    }
+
+    /**
+     * Reports that a watch may have missed changes.
+     *
+     * @param cause a {@link GapReason}, or a constant of its copy in {@code etcd-v2-names}
+     */
+    @SuppressWarnings("EnumOrdinal") // The copy has the same order, but other names.
+    public void watchGap(String range, Enum<?> cause, boolean goesOn) {
+        GapReason reason = GapReason.values()[cause.ordinal()];
+        String why = switch (reason) {
+            case HISTORY_CLEARED -> "the cluster no longer has them";
+            case OTHER_CLUSTER -> "the endpoints belong to another cluster now";
+            case WENT_BACK -> "the cluster was restored from a backup";
+        };
+        warn(
+                "the watch of " + range + " may have missed changes, because " + why
+                        + (goesOn ? "; it goes on with a snapshot" : "; it ends with a WatchGapException"),
+                to -> to.watchGap(range, reason));
+    }
+
+    /** Reports that an attempt has failed. */
+    public void attemptFailed(Object request, URI endpoint, Duration took, String reason) {
+        LOG.log(Level.DEBUG, () -> request + " failed at " + endpoint + " after " + inWords(took) + ": " + reason);
+        Event event = new Event(endpoint, request.toString(), took, reason);
+        listeners.forEach(listener -> listener.add(to -> to.attemptFailed(event), MOST_ATTEMPTS));
+    }
+
+    /** Reports that a call was answered by an endpoint after others had failed. */
+    public void failedOver(Object request, URI answered, Duration took, List<EndpointFailure> before) {
+        unreachable.remove(answered);
+        for (EndpointFailure failure : before) {
+            // A member that refuses connections delays no call, so it does not become suspect.
+            if (failure instanceof EndpointFailure.NotSent notSent
+                    && notSent.error().kind() == TransportException.Kind.CONNECT_FAILED
+                    && unreachable.add(failure.endpoint())) {
+                LOG.log(Level.INFO, () -> "calls go to " + answered + " instead of " + describe(List.of(failure)));
+            }
+        }
+        Event event = new Event(answered, request.toString(), took, describe(before));
+        listeners.forEach(listener -> listener.add(to -> to.failedOver(event), MOST_ATTEMPTS));
+    }
+
+    /** Reports what a call has changed in the ring. */
+    public void ringChanged(RingChange change, Object request, Duration took, List<EndpointFailure> failures) {
+        if (change.after().endpointCount() == 1) {
+            return; // Calls have nowhere else to go.
+        }
+        if (change.movesStart() && !failures.isEmpty()) {
+            LOG.log(
+                    Level.DEBUG,
+                    () -> "calls start at " + Targets.describe(change.after().first()) + " now, because " + request
+                            + " failed at " + describe(failures));
+        }
+        for (URI endpoint : change.suspected()) {
+            String reason = failures.stream()
+                    .filter(failure -> failure.endpoint().equals(Targets.endpointOf(endpoint)))
+                    .map(EndpointFailure::description)
+                    .collect(Collectors.joining("; "));
+            suspected(endpoint, request.toString(), took, reason);
+        }
+        change.recovered().forEach(endpoint -> recovered(endpoint, request.toString()));
+    }
+
+    /** Reports that a target is suspect, unless that is known. */
+    public void suspected(URI target, String call, Duration waited, String reason) {
+        // Without a quorum, a member can answer reads and ignore writes, and so become suspect again and again.
+        Level level = isOutage && !suspectedInOutage.add(target) ? Level.DEBUG : Level.INFO;
+        Suspicion suspicion = suspicions.begin(level);
+        URI endpoint = Targets.endpointOf(target);
+        if (suspicions.addTarget(target, suspicion)) {
+            LOG.log(level, () -> Targets.describe(target) + " is suspect and is tried last from now on: " + reason);
+        }
+        if (suspicions.addEndpoint(endpoint, suspicion)) {
+            Event event = new Event(endpoint, call, waited, reason);
+            tell(to -> to.endpointSuspected(event));
+        }
+    }
+
+    /** Reports that a target is no longer suspect, unless that is known. */
+    public void recovered(URI target, String call) {
+        suspicions
+                .removeTarget(target)
+                .ifPresent(ended -> LOG.log(
+                        ended.level(),
+                        () -> Targets.describe(target) + " has recovered after "
+                                + inWords(suspicions.lengthOf(ended))));
+        endpointRecovered(Targets.endpointOf(target), call, "it answered " + call);
+    }
+
+    private void endpointRecovered(URI endpoint, String call, String reason) {
+        suspicions.removeEndpoint(endpoint).ifPresent(ended -> {
+            Event event = new Event(endpoint, call, suspicions.lengthOf(ended), reason);
+            tell(to -> to.endpointRecovered(event));
+        });
+    }
+
+    public void targetsChanged() {
+        suspicions.targetsChanged().forEach(one -> endpointRecovered(one, "a lookup", "it has a new address"));
+    }
+
+    /** Reports that a target belongs to another cluster. */
+    public void foreignMember(URI target, String reason) {
+        warn(
+                Targets.describe(target) + " gets no calls, because it " + reason
+                        + ". If it has lost its data, add it to the cluster again as a new member",
+                to -> {});
+    }
+
+    /** Reports that the client uses another cluster. */
+    public void clusterReplaced(long before, long now, String reason) {
+        warn(
+                "this client uses the cluster " + Long.toHexString(now) + " instead of " + Long.toHexString(before)
+                        + " from now on, because " + reason + ". Its leases and locks are lost",
+                to -> {});
+    }
+
+    /** Reports that the client has other endpoints. */
+    public void endpointsChanged(List<URI> endpoints) {
+        unreachable.retainAll(endpoints);
+        LOG.log(Level.INFO, () -> "the endpoints are " + endpoints + " now");
+        tell(to -> to.endpointsChanged(endpoints));
+    }
+
+    /** Reports that a round of automatic syncs has failed. */
+    public void syncFailed(RuntimeException failure) {
+        LOG.log(Level.DEBUG, "a sync failed", failure);
+        tell(to -> to.syncFailed(failure));
+    }
+
+    /** Reports that a sync has left out a member. */
+    public void memberSkipped(MemberAddress member, String reason) {
+        LOG.log(Level.DEBUG, () -> "the sync left out " + ServerText.printable(member.toString()) + ": " + reason);
+        tell(to -> to.memberSkipped(member, reason));
+    }
+
+    /** Reports a resource that the application has not closed. */
+    void notClosed(String what, Throwable openedHere) {
+        LOG.log(
+                Level.WARNING,
+                what + " was not closed, so the client closes it; the stack trace shows where it was opened",
+                openedHere);
+        tell(to -> to.notClosed(what, openedHere));
+    }
+
+    /** Reports that a mirror is no longer updated. Its methods throw the reason, but its listeners are not called. */
+    public void mirrorEnded(String name, RuntimeException reason) {
+        LOG.log(Level.WARNING, name + " has ended, and calls its listeners no more", reason);
+    }
+
+    /** Reports an exception of one of the application's callbacks. */
+    public void callbackFailed(Throwable failure) {
+        LOG.log(Level.WARNING, "a callback threw an exception", failure);
+        tell(to -> to.callbackFailed(failure));
+    }
+
+    private void warn(String line, Consumer<ClientListener> event) {
+        if (!isClosing) {
+            LOG.log(Level.WARNING, line);
+            tell(event);
+        }
+    }
+
+    private void tell(Consumer<ClientListener> event) {
+        listeners.forEach(listener -> listener.add(event, MOST_EVENTS));
+    }
+
+    private static String describe(List<EndpointFailure> failures) {
+        return failures.stream()
+                .map(failure -> failure.endpoint() + ": " + failure.description())
+                .collect(Collectors.joining("; "));
+    }
+
+    private static String inWords(Duration time) {
+        return time.toMillis() + " ms";
+    }
+
+    private record Event(URI endpoint, String call, Duration duration, String reason) implements EndpointEvent {}
+}

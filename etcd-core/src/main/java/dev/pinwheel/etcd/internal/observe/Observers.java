@@ -1,0 +1,44 @@
+package dev.pinwheel.etcd.internal.observe;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.pinwheel.etcd.CallObserver;
+import dev.pinwheel.etcd.CallObserver.Observation;
+import java.lang.System.Logger.Level;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/** Calls the observers of a client, and keeps their exceptions away from the calls. Thread-safe. */
+public final class Observers {
+    private static final System.Logger LOG = System.getLogger("dev.pinwheel.etcd");
+
+    private final List<CallObserver> all;
+    private final AtomicBoolean hasWarned = new AtomicBoolean();
+
+    public Observers(List<CallObserver> all) {
+        this.all = all;
+    }
+
+    public boolean isEmpty() {
+        return all.isEmpty();
+    }
+
+    /** Returns one observation that ends those of all observers. */
+    Observation started(CallObserver.Call call) {
+        List<Observation> started = new ArrayList<>(all.size());
+        for (CallObserver observer : all) {
+            guard(() -> started.add(0, requireNonNull(observer.started(call), "return Observation.NONE, not null")));
+        }
+        return result -> started.forEach(observation -> guard(() -> observation.ended(result)));
+    }
+
+    private void guard(Runnable observer) {
+        try {
+            observer.run();
+        } catch (Throwable thrown) {
+            Level level = hasWarned.getAndSet(true) ? Level.DEBUG : Level.WARNING;
+            LOG.log(level, "a CallObserver failed; calls go on, and further failures have the level DEBUG", thrown);
+        }
+    }
+}

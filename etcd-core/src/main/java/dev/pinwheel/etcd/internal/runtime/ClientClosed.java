@@ -1,0 +1,16 @@
+package dev.pinwheel.etcd.internal.runtime;
+
+/** The failure of work whose client is closed. Users get a plain {@link IllegalStateException}. */
+public final class ClientClosed {
+    private static final String MESSAGE = "the client is closed; build a new one, or close it later";
+
+    private ClientClosed() {}
+
+    public static IllegalStateException exception() {
+        return new IllegalStateException(MESSAGE);
+    }
+
+    static boolean is(Throwable thrown) {
+        return thrown instanceof IllegalStateException && MESSAGE.equals(thrown.getMessage());
+    }
+}

@@ -1,0 +1,38 @@
+package dev.pinwheel.etcd.internal.runtime;
+
+import java.time.Duration;
+
+/**
+ * The time by which a call must have ended, with all its attempts.
+ *
+ * @param allowed the time that the call was given, for messages
+ * @param endsAt when it ends, as a reading of the runtime's clock
+ */
+public record Deadline(ClientRuntime runtime, Duration allowed, long endsAt) {
+    private static final Duration SMALLEST_SHARE = Duration.ofMillis(50);
+
+    /** Returns a deadline that begins now. */
+    public static Deadline in(ClientRuntime runtime, Duration allowed) {
+        return new Deadline(runtime, allowed, runtime.nanoTime() + Timer.nanos(allowed));
+    }
+
+    /** The time that is left, or zero. */
+    public Duration left() {
+        return Duration.ofNanos(Math.max(0, endsAt - runtime.nanoTime()));
+    }
+
+    /** Returns a deadline that is earlier by a tenth of the remaining time, which is left for what follows. */
+    public Deadline withReserve() {
+        return new Deadline(runtime, allowed, endsAt - left().dividedBy(10).toNanos());
+    }
+
+    /**
+     * The part of the remaining time that one attempt may use, so that a silent endpoint does not use all of it (F15).
+     *
+     * @param untried how many endpoints are left to try, this one included
+     */
+    public Duration share(int untried) {
+        Duration equal = left().dividedBy(untried);
+        return equal.compareTo(SMALLEST_SHARE) < 0 ? SMALLEST_SHARE : equal;
+    }
+}

@@ -1,0 +1,88 @@
+package dev.pinwheel.etcd.internal.runtime;
+
+import java.lang.System.Logger.Level;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Runs actions that no caller or further stage follows, and passes on what they throw. */
+public final class Futures {
+
+    private Futures() {}
+
+    /**
+     * Runs an action after the end. It gets a failure as it was thrown, without a {@link CompletionException}.
+     *
+     * @param onFailure gets what the action throws, and has to end the work that waits for the action
+     */
+    @SuppressWarnings("FutureReturnValueIgnored") // The new stage has no result, and cannot fail.
+    public static <T> void whenDone(
+            CompletableFuture<T> future, BiConsumer<T, @Nullable Throwable> action, Consumer<Throwable> onFailure) {
+        future.handle((value, failure) -> {
+            boolean isWrapped = failure instanceof CompletionException && failure.getCause() != null;
+            guard(() -> action.accept(value, isWrapped ? failure.getCause() : failure), onFailure);
+            return null;
+        });
+    }
+
+    /** Runs an action that no work waits for, or that only hands the result over. What it throws is logged. */
+    public static <T> void whenDone(CompletableFuture<T> future, BiConsumer<T, @Nullable Throwable> action) {
+        whenDone(future, action, Futures::log);
+    }
+
+    /** Runs an action after a success. */
+    public static <T> void onSuccess(CompletableFuture<T> future, Consumer<T> action) {
+        whenDone(future, (value, failure) -> {
+            if (failure == null) {
+                action.accept(value);
+            }
+        });
+    }
+
+    /** Completes a future as another one ends. */
+    public static <T> void forward(CompletableFuture<T> from, CompletableFuture<T> to) {
+        whenDone(from, (value, failure) -> complete(to, value, failure));
+    }
+
+    /** Completes a future with the failure, or with the value if there is none. */
+    public static <T> void complete(CompletableFuture<T> future, T value, @Nullable Throwable failure) {
+        if (failure == null) {
+            future.complete(value);
+        } else {
+            future.completeExceptionally(failure);
+        }
+    }
+
+    /** Returns the failure of a future as an exception that any method can throw. */
+    public static RuntimeException unchecked(Throwable failure) {
+        return failure instanceof RuntimeException known ? known : new IllegalStateException(failure);
+    }
+
+    /** Runs a task, and gives the handler whatever it throws: errors, and checked exceptions as Kotlin throws them. */
+    public static void guard(Runnable task, Consumer<Throwable> onFailure) {
+        try {
+            task.run();
+        } catch (Throwable thrown) {
+            try {
+                onFailure.accept(thrown);
+            } catch (Throwable ofHandler) {
+                log(thrown);
+                log(ofHandler);
+            }
+        }
+    }
+
+    /** Logs a failure that has no other receiver. Never throws. */
+    public static void log(Throwable thrown) {
+        try {
+            // Background work ends like this when its client is closed.
+            boolean isExpected = ClientClosed.is(thrown);
+            System.getLogger("dev.pinwheel.etcd")
+                    .log(isExpected ? Level.DEBUG : Level.WARNING, "a task of the client threw", thrown);
+        } catch (Throwable ofLogger) {
+            // The heap or the stack is full. The caller still has to run its other tasks.
+        }
+    }
+}

@@ -1,0 +1,10 @@
+package dev.pinwheel.etcd.internal.runtime;
+
+import java.util.concurrent.Executor;
+
+/** Runs the callbacks of work that a thread waits for, and ends the current step if that thread is interrupted. */
+public interface Interruptible extends Executor {
+
+    /** Sets how to end the step that has just begun. Its future still brings the outcome. */
+    void onInterrupt(Runnable end);
+}

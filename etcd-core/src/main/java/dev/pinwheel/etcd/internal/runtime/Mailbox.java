@@ -1,0 +1,63 @@
+package dev.pinwheel.etcd.internal.runtime;
+
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+
+/**
+ * Runs tasks one after the other, in order. Each task sees the effects of those before it. Thread-safe.
+ *
+ * <p>If a task throws, the handler for failures runs in its place in the order, and the later tasks still run. The
+ * handler has to end the work that the task belongs to.
+ */
+public final class Mailbox implements Executor {
+    private static final long TURN = TimeUnit.MILLISECONDS.toNanos(10);
+
+    private final Executor executor;
+    private final LongSupplier clock; // Stands still if the tasks need not share the threads.
+    private final Consumer<Throwable> onFailure;
+    private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
+    private final AtomicInteger waiting = new AtomicInteger();
+
+    private Mailbox(Executor executor, LongSupplier clock, Consumer<Throwable> onFailure) {
+        this.executor = executor;
+        this.clock = clock;
+        this.onFailure = onFailure;
+    }
+
+    /** Runs all tasks that are waiting at once, on the given executor. */
+    public Mailbox(Executor executor, Consumer<Throwable> onFailure) {
+        this(executor, () -> 0, onFailure);
+    }
+
+    /**
+     * Shares the threads of an executor with others: after some milliseconds, the tasks that are still waiting queue up
+     * again.
+     */
+    public static Mailbox sharing(Executor threads, ClientRuntime runtime, Consumer<Throwable> onFailure) {
+        return new Mailbox(threads, runtime::nanoTime, onFailure);
+    }
+
+    @Override
+    public void execute(Runnable task) {
+        tasks.add(task);
+        if (waiting.getAndIncrement() == 0) {
+            executor.execute(this::runAll);
+        }
+    }
+
+    private void runAll() {
+        long start = clock.getAsLong();
+        do {
+            Futures.guard(tasks.remove(), onFailure);
+            if (waiting.decrementAndGet() == 0) {
+                return;
+            }
+        } while (clock.getAsLong() - start < TURN);
+        executor.execute(this::runAll);
+    }
+}

@@ -1,0 +1,56 @@
+package dev.pinwheel.etcd.internal.runtime;
+
+import java.time.Duration;
+import java.util.Set;
+
+/**
+ * The pauses of repeated work. They end early when the client is closed, so that no caller waits for ever. Thread-safe.
+ */
+public final class Pauses {
+    private final Timer timer;
+    private final Set<Pause> open = new OrderedSet<>();
+    private volatile boolean isClosed;
+
+    public Pauses(Timer timer) {
+        this.timer = timer;
+    }
+
+    /** Not a record, because two pauses are never equal. */
+    private final class Pause implements Timer.Task {
+        private final Runnable next;
+        private volatile Timer.Task timeout = Timer.Task.NEVER;
+
+        Pause(Runnable next) {
+            this.next = next;
+        }
+
+        void end() {
+            if (open.remove(this)) {
+                next.run();
+            }
+        }
+
+        @Override
+        public void cancel() {
+            open.remove(this);
+            timeout.cancel();
+        }
+    }
+
+    /** Runs the next step after a pause, unless it is cancelled. */
+    public Timer.Task after(Duration time, Runnable next) {
+        Pause pause = new Pause(next);
+        open.add(pause);
+        pause.timeout = timer.after(time, pause::end);
+        if (isClosed) {
+            pause.end();
+        }
+        return pause;
+    }
+
+    /** Ends all pauses. */
+    public void close() {
+        isClosed = true;
+        open.forEach(pause -> Futures.guard(pause::end, Futures::log));
+    }
+}

@@ -1,0 +1,171 @@
+package dev.pinwheel.etcd.internal.runtime;
+
+import java.time.Duration;
+import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs tasks after a delay, on one thread per client. Tasks must not block. Thread-safe.
+ *
+ * <p>Most tasks are timeouts that are soon cancelled, because the response arrives. So neither a cancellation nor a
+ * task that is due after the next one wakes the thread. An executor of the JDK would wake it for each call that finds
+ * the queue empty. New tasks are sorted only when the thread wakes, and by then most of them are cancelled.
+ */
+public final class Timer implements AutoCloseable {
+    /** Half of what a long holds, so that sums with a clock cannot overflow. */
+    private static final long FOR_EVER = Long.MAX_VALUE / 2;
+
+    /** After this many new tasks the thread wakes anyway, so that cancelled ones do not pile up. */
+    private static final int BATCH = 2_048;
+
+    /** A task that was given to the timer. */
+    @FunctionalInterface
+    public interface Task {
+        /** A task that never runs. */
+        Task NEVER = () -> {};
+
+        /** Prevents the task from running, if it has not begun. */
+        void cancel();
+    }
+
+    /** Tasks that are due at the same time run in the order in which they were added. */
+    private final class Due implements Task, Comparable<Due> {
+        private final long at;
+        private final long number = numbers.incrementAndGet();
+        private volatile @Nullable Runnable action;
+        private volatile boolean isSorted;
+
+        Due(long at, Runnable action) {
+            this.at = at;
+            this.action = action;
+        }
+
+        @Override
+        public void cancel() {
+            action = null;
+            if (isSorted) {
+                sorted.remove(this);
+            }
+        }
+
+        void sort() {
+            Runnable wanted = action;
+            if (wanted != null) {
+                sorted.put(this, wanted);
+                isSorted = true;
+                if (action == null) { // cancel() may have missed the flag.
+                    sorted.remove(this);
+                }
+            }
+        }
+
+        @Override
+        public int compareTo(Due other) {
+            return at == other.at ? Long.compare(number, other.number) : Long.signum(at - other.at);
+        }
+    }
+
+    private final Queue<Due> added = new ConcurrentLinkedQueue<>();
+    private final ConcurrentSkipListMap<Due, Runnable> sorted = new ConcurrentSkipListMap<>();
+    private final AtomicLong numbers = new AtomicLong();
+    private final AtomicBoolean started = new AtomicBoolean();
+    private final ClientRuntime runtime;
+    private final Thread thread;
+    private volatile long wakesAt;
+    private volatile boolean closed;
+
+    public Timer(ClientRuntime runtime) {
+        this.runtime = runtime;
+        this.thread = runtime.threads("etcd-timer").newThread(this::keepTime);
+        this.wakesAt = runtime.nanoTime() + FOR_EVER;
+    }
+
+    public ClientRuntime runtime() {
+        return runtime;
+    }
+
+    /**
+     * Runs the task after the delay. Does nothing once the timer is closed, because closing the transport has already
+     * ended all exchanges.
+     */
+    public Task after(Duration delay, Runnable task) {
+        Due due = new Due(runtime.nanoTime() + nanos(delay), task);
+        added.add(due);
+        if (closed) {
+            added.clear();
+        } else if (!started.get() && started.compareAndSet(false, true)) {
+            start();
+        } else if (due.at - wakesAt < 0 || due.number % BATCH == 0) {
+            runtime.unpark(thread);
+        }
+        return due;
+    }
+
+    private void start() {
+        try {
+            thread.start();
+        } catch (OutOfMemoryError tooManyThreads) {
+            started.set(false); // The next task tries again.
+            throw tooManyThreads;
+        }
+    }
+
+    private void keepTime() {
+        while (!closed) {
+            try {
+                runOrSleep();
+            } catch (Throwable thrown) {
+                Futures.log(thrown); // A task has thrown, or the heap is full. The other deadlines still have to fire.
+            }
+        }
+        sorted.clear();
+    }
+
+    private void runOrSleep() {
+        // after() wakes this thread if it adds a task that is due earlier than wakesAt.
+        wakesAt = runtime.nanoTime() + FOR_EVER;
+        boolean hasAll = sortAdded();
+        Map.Entry<Due, Runnable> first = sorted.firstEntry();
+        if (first != null) {
+            wakesAt = first.getKey().at;
+        }
+        long left = wakesAt - runtime.nanoTime();
+        if (left > 0 && hasAll) {
+            Thread.interrupted(); // If a task has left the flag set, the thread would not sleep.
+            runtime.park(left);
+        } else if (left <= 0 && first != null && sorted.remove(first.getKey()) != null) {
+            first.getKey().action = null; // Its owner may keep the task for long.
+            first.getValue().run();
+        }
+    }
+
+    /** Sorts at most one batch, so that new tasks cannot hold up those that are due. Returns whether that was all. */
+    private boolean sortAdded() {
+        for (int i = 0; i < BATCH; i++) {
+            Due next = added.peek();
+            if (next == null) {
+                return true;
+            }
+            next.sort();
+            added.poll(); // Only now, because sorting can run out of memory.
+        }
+        return false;
+    }
+
+    /** Returns a time in nanoseconds, at most half the range of a long, so that sums with a clock cannot overflow. */
+    public static long nanos(Duration time) {
+        return time.compareTo(Duration.ofNanos(FOR_EVER)) < 0 ? time.toNanos() : FOR_EVER;
+    }
+
+    @Override
+    public void close() {
+        closed = true;
+        added.clear();
+        runtime.unpark(thread);
+    }
+}

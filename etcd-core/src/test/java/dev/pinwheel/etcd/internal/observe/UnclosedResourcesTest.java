@@ -1,0 +1,48 @@
+package dev.pinwheel.etcd.internal.observe;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pinwheel.etcd.ClientListener;
+import dev.pinwheel.etcd.internal.runtime.SystemRuntime;
+import dev.pinwheel.etcd.internal.runtime.Timer;
+import java.lang.ref.Reference;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Test;
+
+/** Resources that the application forgets. */
+class UnclosedResourcesTest {
+    private final List<String> reports = new CopyOnWriteArrayList<>();
+
+    @Test
+    void unreachableResource_isClosedAndReported() {
+        try (Timer timer = new Timer(new SystemRuntime())) {
+            UnclosedResources unclosed = new UnclosedResources(
+                    timer, Runnable::run, new ClientEvents(List.of(new Listener()), Runnable::run));
+            Object kept = new Object();
+            try {
+                unclosed.track(kept, "the kept one", () -> reports.add("closed the kept one"));
+                unclosed.track(new Object(), "the closed one", () -> reports.add("closed the closed one"))
+                        .closed();
+                unclosed.track(new Object(), "the lost one", () -> reports.add("closed the lost one"));
+                Awaitility.await().atMost(Duration.ofSeconds(20)).until(() -> {
+                    System.gc();
+                    return reports.size() == 2;
+                });
+            } finally {
+                Reference.reachabilityFence(kept);
+            }
+        }
+        assertThat(reports)
+                .containsExactly("the lost one: unreachableResource_isClosedAndReported", "closed the lost one");
+    }
+
+    private final class Listener implements ClientListener {
+        @Override
+        public void notClosed(String what, Throwable openedHere) {
+            reports.add(what + ": " + openedHere.getStackTrace()[1].getMethodName());
+        }
+    }
+}

@@ -1,0 +1,29 @@
+package dev.pinwheel.etcd.internal.runtime;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+class CallerTest {
+
+    @Test
+    void taskThrows_cancelsTheWorkAndKeepsItsOtherTasks() {
+        Error broken = new Error("scripted");
+        List<String> ran = new ArrayList<>();
+        CompletableFuture<String> work = new CompletableFuture<>();
+        Caller caller = new Caller(Runnable::run, new SystemRuntime());
+        caller.execute(() -> {
+            throw broken;
+        });
+        caller.execute(() -> ran.add("next"));
+
+        assertThatThrownBy(() -> caller.await(work)).isSameAs(broken);
+
+        assertThat(work).isCancelled();
+        assertThat(ran).containsExactly("next");
+    }
+}
