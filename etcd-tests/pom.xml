@@ -54,7 +54,7 @@
       <artifactId>etcd-migrate</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- For the transport on java.net.http, which docs/transports/writing-a-transport.md was tried with. -->
+    <!-- For its rules and its servers. -->
     <dependency>
       <groupId>dev.pinwheel.etcd</groupId>
       <artifactId>etcd-tck</artifactId>

@@ -3,5 +3,6 @@ module dev.pinwheel.etcd.examples {
     requires dev.pinwheel.etcd.api;
     requires dev.pinwheel.etcd.embedded;
     requires java.logging;
+    requires java.net.http;
     requires static org.jspecify;
 }

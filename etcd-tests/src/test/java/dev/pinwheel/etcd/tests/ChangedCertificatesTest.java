@@ -14,7 +14,7 @@ import dev.pinwheel.etcd.embedded.tls.CertificateSpec;
 import dev.pinwheel.etcd.embedded.tls.Identity;
 import dev.pinwheel.etcd.embedded.tls.PemFiles;
 import dev.pinwheel.etcd.embedded.tls.ServerTls.ClientAuth;
-import dev.pinwheel.etcd.tests.jdkhttp.JdkTransportFactory;
+import dev.pinwheel.etcd.examples.transport.ExampleTransportFactory;
 import dev.pinwheel.etcd.tests.v3.V3Clients;
 import dev.pinwheel.etcd.v2.EtcdV2Client;
 import dev.pinwheel.etcd.v3.EtcdClient;
@@ -129,7 +129,7 @@ class ChangedCertificatesTest {
         PemFiles files = PemFiles.write(dir, AUTHORITY, ANN);
         Tls tls = tls(files);
         EtcdV2Client.Builder client = EtcdV2Client.builder()
-                .transport(new JdkTransportFactory())
+                .transport(new ExampleTransportFactory())
                 .endpoints(cluster.endpoint().toString())
                 .tls(tls);
         try (EtcdV2Client etcd = client.build()) {

@@ -1,4 +1,4 @@
-package dev.pinwheel.etcd.tests.jdkhttp;
+package dev.pinwheel.etcd.examples.transport;
 
 import dev.pinwheel.etcd.spi.Capability;
 import dev.pinwheel.etcd.spi.Http2;
@@ -14,18 +14,18 @@ import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
-/** Creates transports on java.net.http. {@link JdkTransportTckTest} lists the rules that this client cannot keep. */
-public final class JdkTransportFactory implements TransportFactory {
+/** Creates transports on java.net.http. {@code ExampleTckTest} lists the rules that this client cannot keep. */
+public final class ExampleTransportFactory implements TransportFactory {
     private static final int THREADS_LINGER_SECONDS = 1;
 
     /** For the ServiceLoader. */
-    public JdkTransportFactory() {
+    public ExampleTransportFactory() {
         // Nothing to prepare.
     }
 
     @Override
     public String name() {
-        return "jdk";
+        return "example";
     }
 
     @Override
@@ -59,6 +59,6 @@ public final class JdkTransportFactory implements TransportFactory {
             }
             client.sslContext(tls.context());
         }
-        return new JdkTransport(client.build(), new ExchangeLimiter(config.maxConnectionsPerEndpoint()));
+        return new ExampleTransport(client.build(), new ExchangeLimiter(config.maxConnectionsPerEndpoint()));
     }
 }

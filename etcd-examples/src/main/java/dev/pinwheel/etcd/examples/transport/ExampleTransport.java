@@ -1,4 +1,4 @@
-package dev.pinwheel.etcd.tests.jdkhttp;
+package dev.pinwheel.etcd.examples.transport;
 
 import static java.util.Objects.requireNonNull;
 
@@ -9,12 +9,12 @@ import dev.pinwheel.etcd.spi.support.OpenExchanges;
 import java.net.http.HttpClient;
 
 /** One HttpClient and its open exchanges. */
-final class JdkTransport implements Transport {
+final class ExampleTransport implements Transport {
     private final HttpClient client;
     private final ExchangeLimiter limiter;
     private final OpenExchanges open = new OpenExchanges();
 
-    JdkTransport(HttpClient client, ExchangeLimiter limiter) {
+    ExampleTransport(HttpClient client, ExchangeLimiter limiter) {
         this.client = client;
         this.limiter = limiter;
     }
@@ -22,7 +22,7 @@ final class JdkTransport implements Transport {
     @Override
     public void execute(HttpRequest request, ResponseListener listener) {
         requireNonNull(request, "request");
-        open.start(listener).ifPresent(exchange -> JdkExchange.send(client, limiter, request, exchange));
+        open.start(listener).ifPresent(exchange -> ExampleExchange.send(client, limiter, request, exchange));
     }
 
     /**

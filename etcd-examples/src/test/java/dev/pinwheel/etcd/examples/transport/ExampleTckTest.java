@@ -1,4 +1,4 @@
-package dev.pinwheel.etcd.tests.jdkhttp;
+package dev.pinwheel.etcd.examples.transport;
 
 import dev.pinwheel.etcd.spi.TransportFactory;
 import dev.pinwheel.etcd.tck.TransportTck;
@@ -9,10 +9,10 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
 /** Certifies the example, and lists the rules that java.net.http cannot keep on Java 17 and 25. */
-@ExtendWith(JdkTransportTckTest.FastChapters.class)
-class JdkTransportTckTest extends TransportTck {
+@ExtendWith(ExampleTckTest.FastChapters.class)
+class ExampleTckTest extends TransportTck {
 
-    JdkTransportTckTest() {
+    ExampleTckTest() {
         skip("T1.2", "the idle timeout of connections and the check of host names are settings of the whole JVM");
         skip("T1.5", "the JDK's check of host names accepts common names, and ignores some trust managers");
         skip("T3.3", "the headers come as a sorted map, which loses the order of different names");
@@ -34,7 +34,7 @@ class JdkTransportTckTest extends TransportTck {
 
     @Override
     protected TransportFactory factory() {
-        return new JdkTransportFactory();
+        return new ExampleTransportFactory();
     }
 
     /** Runs the slow chapters only if the tag {@code full} is not excluded. */

@@ -1,16 +1,16 @@
-package dev.pinwheel.etcd.tests.jdkhttp;
+package dev.pinwheel.etcd.examples.transport;
 
 import dev.pinwheel.etcd.spi.TransportFactory;
 import dev.pinwheel.etcd.tck.FailoverTck;
 
 /** Tests the whole client on java.net.http: calls end correctly although that client breaks some rules. */
-class JdkFailoverTest extends FailoverTck {
+class ExampleFailoverTest extends FailoverTck {
     @Override
     protected TransportFactory factory() {
-        return new JdkTransportFactory();
+        return new ExampleTransportFactory();
     }
 
-    /** See T4.6 in {@link JdkTransportTckTest}. */
+    /** See T4.6 in {@link ExampleTckTest}. */
     @Override
     protected boolean checksOpenResources() {
         return false;

@@ -1,4 +1,4 @@
-package dev.pinwheel.etcd.tests.jdkhttp;
+package dev.pinwheel.etcd.examples.transport;
 
 import java.util.ArrayDeque;
 import java.util.HashMap;

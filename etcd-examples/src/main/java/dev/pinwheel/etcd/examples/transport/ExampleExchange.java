@@ -1,4 +1,4 @@
-package dev.pinwheel.etcd.tests.jdkhttp;
+package dev.pinwheel.etcd.examples.transport;
 
 import static java.util.Objects.requireNonNull;
 
@@ -22,7 +22,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /** One exchange: passes demand and cancellation to java.net.http, and the response to {@link SerialExchange}. */
-final class JdkExchange implements SerialExchange.Stack, HttpResponse.BodySubscriber<Void> {
+final class ExampleExchange implements SerialExchange.Stack, HttpResponse.BodySubscriber<Void> {
     private static final Object END = new Object();
 
     private final HttpClient client;
@@ -40,7 +40,7 @@ final class JdkExchange implements SerialExchange.Stack, HttpResponse.BodySubscr
     private volatile @Nullable CompletableFuture<?> response;
     private volatile Flow.@Nullable Subscription body;
 
-    private JdkExchange(HttpClient client, ExchangeLimiter limiter, HttpRequest wanted, SerialExchange exchange) {
+    private ExampleExchange(HttpClient client, ExchangeLimiter limiter, HttpRequest wanted, SerialExchange exchange) {
         this.client = client;
         this.limiter = limiter;
         this.origin = wanted.uri().getScheme() + "://" + wanted.uri().getRawAuthority();
@@ -51,7 +51,7 @@ final class JdkExchange implements SerialExchange.Stack, HttpResponse.BodySubscr
     /** Sends the request of an exchange that has started. Every failure is reported to the exchange (T2.2). */
     static void send(HttpClient client, ExchangeLimiter limiter, HttpRequest wanted, SerialExchange exchange) {
         try {
-            JdkExchange stack = new JdkExchange(client, limiter, wanted, exchange);
+            ExampleExchange stack = new ExampleExchange(client, limiter, wanted, exchange);
             exchange.attach(stack);
             limiter.start(stack.origin, stack.start);
         } catch (RuntimeException | Error refused) {

@@ -1,0 +1,10 @@
+/**
+ * An example for authors of transports: a transport on {@code java.net.http}.
+ *
+ * <p>This module does not declare the factory as a service, so that the other examples do not find it. Declare yours in
+ * {@code module-info.java} and in {@code META-INF/services}.
+ */
+@NullMarked
+package dev.pinwheel.etcd.examples.transport;
+
+import org.jspecify.annotations.NullMarked;
