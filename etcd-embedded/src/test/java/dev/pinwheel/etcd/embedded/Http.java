@@ -1,5 +1,7 @@
 package dev.pinwheel.etcd.embedded;
 
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -13,6 +15,10 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 
 /** Sends requests to members with the JDK's client. */
 final class Http {
@@ -61,6 +67,16 @@ final class Http {
                 HttpRequest.newBuilder(URI.create(member + "/v2/keys" + target)).build();
         HttpResponse<InputStream> answer = client.send(request, BodyHandlers.ofInputStream());
         return new BufferedReader(new InputStreamReader(answer.body(), StandardCharsets.UTF_8));
+    }
+
+    /** Checks that a watch sends nothing for a moment, and returns its next line. Its ready() is always false. */
+    static Future<String> lineAfterSilence(BufferedReader watch) {
+        FutureTask<String> line = new FutureTask<>(watch::readLine);
+        Thread reader = new Thread(line, "watch-reader");
+        reader.setDaemon(true);
+        reader.start();
+        assertThatExceptionOfType(TimeoutException.class).isThrownBy(() -> line.get(200, TimeUnit.MILLISECONDS));
+        return line;
     }
 
     HttpResponse<String> sendPath(String method, URI member, String path) throws IOException, InterruptedException {

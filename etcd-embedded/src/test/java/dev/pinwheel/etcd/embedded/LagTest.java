@@ -9,6 +9,7 @@ import java.net.URI;
 import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -147,11 +148,11 @@ final class LagTest {
         BufferedReader watch = http.watch(laggard.uri(), "/k?wait=true&stream=true");
         http.put(leader.uri(), "/k", "value=1");
         http.put(leader.uri(), "/k", "value=2");
-        assertThat(watch.ready()).isFalse();
+        Future<String> first = Http.lineAfterSilence(watch);
 
         laggard.catchUp();
 
-        assertThat(watch.readLine()).contains("\"value\":\"1\"");
+        assertThat(first.get()).contains("\"value\":\"1\"");
         assertThat(watch.readLine()).contains("\"value\":\"2\"");
     }
 
@@ -166,7 +167,6 @@ final class LagTest {
         HttpResponse<String> read = http.get(laggard.uri(), "/k");
         assertThat(read.body()).contains("\"value\":\"missed\"");
         assertThat(read.headers().firstValue("X-Etcd-Index")).hasValue("8");
-        assertThat(watch.ready()).isFalse();
         assertThat(http.get(laggard.uri(), "/k?wait=true&waitIndex=8").body())
                 .as("the history has it")
                 .contains("\"value\":\"missed\"");

@@ -10,6 +10,7 @@ import java.net.URI;
 import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.Future;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -90,11 +91,11 @@ final class PartitionTest {
         BufferedReader watch = http.watch(follower.uri(), "/?wait=true&recursive=true&stream=true");
         http.put(leader.uri(), "/a", "value=1");
         http.put(leader.uri(), "/b", "value=2");
-        assertThat(watch.ready()).isFalse();
+        Future<String> first = Http.lineAfterSilence(watch);
 
         follower.heal();
 
-        assertThat(watch.readLine()).contains("\"key\":\"/a\"");
+        assertThat(first.get()).contains("\"key\":\"/a\"");
         assertThat(watch.readLine()).contains("\"key\":\"/b\"");
     }
 

@@ -20,6 +20,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Future;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -30,7 +31,7 @@ final class WatchOverSocketsTest {
     private final HttpClient client = HttpClient.newHttpClient();
     private final SettableClock clock = new SettableClock();
     private final EmbeddedEtcd etcd = EmbeddedEtcd.builder()
-            .members(2)
+            .members(3)
             .followerLag(Duration.ZERO)
             .clock(clock)
             .start();
@@ -77,14 +78,15 @@ final class WatchOverSocketsTest {
 
     @Test
     void pausedMember_sendsEventsAfterResume() throws Exception {
-        BufferedReader watch = watch("/k?wait=true&stream=true");
-        etcd.members().get(0).pause();
-        http.put(etcd.endpoints().get(1), "/k", "value=x");
-        assertThat(watch.ready()).isFalse();
+        EmbeddedMember follower = etcd.members().get(1);
+        BufferedReader watch = http.watch(follower.uri(), "/k?wait=true&stream=true");
+        follower.pause();
+        assertThat(http.put(member, "/k", "value=x").statusCode()).isEqualTo(201);
+        Future<String> first = Http.lineAfterSilence(watch);
 
-        etcd.members().get(0).resume();
+        follower.resume();
 
-        assertThat(watch.readLine()).contains("\"value\":\"x\"");
+        assertThat(first.get()).contains("\"value\":\"x\"");
     }
 
     @Test
@@ -103,7 +105,7 @@ final class WatchOverSocketsTest {
 
         etcd.expireDue();
 
-        assertThat(http.get(member, "/?wait=true&recursive=true&waitIndex=7").body())
+        assertThat(http.get(member, "/?wait=true&recursive=true&waitIndex=9").body())
                 .contains("\"action\":\"expire\"");
     }
 

@@ -1,5 +1,7 @@
 package dev.pinwheel.etcd.tck;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.pinwheel.etcd.spi.Capability;
 import dev.pinwheel.etcd.spi.TransportFactory;
 import dev.pinwheel.etcd.tck.certification.Certification;
@@ -31,8 +33,12 @@ import java.util.EnumMap;
 import java.util.Map;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import net.jqwik.api.lifecycle.AddLifecycleHook;
 import net.jqwik.api.lifecycle.AfterProperty;
 import net.jqwik.api.lifecycle.BeforeProperty;
+import net.jqwik.api.lifecycle.LifecycleContext;
+import net.jqwik.api.lifecycle.PropertyLifecycleContext;
+import net.jqwik.api.lifecycle.SkipExecutionHook;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.ClassOrderer;
 import org.junit.jupiter.api.MethodOrderer;
@@ -200,17 +206,27 @@ public abstract class TransportTck extends CommonChapters {
 
     /** T2.3 to T2.5, T3.4, T3.6, T3.7 and T3.11. If it fails, jqwik prints the smallest script that fails. */
     @Property(tries = 400)
+    @AddLifecycleHook(UnlessRuleIsSkipped.class)
     void randomExchange_endsAsExpected(@ForAll(supplier = RandomExchanges.class) ExchangeScript script)
             throws InterruptedException {
-        if (randomExchanges != null && Collections.disjoint(skips.keySet(), ExchangeCheck.RULES)) {
-            randomExchanges.run(script);
-        }
+        requireNonNull(randomExchanges, "randomExchanges").run(script);
     }
 
     @AfterProperty
     void closeRandomExchanges() {
         if (randomExchanges != null) {
             randomExchanges.close();
+        }
+    }
+
+    /** Reports the random exchanges as skipped, not as passed, if the transport cannot keep one of their rules. */
+    static final class UnlessRuleIsSkipped implements SkipExecutionHook {
+        @Override
+        public SkipResult shouldBeSkipped(LifecycleContext context) {
+            TransportTck suite = (TransportTck) ((PropertyLifecycleContext) context).testInstance();
+            return Collections.disjoint(suite.skips.keySet(), ExchangeCheck.RULES)
+                    ? SkipResult.doNotSkip()
+                    : SkipResult.skip("the transport skips a rule that the random exchanges test");
         }
     }
 }

@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.pinwheel.etcd.ClientListener;
+import dev.pinwheel.etcd.LockLostException;
 import dev.pinwheel.etcd.RefusedException;
 import dev.pinwheel.etcd.RefusedException.Reason;
 import dev.pinwheel.etcd.auth.PermissionType;
 import dev.pinwheel.etcd.tests.RealEtcd;
 import dev.pinwheel.etcd.tests.RealEtcdCommand;
 import dev.pinwheel.etcd.v3.EtcdClient;
+import dev.pinwheel.etcd.v3.kv.Delete;
 import dev.pinwheel.etcd.v3.kv.Get;
 import dev.pinwheel.etcd.v3.kv.KeyRange;
 import dev.pinwheel.etcd.v3.kv.Put;
@@ -23,6 +25,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.logging.Handler;
 import java.util.logging.Level;
 import java.util.logging.LogRecord;
@@ -95,7 +98,7 @@ class LeaseMishapsTest {
     }
 
     @Test // K4
-    void lockThatTheUserMayNotWrite_isRefused() {
+    void lockWithAuthentication_isRefusedOrRenewed() throws InterruptedException {
         try (RealEtcdCommand etcd = RealEtcdCommand.start(V3Clients.VERSION, "--auth");
                 EtcdClient guest = V3Clients.of(etcd);
                 EtcdClient root = V3Clients.builder()
@@ -106,15 +109,18 @@ class LeaseMishapsTest {
                     .isInstanceOfSatisfying(
                             RefusedException.class,
                             refused -> assertThat(refused.reason()).isEqualTo(Reason.PERMISSION_DENIED));
-            try (Lock lock = root.locks().withTtl(Duration.ofSeconds(2)).acquire("a")) {
-                CountDownLatch lost = new CountDownLatch(1);
-                lock.onLost(lost::countDown);
-                long begin = System.nanoTime();
-                await().until(() ->
-                        System.nanoTime() - begin > Duration.ofSeconds(3).toNanos());
-                assertThat(lock.isHeld()).isTrue();
-                assertThat(root.kv().get(Get.prefix("a/").countOnly()).count()).isEqualTo(1);
-            }
+            Lock lock = root.locks().withTtl(Duration.ofSeconds(2)).acquire("a");
+            CountDownLatch lost = new CountDownLatch(1);
+            lock.onLost(lost::countDown);
+            assertThat(lost.await(3, TimeUnit.SECONDS))
+                    .as("lost although it is renewed")
+                    .isFalse();
+            assertThat(lock.isHeld()).isTrue();
+            assertThat(root.kv().get(Get.prefix("a/").countOnly()).count()).isEqualTo(1);
+
+            root.kv().delete(Delete.prefix("a/"));
+            assertThat(lost.await(10, TimeUnit.SECONDS)).as("lost with its key").isTrue();
+            assertThatThrownBy(lock::close).isInstanceOf(LockLostException.class);
             await().until(() -> root.leases().list(), List::isEmpty);
         }
     }

@@ -27,7 +27,6 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
@@ -73,21 +72,21 @@ class LocksOnRealEtcdTest {
     @Test // L3: each acquisition has its own place in the queue.
     void fiftyContenders_holdTheLockOneAtATime() {
         try (EtcdClient other = SERVER.newClient()) {
-            AtomicInteger holders = new AtomicInteger();
-            AtomicInteger turns = new AtomicInteger();
+            kv.put("turns", "0");
             CompletableFuture<?>[] contenders = IntStream.range(0, 50)
                     .mapToObj(i -> (i % 2 == 0 ? client : other).async().call(etcd -> {
                         try (Lock lock = etcd.locks().acquire("busy")) {
-                            assertThat(holders.incrementAndGet()).isEqualTo(1);
+                            // Two holders at a time would lose an increment.
+                            int turns = Integer.parseInt(
+                                    etcd.kv().get("turns").orElseThrow().value());
+                            etcd.kv().put("turns", Integer.toString(turns + 1));
                             assertThat(lock.isHeld()).isTrue();
-                            turns.incrementAndGet();
-                            holders.decrementAndGet();
                             return i;
                         }
                     }))
                     .toArray(CompletableFuture[]::new);
             CompletableFuture.allOf(contenders).join();
-            assertThat(turns).hasValue(50);
+            assertThat(kv.get("turns").map(KeyValue::value)).contains("50");
         }
     }
 

@@ -6,6 +6,7 @@ import dev.pinwheel.etcd.spi.Http2;
 import dev.pinwheel.etcd.spi.HttpRequest;
 import dev.pinwheel.etcd.spi.Transport;
 import dev.pinwheel.etcd.spi.TransportConfig;
+import dev.pinwheel.etcd.spi.TransportException.Kind;
 import dev.pinwheel.etcd.tck.fixture.RecordingListener;
 import dev.pinwheel.etcd.tck.server.Http2Peer;
 import dev.pinwheel.etcd.tck.server.RawServer;
@@ -27,7 +28,7 @@ class ManyCallersTest {
     private static final int CALLS = 150;
 
     @Test
-    void callsOfAllKinds_allEnd() throws Exception {
+    void callsOfAllKinds_onlyCancelledOnesFail() throws Exception {
         ExecutorService callers = Executors.newFixedThreadPool(CALLERS);
         try (RawServer server = RawServer.plain(Http2Peer.speaking(peer -> {
                     while (true) {
@@ -41,21 +42,20 @@ class ManyCallersTest {
                         .create(TransportConfig.builder()
                                 .http2(Http2.PRIOR_KNOWLEDGE)
                                 .build())) {
-            List<Future<Integer>> all = new ArrayList<>();
+            List<Future<Void>> all = new ArrayList<>();
             for (int i = 0; i < CALLERS; i++) {
                 SplittableRandom random = new SplittableRandom(i);
                 all.add(callers.submit(() -> call(server, transport, random)));
             }
-            for (Future<Integer> each : all) {
-                assertThat(each.get(60, TimeUnit.SECONDS)).isEqualTo(CALLS);
+            for (Future<Void> each : all) {
+                each.get(60, TimeUnit.SECONDS);
             }
         } finally {
             callers.shutdownNow();
         }
     }
 
-    private static int call(RawServer server, Transport transport, SplittableRandom random) throws Exception {
-        int ended = 0;
+    private static Void call(RawServer server, Transport transport, SplittableRandom random) throws Exception {
         for (int i = 0; i < CALLS; i++) {
             int kind = random.nextInt(20);
             String path = kind == 0 || kind == 1 ? "/silent" : "/";
@@ -73,9 +73,13 @@ class ManyCallersTest {
             } else {
                 transport.executeOnCaller(request, listener);
             }
-            listener.awaitEnd();
-            ended++;
+            if (path.equals("/silent")) {
+                listener.awaitFailure(Kind.CANCELLED);
+            } else {
+                listener.awaitBody("");
+                assertThat(listener.awaitHead().status()).isEqualTo(200);
+            }
         }
-        return ended;
+        return null;
     }
 }
