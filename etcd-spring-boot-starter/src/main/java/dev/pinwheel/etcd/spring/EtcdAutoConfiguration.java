@@ -16,6 +16,7 @@ import org.springframework.context.annotation.Import;
             "org.springframework.boot.micrometer.metrics.autoconfigure.CompositeMeterRegistryAutoConfiguration",
             "org.springframework.cloud.autoconfigure.RefreshAutoConfiguration"
         })
+@ConditionalOnEtcdEnabled
 @Import({
     ClientConfiguration.class,
     MetricsConfiguration.class,

@@ -129,6 +129,15 @@ class ImportTest extends ApplicationFixture {
         assertStartFails(output, List.of(words), property);
     }
 
+    @ParameterizedTest
+    @CsvSource({"false", "off"})
+    void disabled_hasNoBeansAndReadsNothing(String value) {
+        assertThat(start(IMPORT, "pinwheel.etcd.enabled=" + value).getBeanDefinitionNames())
+                .noneMatch(name -> name.startsWith("etcd"));
+        assertThat(cluster.journal().entries(Requests.path("/etcdserverpb.KV/Range")))
+                .isEmpty();
+    }
+
     @Test
     void aheadOfTimeProcessing_needsNoEtcd() {
         member.kill();

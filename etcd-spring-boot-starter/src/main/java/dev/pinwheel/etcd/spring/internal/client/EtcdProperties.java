@@ -9,6 +9,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
 /**
  * The properties of the starter. IDEs show these descriptions.
  *
+ * @param enabled Whether to use etcd at all. Without it, there is no client, and imports are skipped.
  * @param endpoints Members of the cluster, as URLs or host:port. "embedded" starts a cluster in memory, for tests.
  * @param username User name for a cluster with authentication.
  * @param password Password of the user.
@@ -20,6 +21,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  */
 @ConfigurationProperties(EtcdProperties.PREFIX)
 public record EtcdProperties(
+        @DefaultValue("true") boolean enabled,
         @DefaultValue("localhost:2379") List<String> endpoints,
         @Nullable String username,
         @Nullable String password,

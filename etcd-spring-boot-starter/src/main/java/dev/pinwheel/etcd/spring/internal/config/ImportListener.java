@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import dev.pinwheel.etcd.EtcdException;
 import dev.pinwheel.etcd.RefusedException;
 import dev.pinwheel.etcd.spring.EtcdConnectionDetails;
+import dev.pinwheel.etcd.spring.internal.client.EnabledCondition;
 import dev.pinwheel.etcd.spring.internal.client.EtcdConnection;
 import dev.pinwheel.etcd.spring.internal.client.EtcdProperties;
 import dev.pinwheel.etcd.spring.internal.client.PropertiesConnectionDetails;
@@ -48,7 +49,8 @@ final class ImportListener implements ApplicationListener<SpringApplicationEvent
     public void onApplicationEvent(SpringApplicationEvent event) {
         // Ahead-of-time processing is a part of the build, which must not need an etcd.
         if (event instanceof ApplicationEnvironmentPreparedEvent prepared
-                && !Boolean.getBoolean("spring.aot.processing")) {
+                && !Boolean.getBoolean("spring.aot.processing")
+                && EnabledCondition.isEnabled(prepared.getEnvironment())) {
             imports = replaceMarkers(prepared.getEnvironment());
             // The embedded cluster starts later, and without keys.
             if (imports != null && !imports.properties().usesEmbeddedCluster()) {

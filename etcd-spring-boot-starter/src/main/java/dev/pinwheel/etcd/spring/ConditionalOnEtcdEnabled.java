@@ -1,0 +1,16 @@
+package dev.pinwheel.etcd.spring;
+
+import dev.pinwheel.etcd.spring.internal.client.EnabledCondition;
+import java.lang.annotation.Documented;
+import java.lang.annotation.ElementType;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.lang.annotation.Target;
+import org.springframework.context.annotation.Conditional;
+
+/** Leaves out a configuration or a bean if {@code pinwheel.etcd.enabled} is false, as the starter does with its own. */
+@Documented
+@Retention(RetentionPolicy.RUNTIME)
+@Target({ElementType.TYPE, ElementType.METHOD})
+@Conditional(EnabledCondition.class)
+public @interface ConditionalOnEtcdEnabled {}
