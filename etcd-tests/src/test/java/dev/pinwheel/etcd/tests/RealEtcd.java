@@ -25,7 +25,7 @@ import org.awaitility.core.ConditionTimeoutException;
 /** A real etcd cluster on loopback. */
 public final class RealEtcd implements AutoCloseable {
     /** The versions to test: 3.4, or those in the system property {@code etcd.versions}, separated by commas. */
-    static final List<String> VERSIONS =
+    public static final List<String> VERSIONS =
             List.of(System.getProperty("etcd.versions", "3.4").split(",", -1));
 
     /** In an option, stands for the client URL of the member. */

@@ -13,7 +13,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** A TCP balancer without health checks. It gives each new connection to the next of its targets. */
-final class Relay implements AutoCloseable {
+public final class Relay implements AutoCloseable {
     private final ServerSocket server;
     private final Set<Socket> open = ConcurrentHashMap.newKeySet();
     private final Set<Socket> forgotten = ConcurrentHashMap.newKeySet();
@@ -26,7 +26,7 @@ final class Relay implements AutoCloseable {
         start(this::accept);
     }
 
-    static Relay to(URI... targets) {
+    public static Relay to(URI... targets) {
         try {
             Relay relay = new Relay("127.0.0.1", 0);
             relay.sendTo(targets);
@@ -40,7 +40,7 @@ final class Relay implements AutoCloseable {
         return server.getLocalPort();
     }
 
-    String endpoint() {
+    public String endpoint() {
         return "http://127.0.0.1:" + port();
     }
 
@@ -50,18 +50,18 @@ final class Relay implements AutoCloseable {
     }
 
     /** Sets the targets of new connections. */
-    void sendTo(URI... next) {
+    public void sendTo(URI... next) {
         targets = List.of(next);
     }
 
     /** Sets the targets, and closes the open connections. */
-    void switchTo(URI... next) {
+    public void switchTo(URI... next) {
         sendTo(next);
         open.forEach(Relay::close);
     }
 
     /** Drops all data of the open connections from now on, and tells neither side, like a NAT that has lost them. */
-    void forgetConnections() {
+    public void forgetConnections() {
         forgotten.addAll(open);
     }
 

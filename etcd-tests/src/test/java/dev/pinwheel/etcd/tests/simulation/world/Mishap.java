@@ -64,7 +64,7 @@ public enum Mishap {
     private final Symptom symptom;
 
     /** When the request reaches the member. */
-    enum Arrival {
+    public enum Arrival {
         NEVER,
         IN_TIME,
         /** In time. The symptom takes the place of the member's next message. */
@@ -75,7 +75,7 @@ public enum Mishap {
     }
 
     /** What happens to the exchange. */
-    enum Symptom {
+    public enum Symptom {
         NONE,
         NOT_SENT,
         GOAWAY,
@@ -112,11 +112,11 @@ public enum Mishap {
         return arrival != Arrival.NEVER;
     }
 
-    Arrival arrival() {
+    public Arrival arrival() {
         return arrival;
     }
 
-    Symptom symptom() {
+    public Symptom symptom() {
         return symptom;
     }
 }
