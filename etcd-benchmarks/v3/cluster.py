@@ -1,11 +1,13 @@
 """A real etcd cluster of three members behind a network that can fail."""
 import json
 import os
+import re
 import shutil
 import signal
 import subprocess
 import threading
 import time
+import urllib.request
 
 HERE = os.path.dirname(os.path.abspath(__file__))
 BUILD = os.environ.get("BENCH_V3_BUILD", os.path.join(HERE, "../target/v3"))
@@ -46,6 +48,11 @@ class Member:
 
     def resume(self):
         self.process.send_signal(signal.SIGCONT)
+
+    def expired_leases(self):
+        """Returns how many leases this member has revoked since its start, because it took them for expired."""
+        with urllib.request.urlopen(f"{self.url}/metrics", timeout=10) as response:
+            return int(re.search(r"^etcd_debugging_server_lease_expired_total (\d+)", response.read().decode(), re.MULTILINE)[1])
 
     def terminate(self):
         self.process.terminate()

@@ -151,6 +151,7 @@ def run(first_port, name, settings, fault_name, round_):
         driver.end()
         feed.end()
         history = cluster.history(victim)
+        expired = cluster.members[victim].expired_leases()
     finally:
         for output in outputs:
             output.end()
@@ -158,6 +159,7 @@ def run(first_port, name, settings, fault_name, round_):
         cluster.stop()
     write_log(f"{DATA}/{fault_name}-{name}-{settings}-{round_}.log", times, driver.lines, history)
     figures = evaluation.evaluate(driver.lines, feed.lines, history, times)
+    figures["lease"]["revoked_by_victim"] = expired
     return {"driver": name, "settings": settings, "fault": fault_name, "round": round_, "connections": connections, **figures}
 
 

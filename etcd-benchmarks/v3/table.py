@@ -44,6 +44,9 @@ def cells(fault, driver, settings, runs):
     told = [delay for run in runs for delay in run["lease"]["told_after"]]
     latest = max(run["writes"]["latest"] for run in runs)
     late = f", up to {latest / 1000:.0f} s later" if latest > 1000 else ""
+    lost = [run["lease"] for run in runs if run["lease"]["leases"] > 1]
+    revoked = sum(lease.get("revoked_by_victim", 0) > 0 for lease in lost)
+    by_victim = f" ({revoked} by the victim)" if revoked else ""
     return [
         fault,
         driver if settings == "default" else f"{driver} ({settings})",
@@ -51,7 +54,7 @@ def cells(fault, driver, settings, runs):
         " / ".join(time(op, "gap") for op in ("get", "put", "cas")),
         f"{sum(answered) // len(answered)} %" if answered else "–",
         f"{time('watch', 'max_delay')} / {total('watch', 'missed')}",
-        f"{sum(run['lease']['leases'] > 1 for run in runs)} of {len(runs)} / {seconds(told) if told else '–'}",
+        f"{len(lost)} of {len(runs)}{by_victim} / {seconds(told) if told else '–'}",
         f"{time('lock', 'gap')} / {time('lock', 'stale')}",
         f"{total('writes', 'acked')} / {total('writes', 'lost')} / {total('writes', 'doubled')} / "
         f"{total('writes', 'unknown')} ({total('writes', 'unknown_applied')}{late})",
