@@ -139,7 +139,8 @@ public interface ClientBuilder<B extends ClientBuilder<B, C>, C extends ClusterC
      *
      * <p>An endpoint that fails two probes in a row while another one responds becomes suspect. New calls try it last,
      * and reads that wait for it move to the next endpoint. Writes keep waiting, because the server may have received
-     * them. An endpoint with open watches is probed every second. A client that does nothing sends no probes.
+     * them. An endpoint with open watches is probed every second, and sooner if a call waits for it. A client that does
+     * nothing sends no probes.
      *
      * <p>Probes also find a connection that has fallen silent, which the client then replaces, and let writes wait for
      * a slow disk. Zero switches that off, too.

@@ -252,7 +252,7 @@ public final class Engine implements AutoCloseable {
         return health.outages();
     }
 
-    Health.Monitor monitor() {
+    public Health.Monitor monitor() {
         return health.monitor();
     }
 

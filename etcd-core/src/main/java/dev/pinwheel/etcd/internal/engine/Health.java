@@ -45,6 +45,9 @@ public interface Health {
          */
         Use callWaits(URI endpoint, Runnable whenSuspect);
 
+        /** A call of the client's other engine waits for the endpoint, so it may have stopped for this one, too. */
+        void callOfSiblingWaits(URI endpoint);
+
         /**
          * A stream has opened.
          *

@@ -18,6 +18,7 @@ import java.util.random.RandomGenerator;
  * @param unanswered how many liveness probes have failed in a row
  * @param wasQuorumLate whether the last quorum probe was late
  * @param suspectedBy the probe that made the endpoint suspect; empty if it is not suspect
+ * @param probedAt when the last liveness probe ended
  * @param livenessDue when the next liveness probe may begin
  * @param quorumDue when the next quorum probe may begin
  */
@@ -29,12 +30,16 @@ public record EndpointState(
         int unanswered,
         boolean wasQuorumLate,
         Optional<Probe> suspectedBy,
+        long probedAt,
         long livenessDue,
         long quorumDue) {
     static final Duration LIVENESS_INTERVAL = Duration.ofSeconds(1);
 
     /** A pause of this process can make one probe fail, but not the next. */
     private static final int FAILURES_OF_A_STOPPED_MEMBER = 2;
+
+    /** If the leader has stopped, no member answers a probe of v3 until the election. So many probes outlast that. */
+    private static final int MOST_FAILURES_WITHOUT_PAUSE = 10;
 
     /** What the monitor is doing. */
     public enum Phase {
@@ -95,7 +100,8 @@ public record EndpointState(
     /** The state of an endpoint that was not probed yet. */
     public static EndpointState first(ProbeSettings settings, RandomGenerator random, long now) {
         long interval = settings.drawInterval(random).toNanos();
-        return new EndpointState(settings, interval, Phase.IDLE, 0, 0, false, Optional.empty(), now, now + interval);
+        return new EndpointState(
+                settings, interval, Phase.IDLE, 0, 0, false, Optional.empty(), now, now, now + interval);
     }
 
     /** Decides whether these uses are a reason to probe the endpoint. */
@@ -103,7 +109,10 @@ public record EndpointState(
         if (phase == Phase.PROBING) {
             return doing(new Action.None());
         }
-        if (unanswered > 0 || isLivenessDue(uses, now)) {
+        if (unanswered >= FAILURES_OF_A_STOPPED_MEMBER && uses.stream().noneMatch(Use::lasts)) {
+            return with(phase, 0, livenessDue, quorumDue).used(uses, now); // They say nothing about the next use.
+        }
+        if ((unanswered > 0 && unanswered < MOST_FAILURES_WITHOUT_PAUSE) || isLivenessDue(uses, now)) {
             return probing(Probe.LIVENESS, quorumDue);
         }
         if (isQuorumDue(uses, now)) {
@@ -113,6 +122,18 @@ public record EndpointState(
         return phase == Phase.WAITING || uses.stream().noneMatch(Use::lasts)
                 ? next.doing(new Action.None())
                 : next.waiting(next.untilDue(uses, now));
+    }
+
+    /**
+     * One more call waits for the endpoint. The member may have stopped just after its last probe, so the next one
+     * follows that after {@link ProbeSettings#livenessAfter}, and not after the usual pause.
+     */
+    public Step callWaits(Set<Use> uses, long now) {
+        Duration pause = settings.livenessAfter();
+        boolean isSooner = pause.compareTo(Duration.ofNanos(livenessDue - probedAt)) < 0;
+        return isSooner && phase != Phase.PROBING && unanswered == 0 && suspectedBy.isEmpty()
+                ? with(Phase.IDLE, 0, probedAt + pause.toNanos(), quorumDue).used(uses, now)
+                : used(uses, now);
     }
 
     /** A long-lived exchange has opened. Its head shows that the endpoint works, so the first probe can wait. */
@@ -134,9 +155,20 @@ public record EndpointState(
         if (probe == Probe.QUORUM) {
             return withQuorumLate(result == Probe.Result.LATE && isNothingNew).doing(action);
         }
-        boolean isFirstFailure = result == Probe.Result.SILENT && isNothingNew;
+        int least = isNothingNew ? 1 : FAILURES_OF_A_STOPPED_MEMBER; // A suspect needs no second probe.
+        int failures = result == Probe.Result.SILENT ? Math.max(least, unanswered + 1) : 0;
         long pause = isNothingNew || action instanceof Action.Trust ? LIVENESS_INTERVAL.toNanos() : interval;
-        return with(phase, isFirstFailure ? unanswered + 1 : 0, isFirstFailure ? now : now + pause, quorumDue)
+        return new EndpointState(
+                        settings,
+                        interval,
+                        phase,
+                        probes,
+                        failures,
+                        wasQuorumLate,
+                        suspectedBy,
+                        now,
+                        now + pause,
+                        quorumDue)
                 .doing(action);
     }
 
@@ -173,7 +205,7 @@ public record EndpointState(
 
     /** The endpoint is no longer suspect. */
     public EndpointState trusted() {
-        return suspectedBy.isEmpty() ? this : withSuspicion(Optional.empty());
+        return suspectedBy.isEmpty() ? this : withSuspicion(Optional.empty()).with(phase, 0, livenessDue, quorumDue);
     }
 
     /** The endpoint works after all. Perhaps it has only said that it lost the cluster, so probe it at once. */
@@ -221,6 +253,7 @@ public record EndpointState(
                         unanswered,
                         wasQuorumLate,
                         suspectedBy,
+                        probedAt,
                         livenessDue,
                         nextQuorum)
                 .doing(new Action.Send(probe));
@@ -239,17 +272,18 @@ public record EndpointState(
                 nextUnanswered,
                 wasQuorumLate,
                 suspectedBy,
+                probedAt,
                 nextLiveness,
                 nextQuorum);
     }
 
     private EndpointState withQuorumLate(boolean isLate) {
         return new EndpointState(
-                settings, interval, phase, probes, unanswered, isLate, suspectedBy, livenessDue, quorumDue);
+                settings, interval, phase, probes, unanswered, isLate, suspectedBy, probedAt, livenessDue, quorumDue);
     }
 
     private EndpointState withSuspicion(Optional<Probe> by) {
         return new EndpointState(
-                settings, interval, phase, probes, unanswered, wasQuorumLate, by, livenessDue, quorumDue);
+                settings, interval, phase, probes, unanswered, wasQuorumLate, by, probedAt, livenessDue, quorumDue);
     }
 }

@@ -30,7 +30,16 @@ final class EndpointMonitor implements Health.Monitor {
             return Use.ENDED;
         }
         probeSuspects();
+        engine.sibling().ifPresent(other -> other.monitor().callOfSiblingWaits(endpoint));
         return monitored(endpoint).callWaits(whenSuspect);
+    }
+
+    @Override
+    public void callOfSiblingWaits(URI endpoint) {
+        MonitoredEndpoint known = monitored.get(endpoint);
+        if (known != null) {
+            known.probeSooner();
+        }
     }
 
     @Override

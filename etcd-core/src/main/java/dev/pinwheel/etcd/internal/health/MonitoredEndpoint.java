@@ -76,8 +76,13 @@ final class MonitoredEndpoint {
 
     Health.Use callWaits(Runnable whenSuspect) {
         Registration use = new Registration(waitingCalls, whenSuspect);
-        step(now -> now.used(uses(), engine.runtime().nanoTime()));
+        probeSooner();
         return use;
+    }
+
+    /** Shortens the pause after the last probe, because a call waits. */
+    void probeSooner() {
+        step(now -> now.callWaits(uses(), engine.runtime().nanoTime()));
     }
 
     Health.Use streamOpened(Runnable whenSuspect) {
@@ -202,7 +207,7 @@ final class MonitoredEndpoint {
         hasResponded = false;
         if (state().unanswered() == 0) {
             unansweredSince = engine.runtime().nanoTime();
-        } else {
+        } else if (state().suspectedBy().isEmpty()) {
             responding = probes.findResponding(others(engine.rings().current().all()));
         }
         probes.send(endpoint, probe, result -> {

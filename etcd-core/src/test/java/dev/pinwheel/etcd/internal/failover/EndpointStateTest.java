@@ -72,6 +72,56 @@ class EndpointStateTest {
     }
 
     @Test
+    void silence_whileNoOtherResponds_isProbedWithoutPause_tenTimes() {
+        Step step = first(BOTH).used(Set.of(WAITING_CALLS), at(0));
+        int probes = 0;
+        while (step.action() instanceof Action.Send && probes < 100) {
+            long end = at(250L * ++probes);
+            step = step.next().probed(LIVENESS, SILENT, end).next().settled(Set.of(WAITING_CALLS), end);
+        }
+
+        assertThat(probes).isEqualTo(10);
+        assertThat(kind(step.next().callWaits(Set.of(WAITING_CALLS), at(4_000))))
+                .isEqualTo("none");
+        assertThat(kind(step.next().woken(10, Set.of(WAITING_CALLS), at(4_800))))
+                .isEqualTo("LIVENESS");
+    }
+
+    @Test
+    void failures_afterUseOrSuspicionEnds_areForgotten() {
+        EndpointState twice = probing(LIVENESS)
+                .probed(LIVENESS, SILENT, at(250))
+                .next()
+                .probed(LIVENESS, SILENT, at(500))
+                .next();
+
+        Step unused = twice.settled(Set.of(), at(500));
+        assertThat(kind(unused)).isEqualTo("none");
+        assertThat(unused.next().probed(LIVENESS, SILENT, at(9_000)).action()).isEqualTo(new Action.Settle());
+        assertThat(twice.suspected(LIVENESS)
+                        .trusted()
+                        .probed(LIVENESS, SILENT, at(750))
+                        .action())
+                .isEqualTo(new Action.Settle());
+    }
+
+    @Test
+    void anotherWaitingCall_shortensThePauseAfterAProbe() {
+        Set<Use> uses = Set.of(WAITING_CALLS);
+        EndpointState waiting = probing(LIVENESS)
+                .probed(LIVENESS, HEALTHY, at(10))
+                .next()
+                .settled(uses, at(10))
+                .next();
+
+        Step early = waiting.callWaits(uses, at(60));
+        assertThat(early.action()).isEqualTo(new Action.Wait(Duration.ofMillis(200), 1));
+        assertThat(kind(early.next().callWaits(uses, at(70)))).isEqualTo("none");
+        assertThat(kind(waiting.callWaits(uses, at(260)))).isEqualTo("LIVENESS");
+        assertThat(kind(waiting.suspected(LIVENESS).callWaits(uses, at(260)))).isEqualTo("none");
+    }
+
+    @Test
     void lateLivenessProbe_isNoFailure() {
         EndpointState once = probing(LIVENESS).probed(LIVENESS, LATE, at(250)).next();
         assertThat(once.unanswered()).isZero();

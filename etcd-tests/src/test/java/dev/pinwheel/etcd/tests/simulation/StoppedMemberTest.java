@@ -1,0 +1,120 @@
+package dev.pinwheel.etcd.tests.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pinwheel.etcd.tests.simulation.world.World;
+import dev.pinwheel.etcd.tests.simulation.world.WorldOptions;
+import dev.pinwheel.etcd.v3.EtcdClient;
+import dev.pinwheel.etcd.v3.kv.Get;
+import dev.pinwheel.etcd.v3.kv.KeyRange;
+import dev.pinwheel.etcd.v3.watch.WatchOptions;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** How soon a client leaves a member that stops, wherever that falls between two probes (F13). */
+class StoppedMemberTest {
+    private static final Duration SECOND = Duration.ofSeconds(1);
+    private static final Duration LIMIT = Duration.ofSeconds(10);
+    private static final Get GET = Get.key("key");
+
+    static IntStream phases() {
+        return IntStream.range(0, 10).map(step -> 100 * step);
+    }
+
+    @ParameterizedTest
+    @MethodSource("phases")
+    void read_soonAfterAGoodProbe_movesWithinASecond(int phase) {
+        World.run(WorldOptions.of(phase), world -> {
+            EtcdClient client = connect(world, false);
+            int member = memberOf(world, "KV/Range");
+            world.cluster().freeze(member);
+            world.after(Duration.ofMillis(300), () -> world.cluster().thaw(member));
+            client.kv().get(GET); // So slow that the member gets a probe.
+            world.sleep(Duration.ofMillis(10 + phase));
+
+            world.cluster().freeze(member);
+
+            assertThat(timeUntil(world, client.async().kv().get(GET))).isBetween(SECOND.dividedBy(2), SECOND);
+        });
+    }
+
+    @ParameterizedTest
+    @MethodSource("phases")
+    void watch_whileACallWaits_movesWithinASecond(int phase) {
+        World.run(WorldOptions.of(phase), world -> {
+            EtcdClient client = connect(world, false);
+            CompletableFuture<?> event = watch(world, client, phase);
+
+            world.cluster().freeze(memberOf(world, "Watch/Watch"));
+            world.cluster().put("key", "value");
+            world.keep(client.async().kv().get(GET));
+
+            assertThat(timeUntil(world, event)).isBetween(SECOND.dividedBy(4), SECOND);
+        });
+    }
+
+    @ParameterizedTest
+    @MethodSource("phases")
+    void watch_ofAnIdleClient_movesAfterItsNextProbes(int phase) {
+        World.run(WorldOptions.of(phase), world -> {
+            CompletableFuture<?> event = watch(world, connect(world, false), phase);
+
+            world.cluster().freeze(memberOf(world, "Watch/Watch"));
+            world.cluster().put("key", "value");
+
+            assertThat(timeUntil(world, event)).isBetween(SECOND.dividedBy(4), Duration.ofMillis(1_700));
+        });
+    }
+
+    @ParameterizedTest
+    @MethodSource("phases")
+    void watch_ofAStoppedLeader_movesSoonAfterTheElection(int phase) {
+        World.run(WorldOptions.of(phase), world -> {
+            CompletableFuture<?> event = watch(world, connect(world, true), phase);
+
+            world.cluster().freeze(memberOf(world, "Watch/Watch"));
+            while (world.cluster().leader().isEmpty()) {
+                world.sleep(Duration.ofMillis(10));
+            }
+            world.cluster().put("key", "value");
+
+            assertThat(timeUntil(world, event)).isLessThan(Duration.ofMillis(700));
+        });
+    }
+
+    private static EtcdClient connect(World world, boolean toLeader) {
+        EtcdClient client = world.client("client");
+        client.kv().get(GET);
+        while ((world.cluster().leader().orElseThrow() == memberOf(world, "KV/Range")) != toLeader) {
+            world.cluster().newTerm();
+            world.settle();
+        }
+        return client;
+    }
+
+    private static int memberOf(World world, String method) {
+        return world.requests().stream()
+                .filter(request -> request.method().equals(method))
+                .findFirst()
+                .orElseThrow()
+                .member();
+    }
+
+    /** Returns the future of the next event, when the watch has been open for some probes. */
+    private static CompletableFuture<?> watch(World world, EtcdClient client, int phase) {
+        CompletableFuture<Object> event = new CompletableFuture<>();
+        world.keep(client.async().kv().watch(KeyRange.key("key"), WatchOptions.fromNow(), event::complete));
+        world.sleep(Duration.ofMillis(3_000 + phase));
+        return event;
+    }
+
+    private static Duration timeUntil(World world, CompletableFuture<?> future) {
+        Duration start = world.now();
+        world.await(future, LIMIT);
+        assertThat(future).isCompleted();
+        return world.now().minus(start);
+    }
+}
