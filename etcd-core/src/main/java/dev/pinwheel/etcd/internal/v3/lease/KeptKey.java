@@ -53,7 +53,7 @@ final class KeptKey {
         this.first = put;
         this.ttl = ttl;
         this.retries = new Retries(
-                "writing the " + this + " again", random, calls.engine().runtime());
+                "writing the " + this + " again", calls, random);
         this.reports = new KeyReports(calls.engine().events(), put.keyBytes());
         KeyWrites writes = new KeyWrites(KvOperations.of(namespace), put.keyBytes());
         WatchedRange range = writes.operations().watched(KeyRange.key(put.keyBytes()), calls);
@@ -74,7 +74,7 @@ final class KeptKey {
 
     /** Writes a value, also if another process has the key. In an outage, tries again until the deadline for calls. */
     CompletableFuture<Void> update(Bytes value, Calls within) {
-        KeyChange change = new KeyChange(value, new TimedRetries(within, random));
+        KeyChange change = new KeyChange(value, new Retries("writing the " + this, within, random));
         steps.execute(() -> {
             if (isClosed) {
                 change.fail(closed());
@@ -197,7 +197,7 @@ final class KeptKey {
         }
         Optional<Duration> pause = change == null
                 ? Optional.of(retries.pauseAfter(failure))
-                : change.retries().pauseAfter(failure);
+                : change.retries().pauseWithinDeadline(failure);
         if (change != null && pause.isEmpty()) {
             Throwable result = change.retries().result(failure);
             if (!reports.wasRegistered()) {

@@ -65,15 +65,14 @@ public final class KeptLeases implements KeyLeases {
 
     /** Grants a lease as {@link #grant} does. In an outage, asks again until the deadline of the calls. */
     CompletableFuture<KeptLease> grantInTime(Calls calls, Duration ttl) {
-        return RepeatedWork.start(
-                "the grant of a lease", calls, pauses, random, within -> grant(within, ttl), this::discard);
+        return new Retries("the grant of a lease", calls, random).run(pauses, within -> grant(within, ttl), this::discard);
     }
 
     /** Grants a lease in the same way, but does not keep it alive. Returns its id. */
     CompletableFuture<Long> grantOnce(Calls calls, Duration ttl) {
         Function<Calls, CompletableFuture<Long>> grant =
                 within -> unlessClosed(() -> grants.start(within, ttl, (id, timing) -> id, revocations::later));
-        return RepeatedWork.start("the grant of a lease", calls, pauses, random, grant, revocations::later);
+        return new Retries("the grant of a lease", calls, random).run(pauses, grant, revocations::later);
     }
 
     /** Runs the next step of repeated work after a pause. If the client is closed, at once: the step then fails. */
@@ -85,8 +84,7 @@ public final class KeptLeases implements KeyLeases {
     CompletableFuture<LeaseTiming> renewOnce(Calls calls, long id) {
         Function<Calls, CompletableFuture<LeaseTiming>> renewal =
                 within -> unlessClosed(() -> SingleRenewal.start(streams, id));
-        return RepeatedWork.start(
-                "the renewal of " + LeaseOperations.name(id), calls, pauses, random, renewal, renewed -> {});
+        return new Retries("the renewal of " + LeaseOperations.name(id), calls, random).run(pauses, renewal, renewed -> {});
     }
 
     private <T> CompletableFuture<T> unlessClosed(Supplier<CompletableFuture<T>> work) {

@@ -9,12 +9,12 @@ import java.util.concurrent.CompletableFuture;
  */
 final class KeyChange {
     private final Bytes value;
-    private final TimedRetries retries;
+    private final Retries retries;
     private final CompletableFuture<Void> done = new CompletableFuture<>();
     private boolean isInDoubt;
     private boolean isSending;
 
-    KeyChange(Bytes value, TimedRetries retries) {
+    KeyChange(Bytes value, Retries retries) {
         this.value = value;
         this.retries = retries;
     }
@@ -23,7 +23,7 @@ final class KeyChange {
         return value;
     }
 
-    TimedRetries retries() {
+    Retries retries() {
         return retries;
     }
 

@@ -1,40 +1,69 @@
 package dev.pinwheel.etcd.internal.v3.lease;
 
-import dev.pinwheel.etcd.RefusedException;
+import dev.pinwheel.etcd.internal.runtime.Pauses;
 import dev.pinwheel.etcd.internal.failover.BackOff;
-import dev.pinwheel.etcd.internal.runtime.ClientRuntime;
+import dev.pinwheel.etcd.internal.engine.Calls;
+import dev.pinwheel.etcd.internal.runtime.Futures;
+import dev.pinwheel.etcd.internal.runtime.Deadline;
+import dev.pinwheel.etcd.EtcdException;
+import dev.pinwheel.etcd.Outcome;
+import dev.pinwheel.etcd.RefusedException;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The pauses of work that goes on until it succeeds. No caller gets its failures, so the log tells of a refusal, and of
- * an outage of more than 10 s, once. It also says when the work has succeeded. Not thread-safe.
+ * Decides whether and when the client repeats work that has failed. Not thread-safe.
+ *
+ * <p>Work for a caller is repeated in an outage, until its deadline (F3). Other work is repeated until it succeeds. No
+ * caller gets its failures, so the log reports a refusal, or an outage of more than 10 s, once, and then the success.
  */
 public final class Retries {
     private static final System.Logger LOG = System.getLogger("dev.pinwheel.etcd");
-    private static final Duration LONG = Duration.ofSeconds(10);
+    private static final Duration LONG_OUTAGE = Duration.ofSeconds(10);
+    private static final Duration SHORTEST_ATTEMPT = Duration.ofMillis(50);
 
     /** Limits the pauses after refusals to 1.6 s. After outages they are longer, because all clients return at once. */
     private static final int MOST_REFUSALS = 6;
 
-    private final ClientRuntime runtime;
     private final String work;
+    private final Calls calls;
     private final RandomGenerator random;
     private int failures;
     private long failingSince;
     private boolean isLogged;
     private boolean isQuiet;
+    private @Nullable EtcdException inDoubt;
 
     /**
-     * Work that has not failed yet.
+     * Work that has not failed yet. The deadline of the calls begins now.
      *
-     * @param work what the log calls it, such as "writing the registration"
+     * @param work what messages call it, such as "writing the registration"
      */
-    public Retries(String work, RandomGenerator random, ClientRuntime runtime) {
-        this.runtime = runtime;
+    public Retries(String work, Calls calls, RandomGenerator random) {
         this.work = work;
+        this.calls = calls.asOne();
         this.random = random;
+    }
+
+    /** Returns how long to wait after a number of failures in a row. */
+    static Duration pause(int failures, RandomGenerator random) {
+        return BackOff.before(failures + 1, random);
+    }
+
+    /** Returns how long a write waits before a repetition, counted from 1: no time, then 40 ms up to 640 ms. */
+    public static Duration shortPause(int repetition) {
+        return repetition == 1 ? Duration.ZERO : Duration.ofMillis(10L << Math.min(repetition, 6));
+    }
+
+    /** Returns the calls that share the deadline. */
+    Calls calls() {
+        return calls;
     }
 
     /** Keeps work with a time limit out of the log: its caller gets the failure, and may call again and again. */
@@ -42,21 +71,17 @@ public final class Retries {
         isQuiet = true;
     }
 
-    /** An attempt has failed. Returns how long to wait before the next one. */
+    /** An attempt of work without a deadline has failed. Returns how long to wait before the next one. */
     public Duration pauseAfter(Throwable failure) {
-        long now = runtime.nanoTime();
+        long now = calls.engine().runtime().nanoTime();
+        boolean isRefused = failure instanceof RefusedException;
         failingSince = failures == 0 ? now : failingSince;
         failures++;
-        if (!isLogged && !isQuiet && (failure instanceof RefusedException || now - failingSince > LONG.toNanos())) {
+        if (!isLogged && !isQuiet && (isRefused || now - failingSince > LONG_OUTAGE.toNanos())) {
             isLogged = true;
             LOG.log(Level.WARNING, work + " fails, and is repeated until it succeeds: " + failure.getMessage());
         }
-        return pause(failure instanceof RefusedException ? Math.min(failures, MOST_REFUSALS) : failures, random);
-    }
-
-    /** Returns how long to wait after a number of failures in a row. */
-    static Duration pause(int failures, RandomGenerator random) {
-        return BackOff.before(failures + 1, random);
+        return pause(isRefused ? Math.min(failures, MOST_REFUSALS) : failures, random);
     }
 
     /** The work is done. It may have to be done again. */
@@ -66,5 +91,57 @@ public final class Retries {
         }
         failures = 0;
         isLogged = false;
+    }
+
+    /** An attempt of work with a deadline has failed. Returns how long to wait; empty if the work has failed. */
+    Optional<Duration> pauseWithinDeadline(Throwable failure) {
+        if (inDoubt == null && failure instanceof EtcdException known && known.outcome() == Outcome.UNKNOWN) {
+            inDoubt = known;
+        }
+        Duration pause = pause(++failures, random);
+        Duration left = calls.newDeadline().map(Deadline::left).orElse(pause.multipliedBy(2));
+        return calls.isOutage(failure) && left.compareTo(SHORTEST_ATTEMPT) > 0
+                ? Optional.of(pause.compareTo(left.dividedBy(2)) < 0 ? pause : left.dividedBy(2))
+                : Optional.empty();
+    }
+
+    /** Returns the exception for the caller. If any attempt may have been applied, it says so. */
+    Throwable result(Throwable last) {
+        EtcdException earlier = inDoubt;
+        if (earlier == null || (last instanceof EtcdException known && known.outcome() == Outcome.UNKNOWN)) {
+            return last;
+        }
+        earlier.addSuppressed(last);
+        return earlier;
+    }
+
+    /**
+     * Starts attempts until one succeeds or the deadline is near. Cancelling the result ends them.
+     *
+     * @param discard gets what an attempt acquires after the cancellation
+     */
+    <T> CompletableFuture<T> run(Pauses pauses, Function<Calls, CompletableFuture<T>> start, Consumer<T> discard) {
+        CompletableFuture<T> result = new CompletableFuture<>();
+        attempt(result, pauses, start, discard);
+        return result;
+    }
+
+    private <T> void attempt(CompletableFuture<T> result, Pauses pauses, Function<Calls, CompletableFuture<T>> start, Consumer<T> discard) {
+        if (result.isDone()) {
+            return;
+        }
+        Consumer<Throwable> broke = thrown -> {
+            if (!result.completeExceptionally(Outcomes.broken(work, thrown, Outcome.UNKNOWN))) {
+                Futures.log(thrown);
+            }
+        };
+        Runnable again = () -> Futures.guard(() -> attempt(result, pauses, start, discard), broke);
+        Futures.whenDone(start.apply(calls), (acquired, failure) -> {
+            if (failure != null) {
+                pauseWithinDeadline(failure).ifPresentOrElse(pause -> pauses.after(pause, again), () -> result.completeExceptionally(result(failure)));
+            } else if (!result.complete(acquired)) {
+                discard.accept(acquired);
+            }
+        }, broke);
     }
 }

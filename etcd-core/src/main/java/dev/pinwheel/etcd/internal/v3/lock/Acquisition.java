@@ -59,8 +59,7 @@ final class Acquisition {
         this.state = atMost.filter(Duration::isZero).isPresent() ? Contender.once() : Contender.waiting();
         this.retries = new Retries(
                 "acquiring the " + queue,
-                queues.services().lease().random(),
-                queues.calls().engine().runtime());
+                queues.calls(), queues.services().lease().random());
     }
 
     /**

@@ -1,5 +1,6 @@
 package dev.pinwheel.etcd.internal.v3.once;
 
+import dev.pinwheel.etcd.internal.v3.lease.Retries;
 import dev.pinwheel.etcd.CallCancelledException;
 import dev.pinwheel.etcd.EtcdException;
 import dev.pinwheel.etcd.internal.engine.Calls;
@@ -38,10 +39,13 @@ final class OnceWrite implements PendingWrite {
     private final WriteResult result;
     private final Mailbox steps = new Mailbox(Runnable::run, this::broken);
     private final CurrentWork work = new CurrentWork(steps);
-    private final Repetitions repetitions = new Repetitions();
+    
 
     // Only the steps use the fields below.
     private WriteState state = WriteState.begin(0);
+ private WriteTask lastTask = Request.WRITE;
+ private int repetitions; // Of the last task.
+
     private boolean isUnderWay; // Whether the state has yet to learn how a copy of the write has ended.
     private boolean hasBegun;
     private boolean hasEnded;
@@ -105,7 +109,7 @@ final class OnceWrite implements PendingWrite {
         if (isStopped || limits.isTimeForTheFence()) {
             state = state.givenUp();
         }
-        repetitions.begin(state.task());
+        repetitions = state.task().repeats(lastTask) ? repetitions : 0; lastTask = state.task();
         if (!(state.task() instanceof Request request)) {
             end();
         } else if (request == Request.MAKE_GUARD && guard.name().isEmpty()) {
@@ -139,7 +143,7 @@ final class OnceWrite implements PendingWrite {
     }
 
     private Calls calls(Request request) {
-        return limits.calls(client.calls().onEngine().observedAs(observed), request, repetitions.count());
+        return limits.calls(client.calls().onEngine().observedAs(observed), request, repetitions);
     }
 
     private void findLease() {
@@ -197,7 +201,7 @@ final class OnceWrite implements PendingWrite {
 
     /** Waits before a request is repeated, except for the first time. */
     private void pause() {
-        Duration time = repetitions.next();
+        Duration time = Retries.shortPause(++repetitions);
         if (time.isZero() || (isStopped && !state.isOpen())) {
             next();
         } else {

@@ -40,4 +40,14 @@ sealed interface WriteTask {
         /** The caller does not wait any longer. */
         GIVEN_UP
     }
+
+    /** Whether this task counts as a repetition of the last one. */
+    default boolean repeats(WriteTask last) {
+        return equals(last) || (isSettling(this) && isSettling(last));
+    }
+
+    /** If etcd refuses both of these requests, they take turns. */
+    private static boolean isSettling(WriteTask task) {
+        return task == Request.FENCE || task == Request.DELETE_GUARD;
+    }
 }
