@@ -2,8 +2,10 @@ package dev.pinwheel.etcd.internal.client;
 
 import dev.pinwheel.etcd.ClusterHealth;
 import dev.pinwheel.etcd.EndpointHealth;
+import dev.pinwheel.etcd.internal.cluster.Cluster;
 import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.v2.RawCalls;
+import dev.pinwheel.etcd.internal.v2.V2Names;
 import dev.pinwheel.etcd.internal.v2.auth.FutureAuth;
 import dev.pinwheel.etcd.internal.v2.keys.FutureKeys;
 import dev.pinwheel.etcd.internal.v2.members.FutureMembers;
@@ -58,18 +60,18 @@ final class FutureV2Client implements AsyncEtcdV2Client {
 
     @Override
     public CompletableFuture<Versions> version() {
-        return calls.observeFuture("version", parts.stats().version());
+        return calls.observeFuture(V2Names.VERSION, parts.stats().version());
     }
 
     @Override
     public CompletableFuture<RawResponse> call(RawRequest request) {
-        return calls.observeFuture("raw", RawCalls.of(request));
+        return calls.observeFuture(V2Names.RAW, RawCalls.of(request));
     }
 
     @Override
     public CompletableFuture<List<URI>> sync() {
         return calls.observeFuture(
-                "Cluster/Sync", "sync", on -> on.start(parts.cluster().sync()));
+                Cluster.SYNC, "sync", on -> on.start(parts.cluster().sync()));
     }
 
     @Override

@@ -48,7 +48,7 @@ abstract class SharedClient implements ClusterClient {
 
     @Override
     public List<URI> sync() {
-        return calls.observe("Cluster/Sync", "sync", on -> on.await(cluster.sync()));
+        return calls.observe(Cluster.SYNC, "sync", on -> on.await(cluster.sync()));
     }
 
     @Override

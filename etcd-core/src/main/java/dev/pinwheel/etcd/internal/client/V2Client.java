@@ -3,6 +3,7 @@ package dev.pinwheel.etcd.internal.client;
 import dev.pinwheel.etcd.ClientStats;
 import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.v2.RawCalls;
+import dev.pinwheel.etcd.internal.v2.V2Names;
 import dev.pinwheel.etcd.internal.v2.auth.BlockingAuth;
 import dev.pinwheel.etcd.internal.v2.keys.BlockingKeys;
 import dev.pinwheel.etcd.internal.v2.members.BlockingMembers;
@@ -63,12 +64,12 @@ final class V2Client extends SharedClient implements EtcdV2Client {
 
     @Override
     public Versions version() {
-        return calls().observe("version", parts.stats().version());
+        return calls().observe(V2Names.VERSION, parts.stats().version());
     }
 
     @Override
     public RawResponse call(RawRequest request) {
-        return calls().observe("raw", RawCalls.of(request));
+        return calls().observe(V2Names.RAW, RawCalls.of(request));
     }
 
     @Override

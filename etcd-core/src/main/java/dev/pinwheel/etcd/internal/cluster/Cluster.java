@@ -23,6 +23,9 @@ import java.util.function.Supplier;
 
 /** The endpoints of a client, their syncs with the cluster, and their health. Thread-safe. */
 public final class Cluster {
+    /** The name under which observers see a sync. */
+    public static final String SYNC = "Cluster/Sync";
+
     private final Engine engine;
     private final ClusterSync sync;
     private final HealthCheck health;

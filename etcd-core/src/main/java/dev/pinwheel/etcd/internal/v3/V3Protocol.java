@@ -119,7 +119,7 @@ public final class V3Protocol implements Protocol {
     @Override
     public Optional<ApiCall<String>> login(Credentials credentials) {
         ApiCall<String> login = GrpcCalls.of(
-                "Auth/Authenticate",
+                V3Names.AUTH_AUTHENTICATE,
                 AuthMessages.authenticate(credentials),
                 CallKind.READ,
                 "the login of " + credentials.userName(),
@@ -215,7 +215,11 @@ public final class V3Protocol implements Protocol {
     /** A member has the list in memory, and shows it to every user. */
     private static Request memberList(CallKind kind) {
         return GrpcCalls.of(
-                        "Cluster/MemberList", ClusterMessages.memberList(false), kind, "a probe", message -> message)
+                        V3Names.CLUSTER_MEMBER_LIST,
+                        ClusterMessages.memberList(false),
+                        kind,
+                        "a probe",
+                        message -> message)
                 .request();
     }
 
@@ -225,7 +229,7 @@ public final class V3Protocol implements Protocol {
      */
     @Override
     public Request probe(Probe probe) {
-        return GrpcCalls.of("KV/Range", HEALTH, CallKind.READ, "a probe", message -> message)
+        return GrpcCalls.of(V3Names.KV_RANGE, HEALTH, CallKind.READ, "a probe", message -> message)
                 .request();
     }
 
@@ -233,7 +237,7 @@ public final class V3Protocol implements Protocol {
     @Override
     public Optional<ApiCall<List<String>>> alarms() {
         return Optional.of(GrpcCalls.of(
-                "Maintenance/Status",
+                V3Names.MAINTENANCE_STATUS,
                 MaintenanceMessages.empty(),
                 CallKind.LOCAL_READ,
                 "the status",
@@ -261,7 +265,7 @@ public final class V3Protocol implements Protocol {
         byte[] count = body != null && allowed.path().endsWith(".KV/Range")
                 ? QuorumReads.ofFirstKey(body.bytes(), GrpcCalls.PREFIX_LENGTH)
                 : HEALTH;
-        return GrpcCalls.of("KV/Range", count, CallKind.READ, "a probe", message -> message)
+        return GrpcCalls.of(V3Names.KV_RANGE, count, CallKind.READ, "a probe", message -> message)
                 .request();
     }
 
@@ -279,7 +283,7 @@ public final class V3Protocol implements Protocol {
     @Override
     public ApiCall<List<MemberAddress>> members() {
         return GrpcCalls.of(
-                "Cluster/MemberList",
+                V3Names.CLUSTER_MEMBER_LIST,
                 ClusterMessages.memberList(true),
                 CallKind.READ,
                 "the member list",
@@ -299,7 +303,7 @@ public final class V3Protocol implements Protocol {
     @Override
     public ApiCall<String> leaderId() {
         return GrpcCalls.of(
-                "Maintenance/Status",
+                V3Names.MAINTENANCE_STATUS,
                 MaintenanceMessages.empty(),
                 CallKind.READ,
                 "the status",

@@ -1,6 +1,7 @@
 package dev.pinwheel.etcd.internal.v2.auth;
 
 import dev.pinwheel.etcd.internal.engine.Calls;
+import dev.pinwheel.etcd.internal.v2.V2Names;
 import dev.pinwheel.etcd.v2.auth.AuthApi;
 import dev.pinwheel.etcd.v2.auth.RolesApi;
 import dev.pinwheel.etcd.v2.auth.UsersApi;
@@ -10,17 +11,17 @@ public record BlockingAuth(Calls calls, AuthOperations operations) implements Au
 
     @Override
     public boolean isEnabled() {
-        return calls.observe("auth.isEnabled", operations.isEnabled());
+        return calls.observe(V2Names.AUTH_IS_ENABLED, operations.isEnabled());
     }
 
     @Override
     public void enable() {
-        calls.observe("auth.enable", operations.enable());
+        calls.observe(V2Names.AUTH_ENABLE, operations.enable());
     }
 
     @Override
     public void disable() {
-        calls.observe("auth.disable", operations.disable());
+        calls.observe(V2Names.AUTH_DISABLE, operations.disable());
     }
 
     @Override

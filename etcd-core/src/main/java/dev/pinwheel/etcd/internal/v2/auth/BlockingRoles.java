@@ -1,6 +1,7 @@
 package dev.pinwheel.etcd.internal.v2.auth;
 
 import dev.pinwheel.etcd.internal.engine.Calls;
+import dev.pinwheel.etcd.internal.v2.V2Names;
 import dev.pinwheel.etcd.v2.auth.Permissions;
 import dev.pinwheel.etcd.v2.auth.Role;
 import dev.pinwheel.etcd.v2.auth.RolesApi;
@@ -11,31 +12,31 @@ record BlockingRoles(Calls calls, RolesOperations operations) implements RolesAp
 
     @Override
     public List<Role> list() {
-        return calls.observe("roles.list", operations.list());
+        return calls.observe(V2Names.ROLES_LIST, operations.list());
     }
 
     @Override
     public Role get(String name) {
-        return calls.observe("roles.get", operations.get(name));
+        return calls.observe(V2Names.ROLES_GET, operations.get(name));
     }
 
     @Override
     public Role add(String name, Permissions permissions) {
-        return calls.observe("roles.add", operations.add(name, permissions));
+        return calls.observe(V2Names.ROLES_ADD, operations.add(name, permissions));
     }
 
     @Override
     public void remove(String name) {
-        calls.observe("roles.remove", operations.remove(name));
+        calls.observe(V2Names.ROLES_REMOVE, operations.remove(name));
     }
 
     @Override
     public Role grant(String name, Permissions permissions) {
-        return calls.observe("roles.grant", operations.grant(name, permissions));
+        return calls.observe(V2Names.ROLES_GRANT, operations.grant(name, permissions));
     }
 
     @Override
     public Role revoke(String name, Permissions permissions) {
-        return calls.observe("roles.revoke", operations.revoke(name, permissions));
+        return calls.observe(V2Names.ROLES_REVOKE, operations.revoke(name, permissions));
     }
 }

@@ -1,6 +1,7 @@
 package dev.pinwheel.etcd.internal.v2.auth;
 
 import dev.pinwheel.etcd.internal.engine.Calls;
+import dev.pinwheel.etcd.internal.v2.V2Names;
 import dev.pinwheel.etcd.v2.auth.AsyncAuthApi;
 import dev.pinwheel.etcd.v2.auth.AsyncRolesApi;
 import dev.pinwheel.etcd.v2.auth.AsyncUsersApi;
@@ -11,17 +12,17 @@ public record FutureAuth(Calls calls, AuthOperations operations) implements Asyn
 
     @Override
     public CompletableFuture<Boolean> isEnabled() {
-        return calls.observeFuture("auth.isEnabled", operations.isEnabled());
+        return calls.observeFuture(V2Names.AUTH_IS_ENABLED, operations.isEnabled());
     }
 
     @Override
     public CompletableFuture<Void> enable() {
-        return calls.observeFuture("auth.enable", operations.enable());
+        return calls.observeFuture(V2Names.AUTH_ENABLE, operations.enable());
     }
 
     @Override
     public CompletableFuture<Void> disable() {
-        return calls.observeFuture("auth.disable", operations.disable());
+        return calls.observeFuture(V2Names.AUTH_DISABLE, operations.disable());
     }
 
     @Override

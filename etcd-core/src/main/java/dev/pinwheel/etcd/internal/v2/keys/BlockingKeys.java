@@ -1,6 +1,7 @@
 package dev.pinwheel.etcd.internal.v2.keys;
 
 import dev.pinwheel.etcd.internal.engine.Calls;
+import dev.pinwheel.etcd.internal.v2.V2Names;
 import dev.pinwheel.etcd.internal.v2.watch.OpenWatches;
 import dev.pinwheel.etcd.v2.keys.CreateInOrderOptions;
 import dev.pinwheel.etcd.v2.keys.DeleteOptions;
@@ -16,27 +17,28 @@ public record BlockingKeys(Calls calls, KeysOperations operations, OpenWatches w
 
     @Override
     public KeysResponse get(String key, GetOptions options) {
-        return calls.observe("keys.get", operations.get(key, options));
+        return calls.observe(V2Names.KEYS_GET, operations.get(key, options));
     }
 
     @Override
     public KeysResponse set(String key, String value, SetOptions options) {
-        return calls.observe("keys.set", operations.set(key, value, options));
+        return calls.observe(V2Names.KEYS_SET, operations.set(key, value, options));
     }
 
     @Override
     public KeysResponse delete(String key, DeleteOptions options) {
-        return calls.observe("keys.delete", operations.delete(key, options));
+        return calls.observe(V2Names.KEYS_DELETE, operations.delete(key, options));
     }
 
     @Override
     public KeysResponse createInOrder(String dir, String value, CreateInOrderOptions options) {
-        return calls.observe("keys.createInOrder", operations.createInOrder(dir, value, options));
+        return calls.observe(V2Names.KEYS_CREATE_IN_ORDER, operations.createInOrder(dir, value, options));
     }
 
     @Override
     public KeysResponse removeTtl(String key) {
-        return calls.observe("keys.removeTtl", "remove the TTL of " + key, on -> on.await(operations.removeTtl(key)));
+        return calls.observe(
+                V2Names.KEYS_REMOVE_TTL, "remove the TTL of " + key, on -> on.await(operations.removeTtl(key)));
     }
 
     @Override

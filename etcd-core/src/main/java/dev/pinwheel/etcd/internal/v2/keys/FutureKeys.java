@@ -1,6 +1,7 @@
 package dev.pinwheel.etcd.internal.v2.keys;
 
 import dev.pinwheel.etcd.internal.engine.Calls;
+import dev.pinwheel.etcd.internal.v2.V2Names;
 import dev.pinwheel.etcd.internal.v2.watch.OpenWatches;
 import dev.pinwheel.etcd.v2.keys.AsyncKeysApi;
 import dev.pinwheel.etcd.v2.keys.CreateInOrderOptions;
@@ -18,28 +19,28 @@ public record FutureKeys(Calls calls, KeysOperations operations, OpenWatches wat
 
     @Override
     public CompletableFuture<KeysResponse> get(String key, GetOptions options) {
-        return calls.observeFuture("keys.get", operations.get(key, options));
+        return calls.observeFuture(V2Names.KEYS_GET, operations.get(key, options));
     }
 
     @Override
     public CompletableFuture<KeysResponse> set(String key, String value, SetOptions options) {
-        return calls.observeFuture("keys.set", operations.set(key, value, options));
+        return calls.observeFuture(V2Names.KEYS_SET, operations.set(key, value, options));
     }
 
     @Override
     public CompletableFuture<KeysResponse> delete(String key, DeleteOptions options) {
-        return calls.observeFuture("keys.delete", operations.delete(key, options));
+        return calls.observeFuture(V2Names.KEYS_DELETE, operations.delete(key, options));
     }
 
     @Override
     public CompletableFuture<KeysResponse> createInOrder(String dir, String value, CreateInOrderOptions options) {
-        return calls.observeFuture("keys.createInOrder", operations.createInOrder(dir, value, options));
+        return calls.observeFuture(V2Names.KEYS_CREATE_IN_ORDER, operations.createInOrder(dir, value, options));
     }
 
     @Override
     public CompletableFuture<KeysResponse> removeTtl(String key) {
         return calls.observeFuture(
-                "keys.removeTtl", "remove the TTL of " + key, on -> on.start(operations.removeTtl(key)));
+                V2Names.KEYS_REMOVE_TTL, "remove the TTL of " + key, on -> on.start(operations.removeTtl(key)));
     }
 
     @Override

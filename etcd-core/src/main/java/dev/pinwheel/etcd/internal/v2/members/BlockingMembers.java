@@ -1,6 +1,7 @@
 package dev.pinwheel.etcd.internal.v2.members;
 
 import dev.pinwheel.etcd.internal.engine.Calls;
+import dev.pinwheel.etcd.internal.v2.V2Names;
 import dev.pinwheel.etcd.v2.members.Member;
 import dev.pinwheel.etcd.v2.members.MembersApi;
 import java.util.List;
@@ -10,26 +11,26 @@ public record BlockingMembers(Calls calls, MembersOperations operations) impleme
 
     @Override
     public List<Member> list() {
-        return calls.observe("members.list", operations.list());
+        return calls.observe(V2Names.MEMBERS_LIST, operations.list());
     }
 
     @Override
     public Member leader() {
-        return calls.observe("members.leader", operations.leader());
+        return calls.observe(V2Names.MEMBERS_LEADER, operations.leader());
     }
 
     @Override
     public Member add(String... peerUrls) {
-        return calls.observe("members.add", operations.add(peerUrls));
+        return calls.observe(V2Names.MEMBERS_ADD, operations.add(peerUrls));
     }
 
     @Override
     public void update(String id, String... peerUrls) {
-        calls.observe("members.update", operations.update(id, peerUrls));
+        calls.observe(V2Names.MEMBERS_UPDATE, operations.update(id, peerUrls));
     }
 
     @Override
     public void remove(String id) {
-        calls.observe("members.remove", operations.remove(id));
+        calls.observe(V2Names.MEMBERS_REMOVE, operations.remove(id));
     }
 }

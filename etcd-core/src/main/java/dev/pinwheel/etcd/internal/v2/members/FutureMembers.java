@@ -1,6 +1,7 @@
 package dev.pinwheel.etcd.internal.v2.members;
 
 import dev.pinwheel.etcd.internal.engine.Calls;
+import dev.pinwheel.etcd.internal.v2.V2Names;
 import dev.pinwheel.etcd.v2.members.AsyncMembersApi;
 import dev.pinwheel.etcd.v2.members.Member;
 import java.util.List;
@@ -11,26 +12,26 @@ public record FutureMembers(Calls calls, MembersOperations operations) implement
 
     @Override
     public CompletableFuture<List<Member>> list() {
-        return calls.observeFuture("members.list", operations.list());
+        return calls.observeFuture(V2Names.MEMBERS_LIST, operations.list());
     }
 
     @Override
     public CompletableFuture<Member> leader() {
-        return calls.observeFuture("members.leader", operations.leader());
+        return calls.observeFuture(V2Names.MEMBERS_LEADER, operations.leader());
     }
 
     @Override
     public CompletableFuture<Member> add(String... peerUrls) {
-        return calls.observeFuture("members.add", operations.add(peerUrls));
+        return calls.observeFuture(V2Names.MEMBERS_ADD, operations.add(peerUrls));
     }
 
     @Override
     public CompletableFuture<Void> update(String id, String... peerUrls) {
-        return calls.observeFuture("members.update", operations.update(id, peerUrls));
+        return calls.observeFuture(V2Names.MEMBERS_UPDATE, operations.update(id, peerUrls));
     }
 
     @Override
     public CompletableFuture<Void> remove(String id) {
-        return calls.observeFuture("members.remove", operations.remove(id));
+        return calls.observeFuture(V2Names.MEMBERS_REMOVE, operations.remove(id));
     }
 }

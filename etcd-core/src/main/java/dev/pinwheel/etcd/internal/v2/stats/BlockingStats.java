@@ -2,6 +2,7 @@ package dev.pinwheel.etcd.internal.v2.stats;
 
 import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.failover.Endpoints;
+import dev.pinwheel.etcd.internal.v2.V2Names;
 import dev.pinwheel.etcd.v2.stats.LeaderStats;
 import dev.pinwheel.etcd.v2.stats.SelfStats;
 import dev.pinwheel.etcd.v2.stats.StatsApi;
@@ -13,18 +14,18 @@ public record BlockingStats(Calls calls, StatsOperations operations) implements 
 
     @Override
     public SelfStats self() {
-        return calls.observe("stats.self", operations.self());
+        return calls.observe(V2Names.STATS_SELF, operations.self());
     }
 
     @Override
     public LeaderStats leader() {
         return calls.observe(
-                "stats.leader", "the leader's statistics", on -> on.await(LeaderSearch.of(operations.leader())));
+                V2Names.STATS_LEADER, "the leader's statistics", on -> on.await(LeaderSearch.of(operations.leader())));
     }
 
     @Override
     public StoreStats store() {
-        return calls.observe("stats.store", operations.store());
+        return calls.observe(V2Names.STATS_STORE, operations.store());
     }
 
     @Override

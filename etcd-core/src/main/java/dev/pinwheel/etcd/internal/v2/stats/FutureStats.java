@@ -2,6 +2,7 @@ package dev.pinwheel.etcd.internal.v2.stats;
 
 import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.failover.Endpoints;
+import dev.pinwheel.etcd.internal.v2.V2Names;
 import dev.pinwheel.etcd.v2.stats.AsyncStatsApi;
 import dev.pinwheel.etcd.v2.stats.LeaderStats;
 import dev.pinwheel.etcd.v2.stats.SelfStats;
@@ -14,18 +15,18 @@ public record FutureStats(Calls calls, StatsOperations operations) implements As
 
     @Override
     public CompletableFuture<SelfStats> self() {
-        return calls.observeFuture("stats.self", operations.self());
+        return calls.observeFuture(V2Names.STATS_SELF, operations.self());
     }
 
     @Override
     public CompletableFuture<LeaderStats> leader() {
         return calls.observeFuture(
-                "stats.leader", "the leader's statistics", on -> on.start(LeaderSearch.of(operations.leader())));
+                V2Names.STATS_LEADER, "the leader's statistics", on -> on.start(LeaderSearch.of(operations.leader())));
     }
 
     @Override
     public CompletableFuture<StoreStats> store() {
-        return calls.observeFuture("stats.store", operations.store());
+        return calls.observeFuture(V2Names.STATS_STORE, operations.store());
     }
 
     @Override

@@ -3,6 +3,7 @@ package dev.pinwheel.etcd.internal.v3.admin;
 import dev.pinwheel.etcd.internal.engine.ApiCall;
 import dev.pinwheel.etcd.internal.failover.CallKind;
 import dev.pinwheel.etcd.internal.v3.GrpcCalls;
+import dev.pinwheel.etcd.internal.v3.V3Names;
 import dev.pinwheel.etcd.internal.v3.wire.AuthMessages;
 import java.util.List;
 import java.util.Optional;
@@ -14,7 +15,7 @@ final class AuthOperations {
     /** Whether authentication is on; empty if the server is too old for this call, as etcd 3.4 is. */
     static ApiCall<Optional<Boolean>> status() {
         ApiCall<Boolean> status = GrpcCalls.of(
-                "Auth/AuthStatus",
+                V3Names.AUTH_STATUS,
                 AuthMessages.texts(),
                 CallKind.READ,
                 "the status of authentication",
@@ -29,7 +30,7 @@ final class AuthOperations {
     /** Returns false if no user can log in, because authentication is off. Otherwise, it is refused. */
     static ApiCall<Boolean> loginWithoutName() {
         ApiCall<String> login = GrpcCalls.of(
-                "Auth/Authenticate",
+                V3Names.AUTH_AUTHENTICATE,
                 AuthMessages.texts(),
                 CallKind.READ,
                 "a login that shows whether authentication is on",

@@ -3,6 +3,7 @@ package dev.pinwheel.etcd.internal.v3.admin;
 import dev.pinwheel.etcd.RefusedException;
 import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.v3.GrpcCalls;
+import dev.pinwheel.etcd.internal.v3.V3Names;
 import dev.pinwheel.etcd.v3.admin.Auth;
 import java.util.Optional;
 
@@ -11,7 +12,7 @@ public record BlockingAuth(Calls calls) implements Auth {
 
     @Override
     public boolean isEnabled() {
-        return calls.observe("Auth/AuthStatus", "ask whether authentication is enabled", on -> isEnabled(on.asOne()));
+        return calls.observe(V3Names.AUTH_STATUS, "ask whether authentication is enabled", on -> isEnabled(on.asOne()));
     }
 
     private static boolean isEnabled(Calls together) {

@@ -6,6 +6,7 @@ import dev.pinwheel.etcd.internal.engine.ApiCall;
 import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.failover.Endpoints;
 import dev.pinwheel.etcd.internal.v3.GrpcCalls;
+import dev.pinwheel.etcd.internal.v3.V3Names;
 import dev.pinwheel.etcd.v3.admin.Maintenance;
 import java.net.URI;
 import java.nio.file.Path;
@@ -17,7 +18,7 @@ public record BlockingMaintenance(Calls calls, Cluster cluster) implements Maint
 
     @Override
     public Status status(URI endpoint) {
-        return callAt(endpoint, calls, "Maintenance/Status", MaintenanceOperations.status(endpoint));
+        return callAt(endpoint, calls, V3Names.MAINTENANCE_STATUS, MaintenanceOperations.status(endpoint));
     }
 
     @Override
@@ -25,7 +26,7 @@ public record BlockingMaintenance(Calls calls, Cluster cluster) implements Maint
         return callAt(
                 endpoint,
                 calls.forLongOperations(),
-                "Maintenance/HashKV",
+                V3Names.MAINTENANCE_HASH_KV,
                 MaintenanceOperations.hashKv(endpoint, revision));
     }
 
@@ -41,7 +42,7 @@ public record BlockingMaintenance(Calls calls, Cluster cluster) implements Maint
 
     @Override
     public void compact(long revision) {
-        calls.forLongOperations().observe("Maintenance/Compact", MaintenanceOperations.compact(revision));
+        calls.forLongOperations().observe(V3Names.MAINTENANCE_COMPACT, MaintenanceOperations.compact(revision));
     }
 
     @Override
@@ -49,7 +50,7 @@ public record BlockingMaintenance(Calls calls, Cluster cluster) implements Maint
         callAt(
                 endpoint,
                 calls.forLongOperations(),
-                "Maintenance/Defragment",
+                V3Names.MAINTENANCE_DEFRAGMENT,
                 MaintenanceOperations.defragment(endpoint));
     }
 
@@ -61,7 +62,7 @@ public record BlockingMaintenance(Calls calls, Cluster cluster) implements Maint
     @Override
     public void snapshot(Path file, Consumer<SnapshotProgress> listener) {
         calls.observeAction(
-                "Maintenance/Snapshot",
+                V3Names.MAINTENANCE_SNAPSHOT,
                 "the snapshot",
                 on -> save(new SnapshotDownload(on.forLongOperations(), listener), file));
     }

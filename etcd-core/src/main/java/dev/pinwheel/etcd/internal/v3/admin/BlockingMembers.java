@@ -8,6 +8,7 @@ import dev.pinwheel.etcd.internal.cluster.Cluster;
 import dev.pinwheel.etcd.internal.engine.ApiCall;
 import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.v3.GrpcCalls;
+import dev.pinwheel.etcd.internal.v3.V3Names;
 import dev.pinwheel.etcd.v2.members.Member;
 import dev.pinwheel.etcd.v3.admin.Members;
 import java.net.URI;
@@ -24,7 +25,7 @@ public record BlockingMembers(Calls calls, Cluster cluster) implements Members {
 
     @Override
     public Member leader() {
-        return calls.observe("Cluster/Leader", "find the leader", on -> leader(on.asOne()));
+        return calls.observe(V3Names.CLUSTER_LEADER, "find the leader", on -> leader(on.asOne()));
     }
 
     private static Member leader(Calls together) {
@@ -68,7 +69,7 @@ public record BlockingMembers(Calls calls, Cluster cluster) implements Members {
     @Override
     public void moveLeader(String id) {
         ApiCall<byte[]> move = MembersOperations.moveLeader(id);
-        calls.observeAction("Maintenance/MoveLeader", move.request(), on -> moveLeader(move, on.asOne()));
+        calls.observeAction(V3Names.MAINTENANCE_MOVE_LEADER, move.request(), on -> moveLeader(move, on.asOne()));
     }
 
     private void moveLeader(ApiCall<byte[]> move, Calls together) {

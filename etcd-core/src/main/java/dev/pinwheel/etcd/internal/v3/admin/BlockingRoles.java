@@ -7,6 +7,7 @@ import dev.pinwheel.etcd.auth.PermissionType;
 import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.failover.CallKind;
 import dev.pinwheel.etcd.internal.v3.GrpcCalls;
+import dev.pinwheel.etcd.internal.v3.V3Names;
 import dev.pinwheel.etcd.internal.v3.wire.AuthMessages;
 import dev.pinwheel.etcd.v3.admin.Auth;
 import dev.pinwheel.etcd.v3.kv.KeyRange;
@@ -27,7 +28,7 @@ record BlockingRoles(Calls calls) implements Auth.Roles {
                 GrpcCalls.observe(
                         calls,
                         GrpcCalls.of(
-                                "Auth/RoleGet",
+                                V3Names.AUTH_ROLE_GET,
                                 AuthMessages.texts(name),
                                 CallKind.READ,
                                 "get " + role(name),

@@ -11,6 +11,7 @@ import java.util.List;
 
 /** The blocking API for users. */
 record BlockingUsers(Calls calls) implements Auth.Users {
+    private static final String ADD = "UserAdd";
 
     @Override
     public List<String> list() {
@@ -24,12 +25,12 @@ record BlockingUsers(Calls calls) implements Auth.Users {
 
     @Override
     public void add(String name, String password) {
-        GrpcCalls.observe(calls, change("UserAdd", "add " + user(name), name, Arguments.password(password)));
+        GrpcCalls.observe(calls, change(ADD, "add " + user(name), name, Arguments.password(password)));
     }
 
     @Override
     public void addWithoutPassword(String name) {
-        GrpcCalls.observe(calls, change("UserAdd", "add " + user(name), AuthMessages.userWithoutPassword(name)));
+        GrpcCalls.observe(calls, change(ADD, "add " + user(name), AuthMessages.userWithoutPassword(name)));
     }
 
     @Override

@@ -5,6 +5,7 @@ import dev.pinwheel.etcd.RefusedException.Reason;
 import dev.pinwheel.etcd.internal.engine.ApiCall;
 import dev.pinwheel.etcd.internal.failover.CallKind;
 import dev.pinwheel.etcd.internal.v3.GrpcCalls;
+import dev.pinwheel.etcd.internal.v3.V3Names;
 import dev.pinwheel.etcd.internal.v3.wire.KvRequests;
 import dev.pinwheel.etcd.internal.v3.wire.KvResponses;
 import dev.pinwheel.etcd.internal.v3.wire.MaintenanceMessages;
@@ -20,7 +21,7 @@ final class MaintenanceOperations {
 
     static ApiCall<Status> status(URI endpoint) {
         return GrpcCalls.of(
-                "Maintenance/Status",
+                V3Names.MAINTENANCE_STATUS,
                 MaintenanceMessages.empty(),
                 CallKind.LOCAL_READ,
                 "the status of " + endpoint,
@@ -33,7 +34,7 @@ final class MaintenanceOperations {
                     "revision is " + revision + "; give that of a status, or 0 for the latest of the member");
         }
         return GrpcCalls.of(
-                "Maintenance/HashKV",
+                V3Names.MAINTENANCE_HASH_KV,
                 MaintenanceMessages.hashKv(revision),
                 CallKind.LOCAL_READ,
                 "the hash of " + endpoint,
@@ -42,7 +43,7 @@ final class MaintenanceOperations {
 
     static ApiCall<List<Alarm>> alarms() {
         return GrpcCalls.of(
-                "Maintenance/Alarm",
+                V3Names.MAINTENANCE_ALARM,
                 MaintenanceMessages.empty(),
                 CallKind.READ,
                 "list alarms",
@@ -51,7 +52,7 @@ final class MaintenanceOperations {
 
     static ApiCall<byte[]> disarm(Alarm alarm) {
         return GrpcCalls.of(
-                "Maintenance/Alarm",
+                V3Names.MAINTENANCE_ALARM,
                 MaintenanceMessages.disarm(Arguments.memberId(alarm.memberId()), alarm.type()),
                 CallKind.REPEATABLE_WRITE,
                 "disarm " + alarm,
@@ -65,7 +66,7 @@ final class MaintenanceOperations {
                     "revision is " + revision + "; give the first revision to keep, such as that of a result's header");
         }
         ApiCall<Boolean> compact = GrpcCalls.of(
-                "KV/Compact",
+                V3Names.KV_COMPACT,
                 KvRequests.compact(revision, true),
                 CallKind.REPEATABLE_WRITE,
                 "compact up to revision " + revision,
@@ -84,7 +85,7 @@ final class MaintenanceOperations {
 
     static ApiCall<byte[]> defragment(URI endpoint) {
         return GrpcCalls.of(
-                "Maintenance/Defragment",
+                V3Names.MAINTENANCE_DEFRAGMENT,
                 MaintenanceMessages.empty(),
                 CallKind.LOCAL_WRITE,
                 "defragment " + endpoint,

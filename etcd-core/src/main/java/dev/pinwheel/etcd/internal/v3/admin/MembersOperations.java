@@ -4,6 +4,7 @@ import dev.pinwheel.etcd.internal.engine.ApiCall;
 import dev.pinwheel.etcd.internal.failover.CallKind;
 import dev.pinwheel.etcd.internal.v3.GrpcCalls;
 import dev.pinwheel.etcd.internal.v3.GrpcCalls.MessageReader;
+import dev.pinwheel.etcd.internal.v3.V3Names;
 import dev.pinwheel.etcd.internal.v3.wire.ClusterMember;
 import dev.pinwheel.etcd.internal.v3.wire.ClusterMessages;
 import dev.pinwheel.etcd.internal.v3.wire.MaintenanceMessages;
@@ -28,7 +29,7 @@ final class MembersOperations {
 
     private static ApiCall<List<Member>> list(CallKind kind) {
         return GrpcCalls.of(
-                "Cluster/MemberList",
+                V3Names.CLUSTER_MEMBER_LIST,
                 ClusterMessages.memberList(!kind.isLocal()),
                 kind,
                 "list members",
@@ -37,7 +38,7 @@ final class MembersOperations {
 
     static ApiCall<String> leaderId() {
         return GrpcCalls.of(
-                "Maintenance/Status",
+                V3Names.MAINTENANCE_STATUS,
                 MaintenanceMessages.empty(),
                 CallKind.READ,
                 "find the leader",
@@ -47,32 +48,34 @@ final class MembersOperations {
     static ApiCall<Member> add(boolean isLearner, String... peerUrls) {
         List<String> urls = Arguments.peerUrls(peerUrls);
         return write(
-                "Cluster/MemberAdd",
+                V3Names.CLUSTER_MEMBER_ADD,
                 ClusterMessages.add(urls, isLearner),
                 (isLearner ? "add learner " : "add member ") + urls,
                 message -> member(ClusterMessages.added(message)));
     }
 
     static ApiCall<byte[]> promote(String id) {
-        return change("Cluster/MemberPromote", ClusterMessages.member(Arguments.memberId(id)), "promote member " + id);
+        return change(
+                V3Names.CLUSTER_MEMBER_PROMOTE, ClusterMessages.member(Arguments.memberId(id)), "promote member " + id);
     }
 
     static ApiCall<byte[]> update(String id, String... peerUrls) {
         List<String> urls = Arguments.peerUrls(peerUrls);
         return change(
-                "Cluster/MemberUpdate",
+                V3Names.CLUSTER_MEMBER_UPDATE,
                 ClusterMessages.update(Arguments.memberId(id), urls),
                 "update member " + id + " to " + urls);
     }
 
     static ApiCall<byte[]> remove(String id) {
-        return change("Cluster/MemberRemove", ClusterMessages.member(Arguments.memberId(id)), "remove member " + id);
+        return change(
+                V3Names.CLUSTER_MEMBER_REMOVE, ClusterMessages.member(Arguments.memberId(id)), "remove member " + id);
     }
 
     /** May be repeated: if the member is the leader already, nothing happens. */
     static ApiCall<byte[]> moveLeader(String id) {
         return GrpcCalls.of(
-                "Maintenance/MoveLeader",
+                V3Names.MAINTENANCE_MOVE_LEADER,
                 ClusterMessages.member(Arguments.memberId(id)),
                 CallKind.REPEATABLE_WRITE,
                 "make member " + id + " the leader",

@@ -16,6 +16,7 @@ import dev.pinwheel.etcd.internal.v3.GrpcCalls;
 import dev.pinwheel.etcd.internal.v3.GrpcStream;
 import dev.pinwheel.etcd.internal.v3.GrpcStream.End.Kind;
 import dev.pinwheel.etcd.internal.v3.GrpcStreams;
+import dev.pinwheel.etcd.internal.v3.V3Names;
 import dev.pinwheel.etcd.internal.v3.admin.SnapshotMessages.Event;
 import dev.pinwheel.etcd.internal.v3.wire.MaintenanceMessages;
 import dev.pinwheel.etcd.internal.v3.wire.MalformedMessageException;
@@ -41,7 +42,7 @@ final class SnapshotDownload {
     private static final Duration REPORT_INTERVAL = Duration.ofMillis(100);
 
     private static final Request REQUEST = GrpcCalls.of(
-                    "Maintenance/Snapshot",
+                    V3Names.MAINTENANCE_SNAPSHOT,
                     MaintenanceMessages.empty(),
                     CallKind.LOCAL_READ,
                     "the snapshot",

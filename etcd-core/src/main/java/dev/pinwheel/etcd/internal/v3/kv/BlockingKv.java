@@ -2,6 +2,7 @@ package dev.pinwheel.etcd.internal.v3.kv;
 
 import dev.pinwheel.etcd.Bytes;
 import dev.pinwheel.etcd.internal.engine.Calls;
+import dev.pinwheel.etcd.internal.v3.V3Names;
 import dev.pinwheel.etcd.v3.kv.Delete;
 import dev.pinwheel.etcd.v3.kv.Get;
 import dev.pinwheel.etcd.v3.kv.KeyRange;
@@ -28,7 +29,7 @@ public record BlockingKv(Calls calls, KvView view) implements Kv {
 
     @Override
     public Get.Result get(Get get) {
-        return calls.observe("KV/Range", view.operations().get(get));
+        return calls.observe(V3Names.KV_RANGE, view.operations().get(get));
     }
 
     @Override
@@ -48,12 +49,12 @@ public record BlockingKv(Calls calls, KvView view) implements Kv {
 
     @Override
     public Put.Result put(Put put) {
-        return calls.observe("KV/Put", put, on -> on.await(view.put(put)));
+        return calls.observe(V3Names.KV_PUT, put, on -> on.await(view.put(put)));
     }
 
     @Override
     public void putAll(Iterable<Put> puts) {
-        calls.observeAction("KV/PutAll", "put many keys", on -> new PutAll(on, view, puts).run());
+        calls.observeAction(V3Names.KV_PUT_ALL, "put many keys", on -> new PutAll(on, view, puts).run());
     }
 
     @Override
@@ -63,7 +64,7 @@ public record BlockingKv(Calls calls, KvView view) implements Kv {
 
     @Override
     public boolean putIfAbsent(Put put) {
-        return calls.observe("KV/Txn", put, on -> on.await(view.putIfAbsent(put)));
+        return calls.observe(V3Names.KV_TXN, put, on -> on.await(view.putIfAbsent(put)));
     }
 
     @Override
@@ -83,7 +84,7 @@ public record BlockingKv(Calls calls, KvView view) implements Kv {
 
     @Override
     public Delete.Result delete(Delete delete) {
-        return calls.observe("KV/DeleteRange", delete, on -> on.await(view.delete(delete)));
+        return calls.observe(V3Names.KV_DELETE_RANGE, delete, on -> on.await(view.delete(delete)));
     }
 
     @Override
@@ -98,12 +99,12 @@ public record BlockingKv(Calls calls, KvView view) implements Kv {
 
     @Override
     public <T> Transacted<T> transactWithPosition(Function<Transaction, T> work) {
-        return calls.observe("KV/Transact", "transact", on -> new Transactions(on.asOne(), view).run(work));
+        return calls.observe(V3Names.KV_TRANSACT, "transact", on -> new Transactions(on.asOne(), view).run(work));
     }
 
     @Override
     public Txn.Result commit(Txn txn) {
-        return calls.observe("KV/Txn", txn, on -> on.await(view.commit(txn)));
+        return calls.observe(V3Names.KV_TXN, txn, on -> on.await(view.commit(txn)));
     }
 
     @Override
@@ -132,6 +133,6 @@ public record BlockingKv(Calls calls, KvView view) implements Kv {
     }
 
     private boolean write(ConditionalWrite write) {
-        return calls.observe("KV/Txn", write.txn(), on -> on.await(view.tryWrite(write)));
+        return calls.observe(V3Names.KV_TXN, write.txn(), on -> on.await(view.tryWrite(write)));
     }
 }

@@ -6,6 +6,7 @@ import dev.pinwheel.etcd.RefusedException;
 import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.engine.Steps;
 import dev.pinwheel.etcd.internal.stream.EventPublisher;
+import dev.pinwheel.etcd.internal.v3.V3Names;
 import dev.pinwheel.etcd.v3.kv.AsyncKv;
 import dev.pinwheel.etcd.v3.kv.Delete;
 import dev.pinwheel.etcd.v3.kv.Get;
@@ -29,12 +30,12 @@ public record FutureKv(Calls calls, KvView view) implements AsyncKv {
     @Override
     public CompletableFuture<Optional<KeyValue>> get(String key) {
         return calls.observeFuture(
-                "KV/Range", view.operations().get(Get.key(key)).map(Get.Result::first));
+                V3Names.KV_RANGE, view.operations().get(Get.key(key)).map(Get.Result::first));
     }
 
     @Override
     public CompletableFuture<Get.Result> get(Get get) {
-        return calls.observeFuture("KV/Range", view.operations().get(get));
+        return calls.observeFuture(V3Names.KV_RANGE, view.operations().get(get));
     }
 
     @Override
@@ -58,7 +59,7 @@ public record FutureKv(Calls calls, KvView view) implements AsyncKv {
 
     @Override
     public CompletableFuture<Put.Result> put(Put put) {
-        return startWrite("KV/Put", put, () -> view.put(put));
+        return startWrite(V3Names.KV_PUT, put, () -> view.put(put));
     }
 
     @Override
@@ -68,7 +69,7 @@ public record FutureKv(Calls calls, KvView view) implements AsyncKv {
 
     @Override
     public CompletableFuture<Boolean> putIfAbsent(Put put) {
-        return startWrite("KV/Txn", put, () -> view.putIfAbsent(put));
+        return startWrite(V3Names.KV_TXN, put, () -> view.putIfAbsent(put));
     }
 
     @Override
@@ -84,12 +85,13 @@ public record FutureKv(Calls calls, KvView view) implements AsyncKv {
     @Override
     public CompletableFuture<Boolean> delete(String key) {
         Delete delete = Delete.key(key);
-        return startWrite("KV/DeleteRange", delete, () -> view.delete(delete).map(result -> result.deleted() > 0));
+        return startWrite(
+                V3Names.KV_DELETE_RANGE, delete, () -> view.delete(delete).map(result -> result.deleted() > 0));
     }
 
     @Override
     public CompletableFuture<Delete.Result> delete(Delete delete) {
-        return startWrite("KV/DeleteRange", delete, () -> view.delete(delete));
+        return startWrite(V3Names.KV_DELETE_RANGE, delete, () -> view.delete(delete));
     }
 
     @Override
@@ -99,7 +101,7 @@ public record FutureKv(Calls calls, KvView view) implements AsyncKv {
 
     @Override
     public CompletableFuture<Txn.Result> commit(Txn txn) {
-        return startWrite("KV/Txn", txn, () -> view.commit(txn));
+        return startWrite(V3Names.KV_TXN, txn, () -> view.commit(txn));
     }
 
     @Override
@@ -123,7 +125,7 @@ public record FutureKv(Calls calls, KvView view) implements AsyncKv {
     }
 
     private CompletableFuture<Boolean> write(ConditionalWrite write) {
-        return startWrite("KV/Txn", write.txn(), () -> view.tryWrite(write));
+        return startWrite(V3Names.KV_TXN, write.txn(), () -> view.tryWrite(write));
     }
 
     /** Starts a write. If the client knows already that its lock or its lease is lost, the future fails. */

@@ -5,6 +5,7 @@ import dev.pinwheel.etcd.internal.engine.ApiCall;
 import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.failover.CallKind;
 import dev.pinwheel.etcd.internal.v3.GrpcCalls;
+import dev.pinwheel.etcd.internal.v3.V3Names;
 import dev.pinwheel.etcd.internal.v3.watch.WatchedRange;
 import dev.pinwheel.etcd.internal.v3.wire.KvRequests;
 import dev.pinwheel.etcd.internal.v3.wire.KvResponses;
@@ -75,20 +76,21 @@ public final class KvOperations {
     public ApiCall<Get.Result> get(Get get) {
         CallKind kind = get.isSerializable() ? CallKind.LOCAL_READ : CallKind.READ;
         Object subject = new ReadSubject(get);
-        return GrpcCalls.of("KV/Range", requests.get(get), kind, subject, message -> responses.get(get, message));
+        return GrpcCalls.of(V3Names.KV_RANGE, requests.get(get), kind, subject, message -> responses.get(get, message));
     }
 
     /** Writes a key. */
     public ApiCall<Put.Result> put(Put put) {
         return !locks.isEmpty()
                 ? guarded(put, Put.Result.class)
-                : GrpcCalls.of("KV/Put", requests.put(put), CallKind.WRITE, put, responses::put);
+                : GrpcCalls.of(V3Names.KV_PUT, requests.put(put), CallKind.WRITE, put, responses::put);
     }
 
     ApiCall<Delete.Result> delete(Delete delete) {
         return !locks.isEmpty()
                 ? guarded(delete, Delete.Result.class)
-                : GrpcCalls.of("KV/DeleteRange", requests.delete(delete), CallKind.WRITE, delete, responses::delete);
+                : GrpcCalls.of(
+                        V3Names.KV_DELETE_RANGE, requests.delete(delete), CallKind.WRITE, delete, responses::delete);
     }
 
     private <R extends OperationResult> ApiCall<R> guarded(Operation write, Class<R> type) {
@@ -121,7 +123,7 @@ public final class KvOperations {
     }
 
     private ApiCall<Txn.Result> unguarded(Txn txn, CallKind kind) {
-        return GrpcCalls.of("KV/Txn", requests.commit(txn), kind, txn, message -> responses.commit(txn, message));
+        return GrpcCalls.of(V3Names.KV_TXN, requests.commit(txn), kind, txn, message -> responses.commit(txn, message));
     }
 
     /** Applies the operations if all locks are held, and none of them otherwise. */
@@ -132,7 +134,11 @@ public final class KvOperations {
                 Optional.empty(),
                 Txn.when().then(operations.toArray(Operation[]::new)));
         ApiCall<MergedTxn.Result> commit = GrpcCalls.of(
-                "KV/Txn", merged.request(namespace), kind, subject, message -> merged.response(namespace, message));
+                V3Names.KV_TXN,
+                merged.request(namespace),
+                kind,
+                subject,
+                message -> merged.response(namespace, message));
         return new ApiCall<>(commit.request(), (request, response) -> {
             MergedTxn.Result result = commit.reader().read(request, response);
             if (!result.own().succeeded()) {

@@ -4,6 +4,7 @@ import dev.pinwheel.etcd.ClusterException;
 import dev.pinwheel.etcd.EndpointFailure;
 import dev.pinwheel.etcd.WatchPosition;
 import dev.pinwheel.etcd.internal.engine.Steps;
+import dev.pinwheel.etcd.internal.v3.V3Names;
 import dev.pinwheel.etcd.spi.TransportException.Kind;
 import dev.pinwheel.etcd.v3.kv.Get;
 import dev.pinwheel.etcd.v3.kv.KeyRange;
@@ -18,9 +19,6 @@ import java.util.Optional;
  * @param next reads the next page; empty after the last one
  */
 record Page(List<KeyValue> entries, WatchPosition position, Optional<Request> next) {
-    // Observers see each page: the application may read slowly, or never reach the end of a scan.
-    static final String FIRST = "KV/Scan";
-    static final String LATER = "KV/ScanPage";
 
     /**
      * Reads a page.

@@ -1,5 +1,6 @@
 package dev.pinwheel.etcd.internal.v3.kv;
 
+import dev.pinwheel.etcd.internal.v3.V3Names;
 import dev.pinwheel.etcd.WatchPosition;
 import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.v3.kv.KeyValue;
@@ -23,7 +24,7 @@ final class PagedScan implements Scan {
     PagedScan(Calls calls, KvOperations operations, Page.Request request) {
         this.calls = calls;
         this.operations = operations;
-        this.first = read(Page.FIRST, request);
+        this.first = read(V3Names.KV_SCAN, request);
     }
 
     private Page read(String name, Page.Request request) {
@@ -53,7 +54,7 @@ final class PagedScan implements Scan {
         @Override
         public boolean hasNext() {
             while (!page.hasNext() && next.isPresent()) {
-                Page read = read(Page.LATER, next.get());
+                Page read = read(V3Names.KV_SCAN_PAGE, next.get());
                 page = read.entries().iterator();
                 next = read.next();
             }

@@ -1,5 +1,6 @@
 package dev.pinwheel.etcd.internal.v3.kv;
 
+import dev.pinwheel.etcd.internal.v3.V3Names;
 import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.runtime.Futures;
 import dev.pinwheel.etcd.internal.runtime.Mailbox;
@@ -75,7 +76,7 @@ final class ScanSource implements Source {
     }
 
     private void read(Page.Request request) {
-        String name = isBegun ? Page.LATER : Page.FIRST;
+        String name = isBegun ? V3Names.KV_SCAN_PAGE : V3Names.KV_SCAN;
         isBegun = true;
         CompletableFuture<Page> started =
                 calls.observeFuture(name, request.rest(), on -> on.start(request.steps(operations)));

@@ -5,6 +5,7 @@ import dev.pinwheel.etcd.Outcome;
 import dev.pinwheel.etcd.RefusedException;
 import dev.pinwheel.etcd.internal.engine.BackgroundWork;
 import dev.pinwheel.etcd.internal.engine.Calls;
+import dev.pinwheel.etcd.internal.v3.V3Names;
 import dev.pinwheel.etcd.internal.v3.wire.Namespace;
 import dev.pinwheel.etcd.v3.kv.Put;
 import dev.pinwheel.etcd.v3.lease.Lease;
@@ -21,12 +22,14 @@ public record BlockingLeases(LeaseServices services, Calls calls, String namespa
     @Override
     public Registration register(Put put, Duration ttl) {
         return calls.observe(
-                "Lease/Register", put, on -> on.await(HeldRegistration.register(services, on, namespace, put, ttl)));
+                V3Names.LEASE_REGISTER,
+                put,
+                on -> on.await(HeldRegistration.register(services, on, namespace, put, ttl)));
     }
 
     @Override
     public Lease grant(Duration ttl) {
-        return calls.observe("Lease/Grant", "grant a lease", on -> on.await(HeldLease.grant(services, on, ttl)));
+        return calls.observe(V3Names.LEASE_GRANT, "grant a lease", on -> on.await(HeldLease.grant(services, on, ttl)));
     }
 
     @Override
@@ -38,7 +41,7 @@ public record BlockingLeases(LeaseServices services, Calls calls, String namespa
     @Override
     public long grantOnce(Duration ttl) {
         return calls.observe(
-                "Lease/Grant",
+                V3Names.LEASE_GRANT,
                 "grant a lease",
                 on -> on.await(BackgroundWork.of(
                         "the grant of a lease", () -> services.leases().grantOnce(on, ttl), Outcome.NOT_APPLIED)));
@@ -51,7 +54,7 @@ public record BlockingLeases(LeaseServices services, Calls calls, String namespa
 
     private LeaseTiming renewOnce(long id) {
         String what = "the renewal of " + LeaseOperations.name(id);
-        return calls.observe("Lease/Renew", what, on -> {
+        return calls.observe(V3Names.LEASE_RENEW, what, on -> {
             try {
                 return on.await(
                         BackgroundWork.bounded(what, () -> services.leases().renewOnce(on, id)));
@@ -64,7 +67,7 @@ public record BlockingLeases(LeaseServices services, Calls calls, String namespa
 
     @Override
     public void revoke(long id) {
-        calls.observeAction("Lease/Revoke", "revoke " + LeaseOperations.name(id), on -> {
+        calls.observeAction(V3Names.LEASE_REVOKE, "revoke " + LeaseOperations.name(id), on -> {
             if (!on.await(LeaseOperations.revoke(id))) {
                 throw LeaseOperations.missing(id);
             }
@@ -73,16 +76,16 @@ public record BlockingLeases(LeaseServices services, Calls calls, String namespa
 
     @Override
     public TimeToLive timeToLive(long id) {
-        return calls.observe("Lease/TimeToLive", LeaseOperations.timeToLive(id, Namespace.of(namespace)));
+        return calls.observe(V3Names.LEASE_TIME_TO_LIVE, LeaseOperations.timeToLive(id, Namespace.of(namespace)));
     }
 
     @Override
     public Times times(long id) {
-        return calls.observe("Lease/TimeToLive", LeaseOperations.times(id));
+        return calls.observe(V3Names.LEASE_TIME_TO_LIVE, LeaseOperations.times(id));
     }
 
     @Override
     public List<Long> list() {
-        return calls.observe("Lease/List", LeaseOperations.list());
+        return calls.observe(V3Names.LEASE_LIST, LeaseOperations.list());
     }
 }

@@ -1,6 +1,7 @@
 package dev.pinwheel.etcd.internal.v3.lease;
 
 import dev.pinwheel.etcd.internal.engine.Calls;
+import dev.pinwheel.etcd.internal.v3.V3Names;
 import dev.pinwheel.etcd.v3.AsyncEtcdClient.AsyncLeases;
 import dev.pinwheel.etcd.v3.kv.Put;
 import dev.pinwheel.etcd.v3.lease.Lease;
@@ -14,11 +15,14 @@ public record FutureLeases(LeaseServices services, Calls calls, String namespace
     @Override
     public CompletableFuture<Registration> register(Put put, Duration ttl) {
         return calls.observeFuture(
-                "Lease/Register", put, on -> on.start(HeldRegistration.register(services, on, namespace, put, ttl)));
+                V3Names.LEASE_REGISTER,
+                put,
+                on -> on.start(HeldRegistration.register(services, on, namespace, put, ttl)));
     }
 
     @Override
     public CompletableFuture<Lease> grant(Duration ttl) {
-        return calls.observeFuture("Lease/Grant", "grant a lease", on -> on.start(HeldLease.grant(services, on, ttl)));
+        return calls.observeFuture(
+                V3Names.LEASE_GRANT, "grant a lease", on -> on.start(HeldLease.grant(services, on, ttl)));
     }
 }

@@ -7,6 +7,7 @@ import dev.pinwheel.etcd.internal.engine.BackgroundWork;
 import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.engine.Steps;
 import dev.pinwheel.etcd.internal.observe.UnclosedResources;
+import dev.pinwheel.etcd.internal.v3.V3Names;
 import dev.pinwheel.etcd.v3.kv.Put;
 import dev.pinwheel.etcd.v3.lease.Leases.Registration;
 import java.time.Duration;
@@ -52,7 +53,7 @@ final class HeldRegistration implements Registration {
         String what = "the update of the " + key;
         key.calls()
                 .observe(
-                        "Lease/Update",
+                        V3Names.LEASE_UPDATE,
                         what,
                         on -> on.await(BackgroundWork.of(what, () -> key.update(value, on), Outcome.UNKNOWN)));
     }

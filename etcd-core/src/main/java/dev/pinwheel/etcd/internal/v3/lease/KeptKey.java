@@ -52,8 +52,7 @@ final class KeptKey {
         this.calls = calls;
         this.first = put;
         this.ttl = ttl;
-        this.retries = new Retries(
-                "writing the " + this + " again", calls, random);
+        this.retries = new Retries("writing the " + this + " again", calls, random);
         this.reports = new KeyReports(calls.engine().events(), put.keyBytes());
         KeyWrites writes = new KeyWrites(KvOperations.of(namespace), put.keyBytes());
         WatchedRange range = writes.operations().watched(KeyRange.key(put.keyBytes()), calls);

@@ -65,7 +65,8 @@ public final class KeptLeases implements KeyLeases {
 
     /** Grants a lease as {@link #grant} does. In an outage, asks again until the deadline of the calls. */
     CompletableFuture<KeptLease> grantInTime(Calls calls, Duration ttl) {
-        return new Retries("the grant of a lease", calls, random).run(pauses, within -> grant(within, ttl), this::discard);
+        return new Retries("the grant of a lease", calls, random)
+                .run(pauses, within -> grant(within, ttl), this::discard);
     }
 
     /** Grants a lease in the same way, but does not keep it alive. Returns its id. */
@@ -84,7 +85,8 @@ public final class KeptLeases implements KeyLeases {
     CompletableFuture<LeaseTiming> renewOnce(Calls calls, long id) {
         Function<Calls, CompletableFuture<LeaseTiming>> renewal =
                 within -> unlessClosed(() -> SingleRenewal.start(streams, id));
-        return new Retries("the renewal of " + LeaseOperations.name(id), calls, random).run(pauses, renewal, renewed -> {});
+        return new Retries("the renewal of " + LeaseOperations.name(id), calls, random)
+                .run(pauses, renewal, renewed -> {});
     }
 
     private <T> CompletableFuture<T> unlessClosed(Supplier<CompletableFuture<T>> work) {

@@ -9,6 +9,7 @@ import dev.pinwheel.etcd.internal.runtime.ClientRuntime;
 import dev.pinwheel.etcd.internal.runtime.Timer;
 import dev.pinwheel.etcd.internal.v3.GrpcCalls;
 import dev.pinwheel.etcd.internal.v3.Refusals;
+import dev.pinwheel.etcd.internal.v3.V3Names;
 import dev.pinwheel.etcd.internal.v3.wire.LeaseMessages;
 import dev.pinwheel.etcd.internal.v3.wire.LeaseMessages.Renewal;
 import dev.pinwheel.etcd.internal.v3.wire.Namespace;
@@ -30,7 +31,7 @@ final class LeaseOperations {
     /** Grants a lease. The call can be repeated, because the client chooses the id. */
     static Steps<LeaseTiming> grant(long id, Duration ttl) {
         ApiCall<Renewal> grant = GrpcCalls.of(
-                "Lease/LeaseGrant",
+                V3Names.LEASE_RPC_GRANT,
                 LeaseMessages.grant(id, Ttl.require(ttl)),
                 CallKind.REPEATABLE_WRITE,
                 "the grant of a lease",
@@ -68,7 +69,7 @@ final class LeaseOperations {
     /** Revokes a lease. Returns whether it existed, as far as that is known. */
     static ApiCall<Boolean> revoke(long id) {
         ApiCall<Boolean> revoke = GrpcCalls.of(
-                "Lease/LeaseRevoke",
+                V3Names.LEASE_RPC_REVOKE,
                 LeaseMessages.revoke(id),
                 CallKind.REPEATABLE_WRITE,
                 "the end of " + name(id),
@@ -95,7 +96,7 @@ final class LeaseOperations {
 
     private static ApiCall<TimeToLive> state(long id, Namespace namespace, boolean withKeys) {
         ApiCall<Optional<TimeToLive>> read = GrpcCalls.of(
-                "Lease/LeaseTimeToLive",
+                V3Names.LEASE_RPC_TIME_TO_LIVE,
                 LeaseMessages.timeToLive(id, withKeys),
                 CallKind.READ,
                 "the state of " + name(id),
@@ -105,7 +106,11 @@ final class LeaseOperations {
 
     static ApiCall<List<Long>> list() {
         return GrpcCalls.of(
-                "Lease/LeaseLeases", LeaseMessages.list(), CallKind.READ, "the list of leases", LeaseMessages::ids);
+                V3Names.LEASE_RPC_LEASES,
+                LeaseMessages.list(),
+                CallKind.READ,
+                "the list of leases",
+                LeaseMessages::ids);
     }
 
     static RefusedException missing(long id) {

@@ -7,6 +7,7 @@ import dev.pinwheel.etcd.internal.runtime.Timer;
 import dev.pinwheel.etcd.internal.v3.GrpcCalls;
 import dev.pinwheel.etcd.internal.v3.GrpcStream;
 import dev.pinwheel.etcd.internal.v3.GrpcStreams;
+import dev.pinwheel.etcd.internal.v3.V3Names;
 import dev.pinwheel.etcd.internal.v3.wire.LeaseMessages;
 import dev.pinwheel.etcd.internal.v3.wire.LeaseMessages.Renewal;
 import dev.pinwheel.etcd.internal.v3.wire.MalformedMessageException;
@@ -108,7 +109,7 @@ final class Renewals {
             ByteArrayOutputStream messages = new ByteArrayOutputStream();
             unanswered.keySet().forEach(id -> messages.writeBytes(LeaseMessages.renew(id)));
             Request request =
-                    GrpcCalls.stream("Lease/LeaseKeepAlive", "the renewal of " + unanswered.size() + " leases");
+                    GrpcCalls.stream(V3Names.LEASE_RPC_KEEP_ALIVE, "the renewal of " + unanswered.size() + " leases");
             try {
                 GrpcStream opened = streams.open(endpoint, request, this);
                 stream = opened;

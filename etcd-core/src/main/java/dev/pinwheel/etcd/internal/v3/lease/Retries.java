@@ -1,13 +1,13 @@
 package dev.pinwheel.etcd.internal.v3.lease;
 
-import dev.pinwheel.etcd.internal.runtime.Pauses;
-import dev.pinwheel.etcd.internal.failover.BackOff;
-import dev.pinwheel.etcd.internal.engine.Calls;
-import dev.pinwheel.etcd.internal.runtime.Futures;
-import dev.pinwheel.etcd.internal.runtime.Deadline;
 import dev.pinwheel.etcd.EtcdException;
 import dev.pinwheel.etcd.Outcome;
 import dev.pinwheel.etcd.RefusedException;
+import dev.pinwheel.etcd.internal.engine.Calls;
+import dev.pinwheel.etcd.internal.failover.BackOff;
+import dev.pinwheel.etcd.internal.runtime.Deadline;
+import dev.pinwheel.etcd.internal.runtime.Futures;
+import dev.pinwheel.etcd.internal.runtime.Pauses;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.Optional;
@@ -126,7 +126,11 @@ public final class Retries {
         return result;
     }
 
-    private <T> void attempt(CompletableFuture<T> result, Pauses pauses, Function<Calls, CompletableFuture<T>> start, Consumer<T> discard) {
+    private <T> void attempt(
+            CompletableFuture<T> result,
+            Pauses pauses,
+            Function<Calls, CompletableFuture<T>> start,
+            Consumer<T> discard) {
         if (result.isDone()) {
             return;
         }
@@ -136,12 +140,18 @@ public final class Retries {
             }
         };
         Runnable again = () -> Futures.guard(() -> attempt(result, pauses, start, discard), broke);
-        Futures.whenDone(start.apply(calls), (acquired, failure) -> {
-            if (failure != null) {
-                pauseWithinDeadline(failure).ifPresentOrElse(pause -> pauses.after(pause, again), () -> result.completeExceptionally(result(failure)));
-            } else if (!result.complete(acquired)) {
-                discard.accept(acquired);
-            }
-        }, broke);
+        Futures.whenDone(
+                start.apply(calls),
+                (acquired, failure) -> {
+                    if (failure != null) {
+                        pauseWithinDeadline(failure)
+                                .ifPresentOrElse(
+                                        pause -> pauses.after(pause, again),
+                                        () -> result.completeExceptionally(result(failure)));
+                    } else if (!result.complete(acquired)) {
+                        discard.accept(acquired);
+                    }
+                },
+                broke);
     }
 }

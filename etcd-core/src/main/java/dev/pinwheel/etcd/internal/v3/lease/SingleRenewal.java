@@ -9,6 +9,7 @@ import dev.pinwheel.etcd.internal.runtime.Timer;
 import dev.pinwheel.etcd.internal.v3.GrpcCalls;
 import dev.pinwheel.etcd.internal.v3.GrpcStream;
 import dev.pinwheel.etcd.internal.v3.GrpcStreams;
+import dev.pinwheel.etcd.internal.v3.V3Names;
 import dev.pinwheel.etcd.internal.v3.wire.LeaseMessages;
 import dev.pinwheel.etcd.internal.v3.wire.LeaseMessages.Renewal;
 import dev.pinwheel.etcd.internal.v3.wire.MalformedMessageException;
@@ -47,7 +48,7 @@ final class SingleRenewal implements GrpcStream.Listener {
     private void open() {
         try {
             GrpcStream opened = streams.open(
-                    GrpcCalls.stream("Lease/LeaseKeepAlive", "the renewal of " + LeaseOperations.name(id)), this);
+                    GrpcCalls.stream(V3Names.LEASE_RPC_KEEP_ALIVE, "the renewal of " + LeaseOperations.name(id)), this);
             stream = opened;
             timeout = streams.timer().after(LONGEST_STREAM, this::giveUp);
             opened.send(LeaseMessages.renew(id));

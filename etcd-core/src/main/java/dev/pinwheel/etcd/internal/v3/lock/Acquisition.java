@@ -59,7 +59,8 @@ final class Acquisition {
         this.state = atMost.filter(Duration::isZero).isPresent() ? Contender.once() : Contender.waiting();
         this.retries = new Retries(
                 "acquiring the " + queue,
-                queues.calls(), queues.services().lease().random());
+                queues.calls(),
+                queues.services().lease().random());
     }
 
     /**

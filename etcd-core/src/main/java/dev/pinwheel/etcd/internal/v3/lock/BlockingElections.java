@@ -8,6 +8,7 @@ import dev.pinwheel.etcd.Outcome;
 import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.engine.Steps;
 import dev.pinwheel.etcd.internal.observe.ObservedCall;
+import dev.pinwheel.etcd.internal.v3.V3Names;
 import dev.pinwheel.etcd.internal.v3.lease.Outcomes;
 import dev.pinwheel.etcd.internal.v3.lease.Ttl;
 import dev.pinwheel.etcd.v3.kv.KeyValue;
@@ -49,7 +50,7 @@ public record BlockingElections(Queues queues, Duration ttl) implements Election
         LockQueue queue = LockQueue.election(election);
         Steps<Optional<KeyValue>> search = new Candidates(queue, queues.operations()).leader();
         return queues.calls()
-                .observe("Election/Leader", queue, on -> on.await(search).map(KeyValue::value));
+                .observe(V3Names.ELECTION_LEADER, queue, on -> on.await(search).map(KeyValue::value));
     }
 
     @Override

@@ -4,6 +4,7 @@ import dev.pinwheel.etcd.Bytes;
 import dev.pinwheel.etcd.LockLostException;
 import dev.pinwheel.etcd.Outcome;
 import dev.pinwheel.etcd.internal.observe.UnclosedResources;
+import dev.pinwheel.etcd.internal.v3.V3Names;
 import dev.pinwheel.etcd.internal.v3.kv.Guard;
 import dev.pinwheel.etcd.internal.v3.lease.LeaseServices;
 import dev.pinwheel.etcd.internal.v3.lease.LossActions;
@@ -86,7 +87,7 @@ final class HeldLock implements Lock, Guard {
     /** Writes the value that others can read. */
     void write(Bytes value) {
         String what = "the write to the " + holding.queue();
-        queues.calls().observeAction("Election/Proclaim", what, on -> {
+        queues.calls().observeAction(V3Names.ELECTION_PROCLAIM, what, on -> {
             if (!isHeld()) {
                 throw lost(Outcome.NOT_APPLIED);
             }

@@ -4,6 +4,7 @@ import dev.pinwheel.etcd.RefusedException;
 import dev.pinwheel.etcd.internal.engine.ApiCall;
 import dev.pinwheel.etcd.internal.failover.CallKind;
 import dev.pinwheel.etcd.internal.v3.GrpcCalls;
+import dev.pinwheel.etcd.internal.v3.V3Names;
 import dev.pinwheel.etcd.internal.v3.kv.KvOperations;
 import dev.pinwheel.etcd.internal.v3.kv.LockConditions;
 import dev.pinwheel.etcd.internal.v3.once.Answer.Changed;
@@ -98,7 +99,7 @@ record OnceRequests(KvOperations view, Txn txn, LockConditions locks, Object sub
      */
     ApiCall<Reply> delete(String guard, long revision) {
         ApiCall<Delete.Result> call = GrpcCalls.of(
-                "KV/DeleteRange",
+                V3Names.KV_DELETE_RANGE,
                 new KvRequests(Namespace.NONE).delete(Delete.key(guard).returnPrevious()),
                 CallKind.EXACTLY_ONCE,
                 subject,
@@ -137,7 +138,7 @@ record OnceRequests(KvOperations view, Txn txn, LockConditions locks, Object sub
 
     private ApiCall<Reply> send(MergedTxn merged, Mark mark) {
         ApiCall<MergedTxn.Result> call = GrpcCalls.of(
-                "KV/Txn",
+                V3Names.KV_TXN,
                 merged.request(view.namespace()),
                 CallKind.EXACTLY_ONCE,
                 subject,

@@ -1,6 +1,5 @@
 package dev.pinwheel.etcd.internal.v3.once;
 
-import dev.pinwheel.etcd.internal.v3.lease.Retries;
 import dev.pinwheel.etcd.CallCancelledException;
 import dev.pinwheel.etcd.EtcdException;
 import dev.pinwheel.etcd.internal.engine.Calls;
@@ -12,6 +11,7 @@ import dev.pinwheel.etcd.internal.runtime.Deadline;
 import dev.pinwheel.etcd.internal.runtime.Futures;
 import dev.pinwheel.etcd.internal.runtime.Mailbox;
 import dev.pinwheel.etcd.internal.v3.lease.KeptLease;
+import dev.pinwheel.etcd.internal.v3.lease.Retries;
 import dev.pinwheel.etcd.internal.v3.once.Answer.Plain;
 import dev.pinwheel.etcd.internal.v3.once.WriteTask.Applied;
 import dev.pinwheel.etcd.internal.v3.once.WriteTask.Cause;
@@ -39,12 +39,11 @@ final class OnceWrite implements PendingWrite {
     private final WriteResult result;
     private final Mailbox steps = new Mailbox(Runnable::run, this::broken);
     private final CurrentWork work = new CurrentWork(steps);
-    
 
     // Only the steps use the fields below.
     private WriteState state = WriteState.begin(0);
- private WriteTask lastTask = Request.WRITE;
- private int repetitions; // Of the last task.
+    private WriteTask lastTask = Request.WRITE;
+    private int repetitions; // Of the last task.
 
     private boolean isUnderWay; // Whether the state has yet to learn how a copy of the write has ended.
     private boolean hasBegun;
@@ -109,7 +108,8 @@ final class OnceWrite implements PendingWrite {
         if (isStopped || limits.isTimeForTheFence()) {
             state = state.givenUp();
         }
-        repetitions = state.task().repeats(lastTask) ? repetitions : 0; lastTask = state.task();
+        repetitions = state.task().repeats(lastTask) ? repetitions : 0;
+        lastTask = state.task();
         if (!(state.task() instanceof Request request)) {
             end();
         } else if (request == Request.MAKE_GUARD && guard.name().isEmpty()) {

@@ -8,6 +8,7 @@ import dev.pinwheel.etcd.internal.engine.Response;
 import dev.pinwheel.etcd.internal.engine.UnreadableResponseException;
 import dev.pinwheel.etcd.internal.failover.CallKind;
 import dev.pinwheel.etcd.internal.v3.GrpcCalls;
+import dev.pinwheel.etcd.internal.v3.V3Names;
 import dev.pinwheel.etcd.internal.v3.wire.MaintenanceMessages;
 import java.net.URI;
 import java.util.Arrays;
@@ -29,7 +30,7 @@ record MemberVersion(boolean losesDeletions, boolean defersReports) {
 
     private static final Pattern NUMBERS = Pattern.compile("([0-9]{1,9})\\.([0-9]{1,9})\\.([0-9]{1,9})");
     private static final ApiCall<MemberVersion> STATUS = GrpcCalls.of(
-            "Maintenance/Status",
+            V3Names.MAINTENANCE_STATUS,
             MaintenanceMessages.empty(),
             CallKind.LOCAL_READ,
             "the status",
