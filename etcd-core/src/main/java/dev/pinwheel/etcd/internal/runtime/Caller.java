@@ -83,7 +83,7 @@ public final class Caller implements Interruptible {
         if (task != null) {
             task.run();
         } else if (!isOver) {
-            runtime.park(ClientRuntime.FOR_EVER);
+            runtime.parkApplication(() -> isOver || !tasks.isEmpty(), ClientRuntime.FOR_EVER);
         }
     }
 

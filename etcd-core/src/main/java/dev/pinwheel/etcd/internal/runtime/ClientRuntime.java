@@ -5,6 +5,7 @@ import java.net.UnknownHostException;
 import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadFactory;
+import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
 
 /**
@@ -36,6 +37,15 @@ public interface ClientRuntime {
      * {@link java.util.concurrent.locks.LockSupport} does. It can also return without a reason.
      */
     void park(long nanos);
+
+    /**
+     * Parks like {@link #park}, for a thread of the application that may depend on another task of its own pool.
+     *
+     * @param isOver whether the thread has a reason to go on. It is unparked after that has become true
+     */
+    default void parkApplication(BooleanSupplier isOver, long nanos) {
+        park(nanos);
+    }
 
     /** Ends the current or the next {@link #park} of a thread. */
     void unpark(Thread thread);

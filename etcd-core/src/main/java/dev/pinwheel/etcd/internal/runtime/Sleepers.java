@@ -4,7 +4,7 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.BooleanSupplier;
 
-/** The threads that wait until some state has changed. Thread-safe. */
+/** The application's threads that wait until some state has changed. Thread-safe. */
 public final class Sleepers {
     private final ClientRuntime runtime;
     private final Queue<Thread> threads = new ConcurrentLinkedQueue<>();
@@ -29,7 +29,7 @@ public final class Sleepers {
                 if (left <= 0) {
                     return false;
                 }
-                runtime.park(nanos == ClientRuntime.FOR_EVER ? nanos : left);
+                runtime.parkApplication(condition, nanos == ClientRuntime.FOR_EVER ? nanos : left);
             }
             return true;
         } finally {

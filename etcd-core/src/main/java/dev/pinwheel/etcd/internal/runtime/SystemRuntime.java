@@ -4,15 +4,21 @@ import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Instant;
 import java.util.UUID;
-import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.ForkJoinTask;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
 
 /** The runtime of every client outside of tests. */
 public class SystemRuntime implements ClientRuntime {
+    private static final long SHORT_WAIT = TimeUnit.MILLISECONDS.toNanos(50);
+
     private final RandomGenerator random = () -> ThreadLocalRandom.current().nextLong(); // Safe for many threads.
 
     @Override
@@ -57,15 +63,51 @@ public class SystemRuntime implements ClientRuntime {
         }
     }
 
+    /**
+     * Lets a fork-join pool start another thread, because the task that ends the wait may be in its queue. Short waits
+     * do not, or else a parallel stream of calls would fill the pool with threads.
+     */
+    @Override
+    public void parkApplication(BooleanSupplier isOver, long nanos) {
+        if (nanos <= SHORT_WAIT || !ForkJoinTask.inForkJoinPool()) {
+            park(nanos);
+            return;
+        }
+        long start = nanoTime();
+        park(SHORT_WAIT);
+        long waited = nanoTime() - start;
+        if (waited >= SHORT_WAIT) {
+            parkManaged(isOver, nanos == FOR_EVER ? nanos : nanos - waited);
+        }
+    }
+
+    private void parkManaged(BooleanSupplier isOver, long nanos) {
+        ForkJoinPool.ManagedBlocker blocker = new ForkJoinPool.ManagedBlocker() {
+            @Override
+            public boolean isReleasable() {
+                return isOver.getAsBoolean(); // The short wait, or the pool, may have used up the unpark.
+            }
+
+            @Override
+            public boolean block() {
+                if (!isReleasable()) {
+                    park(nanos);
+                }
+                return true;
+            }
+        };
+        try {
+            ForkJoinPool.managedBlock(blocker);
+        } catch (RejectedExecutionException | InterruptedException fullOrStopping) {
+            if (!blocker.isReleasable()) {
+                park(nanos); // The pool starts no further thread, which is no reason for the call to fail.
+            }
+        }
+    }
+
     @Override
     public void unpark(Thread thread) {
         LockSupport.unpark(thread);
-    }
-
-    /** Lets a fork-join pool start another thread meanwhile, which parking would not. */
-    @Override
-    public void awaitEnd(CompletableFuture<?> future) {
-        future.handle((value, failure) -> true).join();
     }
 
     @Override
