@@ -1,6 +1,7 @@
 package dev.pinwheel.etcd.internal.callback;
 
 import dev.pinwheel.etcd.internal.runtime.ClientRuntime;
+import dev.pinwheel.etcd.internal.runtime.Futures;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -29,6 +30,8 @@ public final class ThreadPool implements Executor, AutoCloseable {
 
     /** Whether a thread was woken that has not looked for a task yet. */
     private final AtomicBoolean isWaking = new AtomicBoolean();
+
+    private final AtomicBoolean hasWarned = new AtomicBoolean();
 
     // The lock guards the fields below. No task runs while it is held.
     private final ReentrantLock lock = new ReentrantLock();
@@ -129,6 +132,9 @@ public final class ThreadPool implements Executor, AutoCloseable {
             try {
                 thread.start();
             } catch (OutOfMemoryError tooManyThreads) {
+                if (!hasWarned.getAndSet(true)) {
+                    Futures.log(tooManyThreads);
+                }
                 notStarted();
             }
         }
@@ -150,8 +156,8 @@ public final class ThreadPool implements Executor, AutoCloseable {
                     if (!tasks.isEmpty()) {
                         wakeNext();
                     }
+                    Thread.interrupted(); // An interrupt was meant for an earlier task.
                     ThreadPool.this.run(task);
-                    Thread.interrupted(); // Concerns only the callback that has left it behind.
                 }
             } while (isWokenAgain());
         }
@@ -163,6 +169,8 @@ public final class ThreadPool implements Executor, AutoCloseable {
             }
             long since = runtime.nanoTime();
             while (isIdle) {
+                Thread.interrupted(); // With the flag set, the thread would not sleep.
+
                 long left = isClosed ? 0 : LONGEST_IDLE.toNanos() - (runtime.nanoTime() - since);
                 if (left > 0) {
                     runtime.park(left);

@@ -123,6 +123,20 @@ class ThreadPoolTest {
     }
 
     @Test
+    void idleThreadIsInterrupted_theNextTaskIsNot() {
+        Queue<Boolean> interrupted = new ConcurrentLinkedQueue<>();
+        callbacks.execute(() -> {});
+        Thread thread = started.element();
+        await().until(() -> thread.getState() == Thread.State.TIMED_WAITING);
+
+        thread.interrupt();
+        callbacks.execute(() -> interrupted.add(Thread.currentThread().isInterrupted()));
+
+        await().until(() -> interrupted.size() == 1);
+        assertThat(interrupted).containsExactly(false);
+    }
+
+    @Test
     void taskWhileAnotherThreadFailsToStart_runsOnTheIdleOne() {
         CountDownLatch isReleased = new CountDownLatch(1);
         CountDownLatch last = new CountDownLatch(1);

@@ -1,6 +1,7 @@
 package dev.pinwheel.etcd.internal.v3.kv;
 
 import dev.pinwheel.etcd.Bytes;
+import dev.pinwheel.etcd.internal.runtime.Sleepers;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -37,14 +38,22 @@ final class ConflictPauses implements AutoCloseable {
             turn = turns.await(conflictingKey, limited(LONGEST_WAIT, left));
         } else {
             long longest = longestPause(conflicts, left);
-            turns.runtime().park(longest > 0 ? turns.runtime().random().nextLong(longest) : 0);
+            sleep(longest > 0 ? turns.runtime().random().nextLong(longest) : 0);
         }
         conflicts++;
     }
 
+    private void sleep(long nanos) {
+        try {
+            new Sleepers(turns.runtime()).await(() -> false, nanos);
+        } catch (InterruptedException interrupt) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
     /**
      * Returns the limit of a random pause in nanoseconds. It grows with the conflicts, so that the attempts of many
-     * writers do not meet. Near the deadline it shrinks, so that those who have waited long get their turn.
+     * writers do not meet. Near the deadline it shrinks, so that transactions that have waited long get their turn.
      */
     static long longestPause(int conflicts, Optional<Duration> left) {
         return limited(FIRST_PAUSE << Math.min(conflicts, MOST_DOUBLINGS), left);

@@ -10,6 +10,8 @@ import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -72,6 +74,37 @@ class ConflictPausesTest {
         assertThat(turns.await(key, 0)).isEmpty();
         next.end();
         assertThat(turns.await(key, 0)).isPresent();
+    }
+
+    @Test
+    void parkReturnsEarly_thePauseGoesOn() {
+        AtomicLong now = new AtomicLong();
+        Turns turns = new Turns(new SystemRuntime() {
+            @Override
+            public long nanoTime() {
+                return now.get();
+            }
+
+            @Override
+            public RandomGenerator random() {
+                return new Random() {
+                    @Override
+                    public long nextLong(long bound) {
+                        return 5 * MILLISECOND;
+                    }
+                };
+            }
+
+            @Override
+            public void park(long nanos) {
+                now.addAndGet(MILLISECOND); // As after an unpark that was meant for an earlier wait.
+            }
+        });
+        try (ConflictPauses pauses = new ConflictPauses(Optional::empty, turns)) {
+            pauses.pauseAfter(Bytes.utf8("a")); // Takes the turn.
+            pauses.pauseAfter(Bytes.utf8("a"));
+        }
+        assertThat(now).hasValue(5 * MILLISECOND);
     }
 
     /** From the read to the commit. */
