@@ -7,10 +7,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
+import dev.pinwheel.etcd.ClientListener;
 import dev.pinwheel.etcd.EtcdException;
 import dev.pinwheel.etcd.Outcome;
 import dev.pinwheel.etcd.embedded.EmbeddedEtcd;
 import dev.pinwheel.etcd.embedded.fault.Fault;
+import dev.pinwheel.etcd.embedded.request.Headers;
 import dev.pinwheel.etcd.embedded.request.Requests;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import dev.pinwheel.etcd.v3.kv.Delete;
@@ -136,6 +138,29 @@ class LeaseOutcomesTest {
         always("Lease/LeaseKeepAlive", Fault.stallAfterApplying());
         assertOutcome(UNKNOWN, () -> hurried.leases().renew(id));
         assertOutcome(UNKNOWN, () -> hurried.leases().keepAlive(id).close());
+    }
+
+    @Test
+    void invalidRenewals_areTheReasonOfTheLoss() {
+        CompletableFuture<String> loss = new CompletableFuture<>();
+        ClientListener listener = new ClientListener() {
+            @Override
+            public void leaseLost(long id, Duration ttl, String reason) {
+                loss.complete(reason);
+            }
+        };
+        byte[] emptyMessage = new byte[5];
+        always("Lease/LeaseKeepAlive", Fault.answer(200, Headers.of("content-type", "application/grpc"), emptyMessage));
+        try (EtcdClient told = V3Clients.builder()
+                        .endpoints(etcd.endpoints())
+                        .listener(listener)
+                        .build();
+                var lease = told.leases().grant(Duration.ofSeconds(2))) {
+            assertThat(loss)
+                    .succeedsWithin(Duration.ofSeconds(20))
+                    .asString()
+                    .contains("the response to its renewal was invalid");
+        }
     }
 
     @Test

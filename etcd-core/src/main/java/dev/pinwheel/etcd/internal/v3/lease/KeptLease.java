@@ -165,6 +165,7 @@ public final class KeptLease {
         }
     }
 
+    /** A renewal has failed for a reason that explains a later loss. */
     void refused(long sentAt, String reason) {
         synchronized (this) {
             refusal = reason;
@@ -181,7 +182,7 @@ public final class KeptLease {
         synchronized (this) {
             reason = refusal.isEmpty()
                     ? "no member has answered a renewal for " + timing.silence().toMillis() + " ms"
-                    : "etcd refuses to renew it: " + refusal;
+                    : refusal;
         }
         lose(reason);
     }

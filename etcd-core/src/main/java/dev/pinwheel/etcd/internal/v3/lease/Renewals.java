@@ -3,6 +3,7 @@ package dev.pinwheel.etcd.internal.v3.lease;
 import static java.util.Objects.requireNonNull;
 
 import dev.pinwheel.etcd.internal.engine.Request;
+import dev.pinwheel.etcd.internal.runtime.Futures;
 import dev.pinwheel.etcd.internal.runtime.Timer;
 import dev.pinwheel.etcd.internal.v3.GrpcCalls;
 import dev.pinwheel.etcd.internal.v3.GrpcStream;
@@ -117,7 +118,7 @@ final class Renewals {
                 opened.send(messages.toByteArray());
                 opened.fetch(Long.MAX_VALUE);
             } catch (IllegalStateException closed) {
-                // The client ends all leases when it is closed.
+                Futures.log(closed); // The client ends all leases when it is closed.
             }
         }
 
@@ -135,8 +136,10 @@ final class Renewals {
                     open.finish();
                 }
             } catch (MalformedMessageException invalid) {
+                String reason = "the response to its renewal was invalid: " + invalid.getMessage();
+                unanswered.values().forEach(due -> due.lease().refused(due.sentAt(), reason));
+                unanswered.clear();
                 open.close();
-                fail();
             }
         }
 
@@ -158,7 +161,8 @@ final class Renewals {
                 refused.lease()
                         .refused(
                                 refused.sentAt(),
-                                String.valueOf(end.exception().get().getMessage()));
+                                "etcd refuses to renew it: "
+                                        + end.exception().get().getMessage());
             }
         }
 
