@@ -4,7 +4,7 @@ import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Completes the futures of one operation, and knows who may be waiting for them. Thread-safe. */
+/** Completes the futures of one operation, and knows which callback may be waiting for them. Thread-safe. */
 public final class Completions implements Executor {
     private final Callbacks callbacks;
     private final BooleanSupplier isPastDeadline;

@@ -1,5 +1,7 @@
 package dev.pinwheel.etcd.internal.runtime;
 
+import static java.util.Objects.requireNonNull;
+
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
@@ -26,12 +28,12 @@ public final class Mailbox implements Executor {
     private Mailbox(Executor executor, LongSupplier clock, Consumer<Throwable> onFailure) {
         this.executor = executor;
         this.clock = clock;
-        this.onFailure = onFailure;
+        this.onFailure = requireNonNull(onFailure, "onFailure");
     }
 
-    /** Runs all tasks that are waiting at once, on the given executor. */
-    public Mailbox(Executor executor, Consumer<Throwable> onFailure) {
-        this(executor, () -> 0, onFailure);
+    /** Has no thread: the one that adds a task to the empty mailbox runs it, and all that arrive meanwhile. */
+    public Mailbox(Consumer<Throwable> onFailure) {
+        this(Runnable::run, () -> 0, onFailure);
     }
 
     /**

@@ -45,7 +45,7 @@ class MailboxTest {
     void taskAndHandlerThrow_laterTasksRunAfterTheHandler() {
         Error broken = new StackOverflowError("scripted");
         List<Object> seen = new ArrayList<>();
-        Mailbox serial = new Mailbox(Runnable::run, thrown -> {
+        Mailbox serial = new Mailbox(thrown -> {
             seen.add(thrown);
             throw new IllegalStateException("scripted");
         });

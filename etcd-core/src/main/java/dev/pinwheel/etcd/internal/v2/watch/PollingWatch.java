@@ -29,7 +29,7 @@ final class PollingWatch implements EventSource {
     private final Optional<KnownNodes> known;
     private final Calls calls;
     private final Listener<WatchEvent> listener;
-    private final Mailbox serial = new Mailbox(Runnable::run, this::broken);
+    private final Mailbox serial = new Mailbox(this::broken);
     private final WatchLag lag;
 
     private volatile WatchPosition position;

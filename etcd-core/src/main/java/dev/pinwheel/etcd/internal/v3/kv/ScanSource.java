@@ -1,10 +1,10 @@
 package dev.pinwheel.etcd.internal.v3.kv;
 
-import dev.pinwheel.etcd.internal.v3.V3Names;
 import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.runtime.Futures;
 import dev.pinwheel.etcd.internal.runtime.Mailbox;
 import dev.pinwheel.etcd.internal.stream.Source;
+import dev.pinwheel.etcd.internal.v3.V3Names;
 import dev.pinwheel.etcd.v3.kv.KeyValue;
 import java.util.Collections;
 import java.util.Iterator;
@@ -17,7 +17,7 @@ final class ScanSource implements Source {
     private final Calls calls;
     private final KvOperations operations;
     private final Listener<KeyValue> listener;
-    private final Mailbox steps = new Mailbox(Runnable::run, this::broken);
+    private final Mailbox steps = new Mailbox(this::broken);
 
     // Only the steps use the fields below.
     private Iterator<KeyValue> page = Collections.emptyIterator();

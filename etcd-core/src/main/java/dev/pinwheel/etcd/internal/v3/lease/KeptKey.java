@@ -32,7 +32,7 @@ final class KeptKey {
     private final Calls calls;
     private final Put first;
     private final Duration ttl;
-    private final Mailbox steps = new Mailbox(Runnable::run, this::broke);
+    private final Mailbox steps = new Mailbox(this::broke);
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
 
     // Only the steps use the fields below.

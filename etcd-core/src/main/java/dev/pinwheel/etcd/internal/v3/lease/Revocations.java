@@ -31,7 +31,7 @@ final class Revocations {
     private final Calls calls;
     private final Timer timer;
     private final RandomGenerator random;
-    private final Mailbox steps = new Mailbox(Runnable::run, this::broke);
+    private final Mailbox steps = new Mailbox(this::broke);
 
     /** The leases whose revocation no member has answered yet. */
     private final Set<Long> open = ConcurrentHashMap.newKeySet();

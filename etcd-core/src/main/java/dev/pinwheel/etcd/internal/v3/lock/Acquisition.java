@@ -39,7 +39,7 @@ final class Acquisition {
     private final Duration ttl;
     private final Optional<WaitLimit> limit;
     private final CompletableFuture<Optional<Holding>> result = new CompletableFuture<>();
-    private final Mailbox steps = new Mailbox(Runnable::run, this::broke);
+    private final Mailbox steps = new Mailbox(this::broke);
     private final Retries retries;
 
     // Only the steps use the fields below.

@@ -16,7 +16,7 @@ import java.util.Optional;
  * A page of the search for the candidates of an election, among any amount of data. Immutable, without I/O.
  *
  * <p>The search reads in key order, because etcd loads all keys of a range to sort or filter them. It reads values,
- * too, because etcd 3.7 leaves out the leases otherwise. It skips what cannot be a lease's id in hexadecimal.
+ * too, because etcd 3.7 leaves out the leases otherwise. It skips keys that do not end in a hexadecimal lease id.
  *
  * @param nameLength how many bytes of each key come before that id
  * @param rest the keys that are still to be searched

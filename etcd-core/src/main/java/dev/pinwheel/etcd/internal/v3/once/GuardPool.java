@@ -19,7 +19,7 @@ final class GuardPool {
     private static final int MOST_WRITES = 256;
 
     /** A write whose time is up releases its guard at once. With thousands of them, direct calls overflow the stack. */
-    private final Mailbox handovers = new Mailbox(Runnable::run, Futures::log);
+    private final Mailbox handovers = new Mailbox(Futures::log);
 
     // The lock guards the fields below. Nothing else is called while it is held.
     private final ReentrantLock lock = new ReentrantLock();

@@ -32,7 +32,7 @@ final class JoinedPuts {
     private static final int MOST_TRANSACTIONS = 3;
 
     private final ExactlyOnce client;
-    private final Mailbox steps = new Mailbox(Runnable::run, this::broken);
+    private final Mailbox steps = new Mailbox(this::broken);
 
     // Only the steps use the fields below.
     private final Set<JoinedPut> waiting = new LinkedHashSet<>();

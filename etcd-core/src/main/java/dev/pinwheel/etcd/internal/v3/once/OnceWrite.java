@@ -37,7 +37,7 @@ final class OnceWrite implements PendingWrite {
     private final OnceFailures failures;
     private final WriteGuard guard;
     private final WriteResult result;
-    private final Mailbox steps = new Mailbox(Runnable::run, this::broken);
+    private final Mailbox steps = new Mailbox(this::broken);
     private final CurrentWork work = new CurrentWork(steps);
 
     // Only the steps use the fields below.

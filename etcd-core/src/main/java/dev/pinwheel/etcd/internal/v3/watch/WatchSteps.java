@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class WatchSteps {
     private final Consumer<Throwable> onFailure;
-    private final Mailbox serial = new Mailbox(Runnable::run, this::failed);
+    private final Mailbox serial = new Mailbox(this::failed);
     private boolean hasEnded;
     private @Nullable Object current;
     private Runnable stopCurrent = () -> {};

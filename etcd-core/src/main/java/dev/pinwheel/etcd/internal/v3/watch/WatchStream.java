@@ -27,7 +27,7 @@ final class WatchStream {
     private final WatchResponses responses;
 
     /** Requests for watches and for reports have to leave in the order in which they are counted. */
-    private final Mailbox requests = new Mailbox(Runnable::run, this::broke);
+    private final Mailbox requests = new Mailbox(this::broke);
 
     private volatile @Nullable GrpcStream stream;
     private volatile MemberVersion version = MemberVersion.UNKNOWN;
