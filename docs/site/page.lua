@@ -4,7 +4,7 @@ function Link(link)
   if link.target:find('^%a+:') or link.target:find('^#') then
     return link
   end
-  if not link.target:find('%.md') then
+  if not link.target:find('%.md') or link.target:find('/src/') then
     -- The site has no source files, so it names their path in the project.
     local path = link.target:gsub('%.%./', '')
     return { pandoc.Span(link.content), pandoc.Str(' ('), pandoc.Code(path), pandoc.Str(')') }

@@ -3,7 +3,7 @@
 
 Each run has its own cluster of three members, one client and one fault. At first the client can reach only one member,
 the victim, so that its watch, lease and lock are there when the fault begins. What the client reports is then compared
-with the history of the cluster. docs/production/faults.md explains the table; drivers.md says what a driver does.
+with the history of the cluster. docs/production/faults.md describes the faults, and drivers.md the drivers and the table.
 """
 import argparse
 import concurrent.futures

@@ -138,7 +138,7 @@ class OldNamesTest {
     }
 
     /**
-     * The file lists the public members of the first versions, apart from those that docs/migration/v2.md names as
+     * The file lists the public members of the first versions, apart from those that docs/migration/updating.md names as
      * changed.
      */
     @Test

@@ -34,7 +34,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * The messages for common mistakes with addresses and certificates (C8, E11). They are the same with each transport and
- * with a real and an embedded etcd, and docs/programming/errors.md contains them.
+ * with a real and an embedded etcd, and address-mistakes.md contains them.
  */
 @Tag("real-etcd")
 @Timeout(180)
@@ -155,7 +155,7 @@ class AddressMistakesTest {
         assertThatThrownBy(() -> EtcdV2Client.builder().endpoints("http://127.0.0.1:2379/v2/keys"))
                 .isInstanceOf(IllegalArgumentException.class)
                 .message()
-                .satisfies(message -> assertThat(documented("an endpoint with the path of an API"))
+                .satisfies(message -> assertThat(expected("an endpoint with the path of an API"))
                         .contains(anonymous(message)));
     }
 
@@ -168,7 +168,7 @@ class AddressMistakesTest {
                         .build()) {
             assertThatThrownBy(client::sync)
                     .message()
-                    .satisfies(message -> assertThat(documented("only http endpoints after https"))
+                    .satisfies(message -> assertThat(expected("only http endpoints after https"))
                             .contains(anonymous(message)));
         }
     }
@@ -183,7 +183,7 @@ class AddressMistakesTest {
                 EtcdException failure = catchThrowableOfType(
                         EtcdException.class, () -> client.kv().get("foo"));
 
-                assertThat(documented(titles)).as(transport + ", v3").contains(anonymous(message(failure)));
+                assertThat(expected(titles)).as(transport + ", v3").contains(anonymous(message(failure)));
             }
         }
     }
@@ -202,15 +202,15 @@ class AddressMistakesTest {
                     EtcdException failure = catchThrowableOfType(
                             EtcdException.class, () -> face.keys(client).get("/foo"));
 
-                    assertThat(documented(titles)).as(transport + ", " + face).contains(anonymous(message(failure)));
+                    assertThat(expected(titles)).as(transport + ", " + face).contains(anonymous(message(failure)));
                 }
             }
         }
     }
 
     /** Returns the messages below these titles. */
-    private static List<String> documented(String... titles) throws Exception {
-        String page = Files.readString(Path.of("..", "docs", "programming", "errors.md"));
+    private static List<String> expected(String... titles) throws Exception {
+        String page = Files.readString(Path.of("src/test/resources/address-mistakes.md"));
         return List.of(titles).stream()
                 .map(title -> {
                     var block = Pattern.compile(

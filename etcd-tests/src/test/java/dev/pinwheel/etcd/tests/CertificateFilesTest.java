@@ -28,12 +28,12 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Loads certificates and keys as people save them, and connects with those that are accepted. Writes the table in
- * docs/production/tls-files.md, which must not differ.
+ * certificate-files.md, which must not differ.
  */
 @Tag("real-etcd") // Because it needs the program openssl.
 class CertificateFilesTest {
-    private static final Path PAGE = Path.of("..", "docs", "production", "tls-files.md");
-    private static final Path WRITTEN = Path.of("target", "tls-files.md");
+    private static final Path EXPECTED = Path.of("src/test/resources/certificate-files.md");
+    private static final Path WRITTEN = Path.of("target", "certificate-files.md");
 
     private final CertificateAuthority authority = CertificateAuthority.create();
     private final CertificateAuthority other = CertificateAuthority.create();
@@ -66,8 +66,8 @@ class CertificateFilesTest {
         String table = String.join("\n", rows) + "\n";
         Files.createDirectories(WRITTEN.getParent());
         Files.writeString(WRITTEN, table);
-        assertThat(Files.readString(PAGE))
-                .as("copy the tables from %s to %s", WRITTEN.toAbsolutePath(), PAGE)
+        assertThat(Files.readString(EXPECTED))
+                .as("copy the tables from %s to %s", WRITTEN.toAbsolutePath(), EXPECTED)
                 .endsWith(table);
     }
 

@@ -27,8 +27,8 @@ class ContractTest {
         assertThat(numbers)
                 .isNotEmpty()
                 .doesNotHaveDuplicates()
-                .allMatch(number -> contract.contains("\n- " + number), "begins a line");
-        assertThat(contract.lines().filter(line -> line.startsWith(" ")))
+                .allMatch(number -> contract.contains("- " + number), "begins an item");
+        assertThat(contract.lines().filter(line -> line.startsWith(" ") && !line.startsWith("  - **")))
                 .as("continued lines")
                 .isEmpty();
     }

@@ -19,7 +19,7 @@ class DocumentationTest {
         "../docs/programming/leases-and-locks.md, leases-and-locks.md, LocksExample",
         "../docs/production/tls.md, tls.md, TlsExample",
         "../docs/migration/v2.md, v2.md, V2Example",
-        "../docs/programming/watches.md, watches.md, WatchesExample",
+        "../docs/migration/v2.md, watches.md, WatchesExample",
         "../docs/programming/watches.md, watches.md, WatchesV3Example"
     })
     void document_containsExampleThatRuns(Path document, String marker, String example) throws IOException {

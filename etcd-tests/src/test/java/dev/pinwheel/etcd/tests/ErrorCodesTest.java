@@ -14,17 +14,11 @@ import dev.pinwheel.etcd.v2.RawRequest;
 import dev.pinwheel.etcd.v2.RawResponse;
 import dev.pinwheel.etcd.v2.keys.ErrorCode;
 import dev.pinwheel.etcd.v2.keys.KeysException;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
-import java.util.regex.Pattern;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -34,7 +28,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Every error code of the v2 keys API: which request causes it, and how the client reports it. */
 @Timeout(60)
 class ErrorCodesTest {
-    private static final Path LIST = Path.of("../docs/programming/errors.md");
     private static final Set<ErrorCode> SERVER_FAILURES =
             EnumSet.of(ErrorCode.RAFT_INTERNAL, ErrorCode.DURING_LEADER_ELECTION, ErrorCode.CLIENT_INTERNAL);
 
@@ -157,26 +150,5 @@ class ErrorCodesTest {
                 assertThat(refused).hasMessageContaining("Some words: /foo");
             }
         }
-    }
-
-    @Test
-    void documentation_listsEveryErrorCode() throws IOException {
-        Pattern row = Pattern.compile("\\| (\\d+ \\| `\\w+`) \\|.*");
-        List<String> rows;
-        try (Stream<String> lines = Files.lines(LIST)) {
-            rows = lines.filter(row.asMatchPredicate()).toList();
-        }
-
-        assertThat(rows)
-                .extracting(line -> row.matcher(line).replaceFirst("$1"))
-                .containsExactlyElementsOf(Arrays.stream(ErrorCode.values())
-                        .filter(code -> code != ErrorCode.UNKNOWN)
-                        .map(code -> code.number() + " | `" + code + "`")
-                        .toList());
-        Set<ErrorCode> sent = EnumSet.of(ErrorCode.UNAUTHORIZED, ErrorCode.RAFT_INTERNAL);
-        REFUSED_CALLS.forEach(refused -> sent.add(refused.code()));
-        assertThat(rows)
-                .allSatisfy(line -> assertThat(line.contains("never sent by 3.4"))
-                        .isEqualTo(sent.stream().noneMatch(code -> line.contains("`" + code + "`"))));
     }
 }

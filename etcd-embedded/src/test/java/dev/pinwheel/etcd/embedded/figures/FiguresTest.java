@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
-/** Measures the figures in docs/start/embedded.md, and prints them. */
+/** Measures the figures in docs/production/performance.md, and prints them. */
 @EnabledIfSystemProperty(
         named = "embedded.figures",
         matches = "true",

@@ -1,4 +1,4 @@
-/** Measures the performance figures in docs/start/embedded.md. */
+/** Measures the performance figures in docs/production/performance.md. */
 @NullMarked
 package dev.pinwheel.etcd.embedded.figures;
 

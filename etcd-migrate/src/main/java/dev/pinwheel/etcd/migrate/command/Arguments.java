@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 final class Arguments {
     static final String HELP = """
             migrate-v2 --endpoints URL,... --from DIRECTORY [--verify | --delete-source | --check-upgrade] [OPTION...]
-            Copies a directory of etcd's v2 API to the v3 API, and follows its changes until Ctrl-C. docs/migration/v2.md has the steps.
+            Copies a directory of etcd's v2 API to the v3 API, and follows its changes until Ctrl-C. docs/migration/v2-to-v3.md has the steps.
             --verify                compares both sides instead, and names the first differences
             --delete-source         ends the copy for good, and deletes the v2 keys that have not changed since --verify
             --check-upgrade         looks for keys in all of v2 that would stop etcd 3.6, also for hidden ones with a TTL

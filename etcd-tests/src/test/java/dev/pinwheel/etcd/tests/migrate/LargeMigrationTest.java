@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The steps of docs/migration/v2.md on real clusters, and its figures. */
+/** The steps of docs/migration/v2-to-v3.md on real clusters, and its figures. */
 @Tag("real-etcd")
 @Tag("full")
 @Timeout(value = 15, unit = TimeUnit.MINUTES)

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The commands of "Starting over" in docs/migration/v2.md delete only the keys of a migration. */
+/** The commands of "Starting over" in docs/migration/v2-to-v3.md delete only the keys of a migration. */
 @Tag("real-etcd")
 @Timeout(300)
 class StartingOverTest {
@@ -64,7 +64,7 @@ class StartingOverTest {
     }
 
     private List<String> commands() throws IOException {
-        return Files.readAllLines(Path.of("../docs/migration/v2.md")).stream()
+        return Files.readAllLines(Path.of("../docs/migration/v2-to-v3.md")).stream()
                 .dropWhile(line -> !line.equals("### Starting over"))
                 .dropWhile(line -> !line.equals("```sh"))
                 .skip(1)

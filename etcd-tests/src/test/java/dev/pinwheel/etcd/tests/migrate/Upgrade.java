@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.awaitility.Awaitility;
 
-/** The upgrade from 3.5 to 3.6, as docs/migration/v2.md describes it. */
+/** The upgrade from 3.5 to 3.6, as docs/migration/v2-to-v3.md describes it. */
 record Upgrade(RealEtcd etcd, Path dir) {
     private static final String V2 = "--enable-v2";
     private static final String SNAPSHOTS = "--snapshot-count=1";

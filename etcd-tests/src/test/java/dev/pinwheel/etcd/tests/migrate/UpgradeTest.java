@@ -9,7 +9,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What etcd 3.6 does with the remains of v2: the table in docs/migration/v2.md. */
+/** What etcd 3.6 does with the remains of v2: the table in docs/migration/v2-to-v3.md. */
 @Tag("real-etcd")
 @Tag("full")
 class UpgradeTest {

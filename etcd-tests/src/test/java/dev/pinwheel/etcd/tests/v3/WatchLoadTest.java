@@ -25,7 +25,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Large mirrors and many watches on a real etcd. Prints the figures of docs/programming/watches.md. */
+/** Large mirrors and many watches on a real etcd. Prints the figures of docs/production/performance.md. */
 @Tag("full")
 @Tag("real-etcd")
 class WatchLoadTest {

@@ -169,7 +169,7 @@ class WriteOutcomesTest {
                 .join();
     }
 
-    /** Checks that the client knows as much as the table in errors.md says. */
+    /** Checks that the client knows as much as errors.md says. */
     private static void checkOutcome(
             WriteMethod method, Mode mode, Fault fault, String failed, Object end, String what) {
         boolean isBeforeTheWrite = failed.equals("LeaseGrant") || failed.equals("Range");

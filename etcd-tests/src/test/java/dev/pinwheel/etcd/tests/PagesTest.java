@@ -17,17 +17,20 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The links between the pages of the documentation. */
-class LinksTest {
+/** The links and the line lengths of the documentation. */
+class PagesTest {
     private static final Path ROOT = Path.of("..");
-    private static final Pattern LOCAL_LINK = Pattern.compile("]\\((?![a-z]+:)([^)#\\s]*)#?([^)\\s]*)\\)");
+    private static final Path DRIVERS = ROOT.resolve("etcd-benchmarks/v3/drivers.md");
+    /** Matches {@code [text](file#anchor)}, and the definition {@code [label]: file#anchor}. */
+    private static final Pattern LOCAL_LINK =
+            Pattern.compile("(?m)(?:]\\(|^\\[[^]\\n]+]: )(?![a-z]+:)([^)#\\s]*)#?([^)\\s]*)(?:\\)|$)");
 
     private record Link(Path file, String anchor) {}
 
     static List<Path> pages() throws IOException {
         try (Stream<Path> top = Files.list(ROOT);
                 Stream<Path> docs = Files.walk(ROOT.resolve("docs"))) {
-            return Stream.concat(top, docs)
+            return Stream.concat(Stream.concat(top, docs), Stream.of(DRIVERS))
                     .filter(file -> file.toString().endsWith(".md"))
                     .toList();
         }
