@@ -138,8 +138,8 @@ class OldNamesTest {
     }
 
     /**
-     * The file lists the public members of the first versions, apart from those that docs/migration/updating.md names as
-     * changed.
+     * The file lists the public members of the first versions, apart from those that docs/migration/updating.md names
+     * as changed.
      */
     @Test
     void membersOfFirstVersions_exist() throws IOException, ClassNotFoundException {
