@@ -58,7 +58,8 @@ public record Comparison(Bytes key, Bytes rangeEnd, Target target, Relation rela
         return exists || (target != Target.VALUE && holds(KeyValue.deletion(key, 0)));
     }
 
-    private boolean holds(KeyValue keyValue) {
+    /** Returns whether one key meets this condition. */
+    public boolean holds(KeyValue keyValue) {
         return relation.holds(
                 switch (target) {
                     case VERSION -> Long.compare(keyValue.version(), number);

@@ -1,0 +1,95 @@
+package dev.pinwheel.etcd.tests.simulation.real;
+
+import dev.pinwheel.etcd.tests.network.Relay;
+import dev.pinwheel.etcd.tests.simulation.world.Access;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.URI;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/** The TCP relays between one client and the members. Not thread-safe. */
+final class Line implements AutoCloseable {
+    private final Map<Relay, URI[]> relays = new LinkedHashMap<>();
+    private final List<URI> members;
+
+    /** Accepts connections, and never reads from them. */
+    private final ServerSocket sink;
+
+    private boolean isDisturbed;
+
+    /**
+     * Opens one relay for each member, or one balancer. There is no name server here, so a client with a name connects
+     * straight to the members, and only its connections can be refused.
+     */
+    Line(Access access, List<URI> members) {
+        this.members = members;
+        if (access == Access.BALANCER) {
+            add(members.toArray(URI[]::new));
+        } else if (access == Access.MEMBERS) {
+            members.forEach(this::add);
+        }
+        try {
+            sink = new ServerSocket(0, 1000, InetAddress.getLoopbackAddress());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    List<URI> endpoints() {
+        return relays.isEmpty()
+                ? members
+                : relays.keySet().stream()
+                        .map(relay -> URI.create(relay.endpoint()))
+                        .toList();
+    }
+
+    /** Returns the number of the member behind an endpoint. Behind a balancer that is a guess. */
+    int memberAt(URI uri) {
+        return endpoints().stream().map(URI::getPort).toList().indexOf(uri.getPort());
+    }
+
+    boolean canFail() {
+        return !relays.isEmpty();
+    }
+
+    void reset() {
+        relays.forEach(Relay::switchTo);
+    }
+
+    /** Lets the open connections fall silent. New ones work. */
+    void silence() {
+        isDisturbed = true;
+        relays.keySet().forEach(Relay::forgetConnections);
+    }
+
+    void cutOff() {
+        relays.keySet().forEach(relay -> relay.sendTo(URI.create("http://127.0.0.1:" + sink.getLocalPort())));
+        silence();
+    }
+
+    /** Resets the connections if some are silent. */
+    void heal() {
+        if (isDisturbed) {
+            isDisturbed = false;
+            reset();
+        }
+    }
+
+    @Override
+    public void close() {
+        relays.keySet().forEach(Relay::close);
+        try {
+            sink.close();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private void add(URI... targets) {
+        relays.put(Relay.to(targets), targets);
+    }
+}

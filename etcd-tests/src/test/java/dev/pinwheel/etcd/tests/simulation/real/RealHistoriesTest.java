@@ -1,0 +1,156 @@
+package dev.pinwheel.etcd.tests.simulation.real;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pinwheel.etcd.internal.runtime.SystemRuntime;
+import dev.pinwheel.etcd.tests.RealEtcd;
+import dev.pinwheel.etcd.tests.simulation.Fault;
+import dev.pinwheel.etcd.tests.simulation.Judge;
+import dev.pinwheel.etcd.tests.simulation.RandomScripts;
+import dev.pinwheel.etcd.tests.simulation.Run;
+import dev.pinwheel.etcd.tests.simulation.Script;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.function.IntConsumer;
+import java.util.logging.Level;
+import java.util.logging.Logger;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.parallel.Isolated;
+
+/**
+ * Plays random histories on real etcd. In each round, each version gets a new cluster, on which several histories play
+ * at once. One more history gets false responses, and the judge must object to it.
+ */
+@Tag("slow")
+@Tag("real-etcd")
+@Isolated
+class RealHistoriesTest {
+    private static final long FIRST_SEED = Long.getLong("simulation.seed", 1);
+    private static final int ROUNDS = Integer.getInteger("simulation.rounds", 1);
+    private static final int AT_ONCE = Integer.getInteger("simulation.atOnce", 5);
+
+    private final ExecutorService threads = Executors.newCachedThreadPool(new SystemRuntime().threads("history"));
+    private final Queue<String> reports = new ConcurrentLinkedQueue<>();
+
+    @Test
+    @Timeout(value = 1, unit = TimeUnit.DAYS)
+    void histories_keepAllPromises() {
+        Logger log = Logger.getLogger("dev.pinwheel.etcd");
+        Level level = log.getLevel();
+        log.setLevel(Level.OFF);
+        try {
+            atOnce(RealEtcd.VERSIONS.size(), this::playVersion);
+        } finally {
+            log.setLevel(level);
+            threads.shutdownNow();
+        }
+        assertThat(String.join("\n\n", reports)).isEmpty();
+    }
+
+    private void playVersion(int number) {
+        String version = RealEtcd.VERSIONS.get(number);
+        Tally tally = new Tally();
+        for (int round = 0; round < ROUNDS; round++) {
+            long first = FIRST_SEED + ((long) round * RealEtcd.VERSIONS.size() + number) * AT_ONCE;
+            // A compaction excuses gaps and unsettled writes in all histories, so every other cluster has none.
+            // Half of the clusters want a login.
+            int kind = (round + number) % 4;
+            try (SharedCluster cluster = new SharedCluster(version, AT_ONCE + 1, kind % 2 == 0, kind % 3 == 0)) {
+                atOnce(AT_ONCE + 1, index -> {
+                    if (index < AT_ONCE) {
+                        play(cluster, version, first + index, tally);
+                    } else {
+                        playWithLies(cluster, version);
+                    }
+                });
+            }
+        }
+        System.out.println("RealHistoriesTest on etcd " + version + tally);
+    }
+
+    private void play(SharedCluster cluster, String version, long seed, Tally tally) {
+        Script script = RandomScripts.of(seed);
+        List<Object> findings = new ArrayList<>();
+        RealStage stage = new RealStage(cluster, script.world(), "seed-" + seed + "/", tally);
+        try (stage) {
+            Run.Verdict verdict = stage.play(script);
+            tally.add("histories", "slack below " + (stage.slack().toMillis() / 500 + 1) * 500 + " ms");
+            tally.add("machine after the last fault", stage.wasStarved() ? "too busy" : "fast enough");
+            tally.add("calls", "returned", verdict.calls() - verdict.failures());
+            tally.add("calls", "failed", verdict.failures());
+            for (Judge.Violation violation : verdict.violations()) {
+                if (violation.promise() == Judge.Promise.EVERYTHING_RETURNS && stage.wasStarved()) {
+                    tally.add("not judged, because the machine was too busy", violation.rule());
+                } else {
+                    findings.add(violation);
+                }
+            }
+        } catch (RuntimeException | AssertionError failure) {
+            findings.add(failure + " at " + Arrays.toString(failure.getStackTrace()));
+        }
+        if (!findings.isEmpty()) {
+            tally.add("histories with a violation", seed);
+            report("etcd " + version + ", seed " + seed, findings, script, stage);
+        }
+    }
+
+    /** Each put is applied, and then answered with "no leader" once. The client sends it again, as it may. */
+    private void playWithLies(SharedCluster cluster, String version) {
+        Script script = LongStream.iterate(1, seed -> seed + 1)
+                .mapToObj(RandomScripts::of)
+                .filter(candidate -> !candidate.toString().contains(Fault.CLOSE_CLIENT.name()))
+                .findFirst()
+                .orElseThrow();
+        try (RealStage stage = new RealStage(cluster, script.world(), "lies/", new Tally())) {
+            Set<String> told = new HashSet<>();
+            stage.traffic().lieAbout(request -> request.method.equals("KV/Put") && told.add(request.toString()));
+            assertThat(stage.play(script).violations())
+                    .as("what the judge says to false responses of etcd " + version)
+                    .anyMatch(violation -> violation.rule().equals("a write was applied twice"));
+        }
+    }
+
+    /** Real time does not replay, so the trace is kept. */
+    private void report(String name, List<Object> findings, Script script, RealStage stage) {
+        Path file = Path.of("target", "real-histories", name.replaceAll("[ ,]+", "-") + ".txt");
+        String all = findings.stream().map(String::valueOf).collect(Collectors.joining("\n"));
+        try {
+            Files.createDirectories(file.getParent());
+            Files.writeString(
+                    file,
+                    String.join(
+                            "\n\n",
+                            all,
+                            script.toString(),
+                            String.join("\n", stage.traffic().trace())));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        reports.add(name + ": " + findings.get(0) + "\nscript and trace: " + file.toAbsolutePath());
+    }
+
+    private void atOnce(int count, IntConsumer work) {
+        CompletableFuture.allOf(IntStream.range(0, count)
+                        .mapToObj(index -> CompletableFuture.runAsync(() -> work.accept(index), threads))
+                        .toArray(CompletableFuture<?>[]::new))
+                .join();
+    }
+}

@@ -1,0 +1,127 @@
+package dev.pinwheel.etcd.tests.simulation.real;
+
+import dev.pinwheel.etcd.tests.simulation.world.Mishap;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+
+/** All requests of one run, and what may happen to them. It is used only within the turns of the run. */
+final class Traffic {
+    final Turns turns;
+    final SharedCluster cluster;
+    final Tally tally;
+
+    private final SplittableRandom random;
+    private final List<Sent> requests = new ArrayList<>();
+    private final List<Sent> held = new ArrayList<>();
+    private final List<CompletableFuture<?>> underWay = new ArrayList<>();
+    private final List<Supplier<String>> trace = new ArrayList<>();
+    private Function<String, Mishap> mishaps = client -> Mishap.NONE;
+    private Predicate<Sent> lies = request -> false;
+
+    Traffic(Turns turns, SharedCluster cluster, Tally tally, long seed) {
+        this.turns = turns;
+        this.cluster = cluster;
+        this.tally = tally;
+        this.random = new SplittableRandom(seed);
+    }
+
+    Sent record(String client, String method, byte[] message) {
+        Sent request = new Sent(client, method, message, cluster.witness);
+        requests.add(request);
+        return request;
+    }
+
+    List<Sent> requests() {
+        return List.copyOf(requests);
+    }
+
+    void mishaps(Function<String, Mishap> ofClient) {
+        mishaps = ofClient;
+    }
+
+    Mishap mishapOf(Sent request) {
+        Mishap mishap = request.isProbe() ? Mishap.NONE : mishaps.apply(request.client);
+        note(() -> name(request) + " " + request + (mishap == Mishap.NONE ? "" : " MISHAP " + mishap));
+        return mishap;
+    }
+
+    /** Sets the requests that are applied, and then answered as if they were not. No real member does that. */
+    void lieAbout(Predicate<Sent> which) {
+        lies = which;
+    }
+
+    boolean liesAbout(Sent request) {
+        return lies.test(request);
+    }
+
+    /** Returns 10 ms to 8 s. Each order of magnitude is equally likely. */
+    Duration lateness() {
+        return Duration.ofMillis((long) (10 * Math.pow(800, random.nextDouble())));
+    }
+
+    /** Returns a future that completes late. The run does not recover before. */
+    CompletableFuture<Void> late() {
+        CompletableFuture<Void> late = turns.delay(lateness());
+        underWay.add(late);
+        return late;
+    }
+
+    /** Delivers a request to any member, without its client. */
+    void deliver(Sent request) {
+        if (request.method.equals("Watch/Watch")) {
+            return; // It has no effect without its stream.
+        }
+        note(() -> name(request) + " is delivered alone: " + request);
+        request.depart();
+        underWay.add(cluster.courier
+                .call(cluster.endpoints.get(anyMember()), request.method, request.bytes)
+                .thenAccept(response -> response.ifPresent(request::answer)));
+    }
+
+    int anyMember() {
+        return random.nextInt(cluster.endpoints.size());
+    }
+
+    void hold(Sent request) {
+        held.add(request);
+    }
+
+    void releaseHeld() {
+        held.forEach(this::deliver);
+        held.clear();
+    }
+
+    /** Waits until nothing that is late is under way any more. */
+    void awaitArrivals() {
+        while (!underWay.isEmpty()) {
+            turns.outside(underWay.remove(0)::join);
+        }
+    }
+
+    /** Begins an outage if the cluster has room for it, and counts that. */
+    void begin(SharedCluster.Outage outage, int member, Duration time) {
+        boolean begins = cluster.begin(outage, member, time, random.nextInt(4) == 0);
+        note(() -> outage + " of member " + member + " for " + time + (begins ? "" : " is left out"));
+        tally.add(begins ? "outages" : "outages left out, because others were under way", outage);
+    }
+
+    String name(Sent request) {
+        return "#" + requests.lastIndexOf(request);
+    }
+
+    /** Adds a line to the trace. Most traces are never read, so the text is made later. */
+    void note(Supplier<String> line) {
+        Duration time = cluster.witness.now();
+        trace.add(() -> time.toMillis() + " ms " + line.get());
+    }
+
+    List<String> trace() {
+        return trace.stream().map(Supplier::get).toList();
+    }
+}
