@@ -42,11 +42,13 @@ final class Actor {
 
     private final EtcdClient root;
     private final Usage usage;
+    private final Moment start;
     private final List<Lock> guards = new ArrayList<>();
     private final List<Call> calls = new ArrayList<>();
     private final List<CompletableFuture<?>> futures = new ArrayList<>();
     private final CompletableFuture<Void> end = new CompletableFuture<>();
     private Optional<Thread> thread = Optional.empty();
+    private final boolean cancelsStages;
     private boolean isCancelled;
 
     Actor(Run run, String client, EtcdClient root, Script.Use use) {
@@ -55,7 +57,9 @@ final class Actor {
         this.client = client;
         this.root = root;
         this.usage = use.usage();
+        this.start = run.now();
         this.view = use.view();
+        this.cancelsStages = use.variant() % 2 == 1;
         this.random = new SplittableRandom(use.variant());
     }
 
@@ -91,7 +95,10 @@ final class Actor {
     /** Ends the future that the actor waits for, or else interrupts its thread. */
     void cancel(Consumer<CompletableFuture<?>> ending) {
         isCancelled = true;
-        calls.stream().filter(call -> !call.end.hasCome()).forEach(call -> call.wasCancelled = true);
+        calls.stream().filter(call -> !call.end.hasCome()).forEach(call -> {
+ call.wasCancelled = true;
+ call.cancelled = run.now();
+});
         futures.stream()
                 .filter(future -> !future.isDone())
                 .findFirst()
@@ -126,7 +133,7 @@ final class Actor {
     /** Notes that a call begins, which may take so many deadlines; 0 for no limit. */
     Call begin(String name, int deadlines) {
         Call call = new Call(
-                client, name, view, run.now(), deadlines == 0 ? Call.UNLIMITED : Run.DEADLINE.multipliedBy(deadlines));
+                client, name, view, start, run.now(), deadlines == 0 ? Call.UNLIMITED : Run.DEADLINE.multipliedBy(deadlines));
         call.wasCancelled = isCancelled;
         call.guards = journal.holdings.stream()
                 .filter(held -> calls.contains(held.opening) && held.isLock())
@@ -168,8 +175,13 @@ final class Actor {
 
     /** Makes a call, and returns false if it has failed. */
     boolean attempt(Call call, Runnable code) {
+        return goOnAfter(() -> make(call, Executors.callable(code)));
+    }
+
+    /** Runs a part of a usage, and returns false if one of its calls has failed. */
+    boolean goOnAfter(Runnable part) {
         try {
-            make(call, Executors.callable(code));
+            part.run();
             return true;
         } catch (Stop stop) {
             return false;
@@ -188,7 +200,8 @@ final class Actor {
     }
 
     /** Waits for a future as an application does that may cancel it, and throws what it has failed with. */
-    <T> T await(CompletableFuture<T> future) throws Exception {
+    <T> T await(CompletableFuture<T> started) throws Exception {
+        CompletableFuture<T> future = cancelsStages ? started.thenApply(value -> value) : started;
         futures.add(future);
         if (!run.stage.await(future, Duration.ofHours(1))) {
             future.cancel(true);

@@ -20,7 +20,11 @@ final class Call {
     final String name;
     final View view;
     final Moment start;
-    final Duration limit;
+    final Moment usageStart;
+    Duration limit;
+
+    /** How many calls of the API this stands for. */
+    int size = 1;
 
     /** The reads and writes that the call asks for. Each is atomic. */
     List<Txn> parts = List.of();
@@ -44,20 +48,33 @@ final class Call {
     boolean onlyNeedsAbsence;
 
     boolean wasCancelled;
+
+    /** When the application has cancelled the call while it ran. */
+    Moment cancelled = Moment.NEVER;
+
+    /** Whether {@code tryAcquire} has returned without the lock. */
+    boolean hasGivenUp;
+
     Moment end = Moment.NEVER;
     Optional<Throwable> failure = Optional.empty();
     Optional<CompletableFuture<Boolean>> wasApplied = Optional.empty();
 
-    Call(String client, String name, View view, Moment start, Duration limit) {
+    Call(String client, String name, View view, Moment usageStart, Moment start, Duration limit) {
         this.client = client;
         this.name = name;
         this.view = view;
+        this.usageStart = usageStart;
         this.start = start;
         this.limit = limit;
     }
 
     boolean hasReturned() {
         return end.hasCome() && failure.isEmpty();
+    }
+
+    /** Returns whether the call is one write that the client sends once. */
+    boolean isSingleWrite() {
+        return (name.equals("put") || name.equals("delete")) && !view.isOnce() && limit.equals(Run.DEADLINE);
     }
 
     /** Returns whether the application was told that nothing was written, at once or later. */

@@ -1,5 +1,6 @@
 package dev.pinwheel.etcd.tests.simulation;
 
+import java.util.ArrayList;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.tngtech.archunit.core.domain.JavaClass;
@@ -33,11 +34,9 @@ class CoverageTest {
             Map.entry("ClusterClient.endpoints()", NO_REQUEST),
             Map.entry("ClusterClient.clientStats()", NO_REQUEST),
             Map.entry("ClusterClient.setEndpoints(String[])", ENDPOINTS),
-            Map.entry("ClusterClient.sync()", ENDPOINTS),
             Map.entry("ClusterClient.autoSync(Duration)", ENDPOINTS),
             Map.entry("ClusterClient.health()", ENDPOINTS),
             Map.entry("ClusterClient.health(URI)", ENDPOINTS),
-            Map.entry("AsyncEtcdClient.call(Function)", "only runs a blocking method on another thread"),
             Map.entry("Scan.position()", NO_REQUEST),
             Map.entry("Watcher.next()", "next(Duration) without a limit"),
             Map.entry("Watcher.iterator()", "calls next()"),
@@ -47,15 +46,11 @@ class CoverageTest {
 
     @Test
     void eachPublicMethod_isUsedOrHasAReason() {
+        List<Class<?>> callers = new ArrayList<>(Parts.named("Usages"));
+ callers.addAll(List.of(Run.class, Actor.class, SimulatedStage.class));
         Set<String> used = new HashSet<>();
         for (JavaClass type : new ClassFileImporter()
-                .importClasses(
-                        Run.class,
-                        Actor.class,
-                        KeyUsages.class,
-                        WatchUsages.class,
-                        LeaseUsages.class,
-                        LockUsages.class)) {
+                .importClasses(callers)) {
             type.getCodeUnitAccessesFromSelf().stream()
                     .map(access -> access.getTarget())
                     .flatMap(target -> Stream.of(target.getOwner().reflect().getMethods())

@@ -18,15 +18,22 @@ final class EndRules {
     private final Judge judge;
     private final Journal journal;
 
-    EndRules(Judge judge) {
+    private EndRules(Judge judge) {
         this.judge = judge;
         this.journal = judge.journal;
     }
 
-    void check() {
+    static void check(Judge judge) {
+        new EndRules(judge).checkAll();
+    }
+
+    private void checkAll() {
         journal.calls.forEach(this::check);
+        for (Journal.Observed observed : journal.notes(Journal.Observed.class)) {
+            judge.require(observed.ends == 1, EVERYTHING_ENDS, "an observation does not end once", observed.operation, observed.ends);
+        }
         judge.require(
-                journal.uncaught.isEmpty(), EVERYTHING_ENDS, "a thread has died of an exception", journal.uncaught);
+                journal.uncaught.isEmpty(), EVERYTHING_ENDS, "a thread or a step of the client has thrown", journal.uncaught);
         judge.require(journal.remains.isEmpty(), NOTHING_REMAINS, "a closed client has not stopped", journal.remains);
     }
 
@@ -39,6 +46,12 @@ final class EndRules {
                 !call.end.isAfter(call.start.time().plus(limit)),
                 EVERYTHING_ENDS,
                 "a call ends after its deadline",
+                call);
+        Duration afterCancellation = Run.DEADLINE.multipliedBy(2).plus(TOLERANCE).plus(journal.delayOf(call.client));
+        judge.require(
+                !call.limit.equals(Call.UNLIMITED) || !call.end.isAfter(call.cancelled.time().plus(afterCancellation)),
+                EVERYTHING_ENDS,
+                "a call goes on after its cancellation",
                 call);
         call.failure.ifPresent(failure -> checkFailure(call, failure));
     }
@@ -58,11 +71,11 @@ final class EndRules {
         }
         judge.require(isDocumented, EVERYTHING_ENDS, "a call ends with an exception that is not documented", call);
 
-        boolean isAnswer = failure instanceof LockLostException
-                || (failure instanceof RefusedException refused
-                        && refused.reason() == RefusedException.Reason.LEASE_NOT_FOUND);
+        boolean isInTrouble = call.start.isBefore(journal.recovered)
+                && (!call.end.isBefore(journal.failuresExcused)
+                        || (!call.end.isBefore(journal.slowDisks) && !call.isSingleWrite()));
         judge.require(
-                isLeft || isAnswer || call.start.isBefore(journal.recovered),
+                isLeft || isInTrouble || isAnswer(call, failure),
                 EVERYTHING_RETURNS,
                 "a call fails while the cluster works",
                 call);
@@ -72,11 +85,23 @@ final class EndRules {
         if (call.view.isOnce() && call.parts.size() == 1 && call.wasApplied.isPresent()) {
             judge.require(
                     call.settled().isPresent()
-                            || judge.past.compacted() > 0
+                            || judge.past.compactedAt(Moment.NEVER) > call.start.revision()
+ || journal.restored.hasCome()
                             || journal.closingOf(call.client).isBefore(journal.recovered),
                     EVERYTHING_RETURNS,
                     "an exactly-once write is not settled",
                     call);
         }
+    }
+
+    /** Returns whether a working cluster can cause the failure, with the help of other programs. */
+    private boolean isAnswer(Call call, Throwable failure) {
+        if (failure instanceof RefusedException refused) {
+            return refused.reason() == RefusedException.Reason.LEASE_NOT_FOUND
+                    || (refused.reason() == RefusedException.Reason.COMPACTED
+                            && judge.past.compactedAt(call.end) > call.start.revision());
+        }
+        return failure instanceof LockLostException
+                || (call.name.equals("tryAcquire") && judge.past.hasLostContender(call.start, call.end));
     }
 }

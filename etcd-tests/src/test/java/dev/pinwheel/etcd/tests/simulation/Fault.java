@@ -20,6 +20,17 @@ public enum Fault {
             world,
             (cluster, member) -> cluster.lag(member, at.duration()),
             (cluster, member) -> cluster.lag(member, Duration.ZERO))),
+    LEARNER((world, at) -> at.member(
+            world,
+            (cluster, member) -> cluster.setLearner(member, true),
+            (cluster, member) -> cluster.setLearner(member, false))),
+    /** One member of three hangs, stops, is cut off or is a learner, also after the other faults have ended. */
+    LOSE_MEMBER(LastingFaults::loseMember),
+    /** The address of one member of three leads to another cluster, for good. */
+    OTHER_CLUSTER(LastingFaults::replaceMember),
+    RESTORE(LastingFaults::restore),
+    MOVE_MEMBERS((world, at) -> world.network().moveMembers()),
+    SLOW_DISK(LastingFaults::slowDisk),
     NEW_TERM((world, at) -> world.cluster().newTerm()),
     FULL_DISK((world, at) -> at.member(
             world, (cluster, member) -> cluster.fillDisk(true), (cluster, member) -> cluster.fillDisk(false))),
@@ -29,6 +40,8 @@ public enum Fault {
     SILENCE_CONNECTIONS((world, at) -> world.network().silenceConnections(at.client)),
     RESET_CONNECTIONS((world, at) -> world.network().resetConnections(at.client)),
     GO_AWAY((world, at) -> world.network().goAway(at.client)),
+    ROTATE_CONNECTIONS((world, at) -> world.network().rotateConnections(at.duration())),
+    SLOW_NETWORK((world, at) -> world.network().slowDown(Duration.ofMillis(90))),
     CUT_OFF_CLIENT((world, at) -> {
         world.network().cutOff(at.client);
         at.later(() -> world.network().reconnect(at.client));
@@ -40,6 +53,8 @@ public enum Fault {
     /** Any key, those of locks, registrations and guards included. */
     OTHERS_DELETE((world, at) -> at.one(world.history().current().keySet())
             .ifPresent(key -> world.cluster().delete(key.toString()))),
+    OTHERS_DELETE_ALL((world, at) -> world.cluster().deleteAll()),
+    OTHERS_PUT_BELOW_ELECTION((world, at) -> world.cluster().put(View.ROOT + Keys.belowElection(at.variant), at.newValue())),
     OTHERS_REVOKE((world, at) -> at.one(world.remains().leases()).ifPresent(world.cluster()::revoke)),
 
     PAUSE(at -> at.run.pause(at.client, at.duration())),
@@ -77,11 +92,10 @@ public enum Fault {
         simulation.accept(world, at);
     }
 
-    /** Returns whether this can keep a client from reaching a working cluster. */
+    /** Returns whether this excuses a call that fails. */
     boolean isTrouble() {
         return !Set.of(
-                        COMPACT,
-                        OTHERS_PUT,
+                        SLOW_DISK, ROTATE_CONNECTIONS, SLOW_NETWORK, COMPACT, OTHERS_PUT, OTHERS_DELETE_ALL, OTHERS_PUT_BELOW_ELECTION,
                         OTHERS_REGISTER,
                         OTHERS_DELETE,
                         OTHERS_REVOKE,

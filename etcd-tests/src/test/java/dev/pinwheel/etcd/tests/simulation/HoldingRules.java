@@ -1,5 +1,6 @@
 package dev.pinwheel.etcd.tests.simulation;
 
+import static dev.pinwheel.etcd.tests.simulation.Judge.Promise.OUTCOMES_ARE_TRUE;
 import static dev.pinwheel.etcd.tests.simulation.Judge.Promise.BELIEFS_ARE_TRUE;
 import static dev.pinwheel.etcd.tests.simulation.Judge.Promise.EVERYTHING_RETURNS;
 import static dev.pinwheel.etcd.tests.simulation.Judge.Promise.NOTHING_REMAINS;
@@ -22,20 +23,31 @@ final class HoldingRules {
     /** How long a report or a handover may take while the cluster works. */
     private static final Duration SOON = Duration.ofSeconds(3);
 
+    /** How long a contender may take to enter its queue while the cluster works. */
+    private static final Duration ENTRY = Duration.ofSeconds(2);
+
     private final Judge judge;
     private final Journal journal;
 
-    HoldingRules(Judge judge) {
+    private HoldingRules(Judge judge) {
         this.judge = judge;
         this.journal = judge.journal;
     }
 
-    void check() {
+    static void check(Judge judge) {
+        new HoldingRules(judge).checkAll();
+    }
+
+    private void checkAll() {
         journal.holdings.forEach(this::check);
-        journal.calls.stream().filter(call -> call.contendsFor.isPresent()).forEach(this::checkGoesOn);
+        journal.calls.stream().filter(call -> call.contendsFor.isPresent()).forEach(this::checkContender);
+        List<Holding> locks = journal.holdings.stream().filter(Holding::isLock).toList();
+        locks.forEach(first -> locks.forEach(second -> checkOrder(first, second)));
         for (KeyValue key : judge.past.at(journal.released.revision()).values()) {
             judge.require(
-                    !Keys.isQueued(key.key()) || journal.wasClosedInTrouble(writerOf(key)),
+                    !Keys.isQueued(key)
+                            || journal.wasClosedInTrouble(writerOf(key))
+                            || (journal.restored.hasCome() && key.createRevision() <= journal.restored.revision()),
                     NOTHING_REMAINS,
                     "the key of a contender remains",
                     key);
@@ -44,7 +56,7 @@ final class HoldingRules {
 
     private void check(Holding held) {
         Call opening = held.opening;
-        if (held.isLock()) {
+        if (held.isLock() && judge.knowsPastOf(opening)) {
             judge.require(
                     judge.past
                             .between(held.id, held.since.revision())
@@ -62,7 +74,15 @@ final class HoldingRules {
                 : journal.closingOf(opening.client);
         Duration due = held.doubted.time().plus(SOON).plus(journal.delayOf(opening.client));
         judge.require(held.lossReports > 0 || !closing.isAfter(due), BELIEFS_ARE_TRUE, "onLost did not run", held);
+        judge.require(!held.hasJob || !closing.isAfter(due), BELIEFS_ARE_TRUE, "a job goes on without its lock", held);
+        judge.require(!held.hasJob || !opening.isDenied(), OUTCOMES_ARE_TRUE, "a job has run, and its call reports NOT_APPLIED", held);
+        if (judge.knowsPastOf(opening)) {
+            checkEnd(held);
+        }
+    }
 
+    private void checkEnd(Holding held) {
+        Call opening = held.opening;
         Optional<Entry> end = held.isLock() ? judge.past.endOfKey(held.id) : judge.past.endOfLease(held.id);
         end.ifPresent(entry -> judge.require(
                 !held.isBelievedAfter(knowable(held, entry)),
@@ -87,6 +107,35 @@ final class HoldingRules {
         return held.isLock()
                 ? Collections.max(List.of(journal.recovered.time(), end.time().plus(SOON)))
                 : end.time().plus(held.ttl);
+    }
+
+    /** Contenders get a lock in the order in which they asked for it, unless one has lost its place. */
+    private void checkOrder(Holding first, Holding second) {
+        Call call = first.opening;
+        boolean isUndisturbed = first.since.isBefore(journal.failuresExcused)
+                && first.since.isBefore(journal.slowDisks)
+                && !judge.past.hasLostContender(call.start, first.since);
+        boolean hasAskedFirst = call.contendsFor.equals(second.opening.contendsFor)
+                && !call.name.equals("lead") // It campaigns again after each job.
+                && second.opening.start.isAfter(call.start.time().plus(ENTRY).plus(journal.delayOf(call.client)));
+        judge.require(
+                !isUndisturbed || !hasAskedFirst || first.id < second.id,
+                BELIEFS_ARE_TRUE,
+                "a contender was overtaken",
+                first,
+                second);
+    }
+
+    private void checkContender(Call call) {
+        if (judge.knowsPastOf(call)) {
+            checkGoesOn(call);
+            judge.require(
+                    !call.hasGivenUp
+                            || judge.past.between(call.start.revision(), call.end.revision()).anyMatch(revision -> oldest(revision, call).isPresent()),
+                    OUTCOMES_ARE_TRUE,
+                    "tryAcquire has given up a free lock",
+                    call);
+        }
     }
 
     /** A contender that still waits must have a place in the queue, behind another one. */

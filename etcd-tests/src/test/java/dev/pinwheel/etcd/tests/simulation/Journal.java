@@ -6,11 +6,9 @@ import dev.pinwheel.etcd.v3.watch.WatchOptions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.BooleanSupplier;
 
 /** Everything that the applications of one run have asked for and were told. The judge reads it afterwards. */
@@ -25,8 +23,8 @@ final class Journal {
     /** The leases that the applications have asked to revoke, with the time of the request. */
     final Map<Long, Moment> revoked = new HashMap<>();
 
-    /** The client and key of each {@code registrationLost}, with a space between them. */
-    final Set<String> lostRegistrations = new HashSet<>();
+    /** The times at which each client has sent a request that is no probe, until the faults have ended. */
+    final Map<String, List<Duration>> requests = new HashMap<>();
 
     final Map<String, Moment> closings = new HashMap<>();
     final Map<String, Duration> pauses = new HashMap<>();
@@ -38,6 +36,15 @@ final class Journal {
 
     /** Whether the cluster or the network has failed in any way. */
     boolean hadTrouble;
+
+    /** From when on calls may fail, because of trouble or overload. */
+    Moment failuresExcused = Moment.NEVER;
+
+    /** From when on the disks are so slow that only one write fits into a deadline. */
+    Moment slowDisks = Moment.NEVER;
+
+    /** When the cluster was last restored from a backup. */
+    Moment restored = Moment.NEVER;
 
     /** How late a thread may have been because the machine was busy. Zero in virtual time. */
     Duration slack = Duration.ZERO;
@@ -53,6 +60,28 @@ final class Journal {
 
     /** When the clients have had their time to clean up after that. They are closed next. */
     Moment released = Moment.NEVER;
+
+    private final List<Object> notes = new ArrayList<>();
+
+    /** Keeps anything that a usage wants its rules to see, and returns it. */
+    <T> T note(T note) {
+        notes.add(note);
+        return note;
+    }
+
+    /** Returns the notes of one type, in their order. */
+    <T> List<T> notes(Class<T> type) {
+        return notes.stream().filter(type::isInstance).map(type::cast).toList();
+    }
+
+    void excuseFailuresFrom(Moment moment) {
+        failuresExcused = moment.isBefore(failuresExcused) ? moment : failuresExcused;
+    }
+
+    /** Returns whether the cluster has served the client, so that the client knows which one is its own. */
+    boolean wasServed(String client) {
+        return calls.stream().anyMatch(call -> call.client.equals(client) && call.hasReturned() && !call.parts.isEmpty());
+    }
 
     /** Returns how long the threads of a client may have been kept from running. */
     Duration delayOf(String client) {
@@ -75,6 +104,19 @@ final class Journal {
                 && !closingOf(opening.client).isBefore(releasing);
     }
 
+    /** A call of {@code registrationLost}. The key is that of the registration's view. */
+    record LostRegistration(String client, String key, Moment moment) {}
+
+    /** A call as a {@code CallObserver} has seen it. */
+    static final class Observed {
+        final String operation;
+        int ends;
+
+        Observed(String operation) {
+            this.operation = operation;
+        }
+    }
+
     /** A lock, a leadership or a kept lease. The id is the fencing token or the id of the lease. */
     static final class Holding {
         final Call opening;
@@ -86,6 +128,9 @@ final class Journal {
         Moment doubted = Moment.NEVER;
         Moment closing = Moment.NEVER;
         int lossReports;
+
+        /** Whether a job holds it, which the client has to interrupt at a loss. */
+        boolean hasJob;
 
         Holding(Call opening, long id, Duration ttl, BooleanSupplier belief) {
             this.opening = opening;
@@ -144,7 +189,7 @@ final class Journal {
     }
 
     /** What a watch has given the application: an event, or only a position. */
-    record Delivery(Optional<WatchEvent> event, long position) {}
+    record Delivery(Optional<WatchEvent> event, long position, Moment moment) {}
 
     /** A watch. One that is not blocking can make its first read after the call has returned. */
     static final class Watched {
@@ -163,8 +208,8 @@ final class Journal {
             this.isBlocking = isBlocking;
         }
 
-        void add(WatchEvent event) {
-            deliveries.add(new Delivery(Optional.of(event), event.position().revision()));
+        void add(WatchEvent event, Moment now) {
+            deliveries.add(new Delivery(Optional.of(event), event.position().revision(), now));
         }
 
         @Override

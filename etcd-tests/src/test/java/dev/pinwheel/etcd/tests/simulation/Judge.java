@@ -7,7 +7,8 @@ import java.util.stream.Stream;
 
 /**
  * Checks the promises of the public API. It sees the journal of the applications and the past of the store, and knows
- * neither the script nor the faults.
+ * neither the script nor the faults. Each class of this package whose name ends with {@code Rules} takes part, with a static
+ * method {@code check(Judge)}.
  */
 public final class Judge {
 
@@ -29,6 +30,8 @@ public final class Judge {
         }
     }
 
+    private static final List<Class<?>> RULES = Parts.named("Rules");
+
     final Journal journal;
     final Past past;
     private final List<Violation> violations = new ArrayList<>();
@@ -40,11 +43,7 @@ public final class Judge {
 
     static List<Violation> violations(Journal journal, Past past) {
         Judge judge = new Judge(journal, past);
-        new WriteRules(judge).check();
-        new WatchRules(judge).check();
-        new HoldingRules(judge).check();
-        new RegistrationRules(judge).check();
-        new EndRules(judge).check();
+        RULES.forEach(rules -> Parts.call(rules, "check", judge));
         return List.copyOf(judge.violations);
     }
 
@@ -55,6 +54,14 @@ public final class Judge {
                     promise, rule, Stream.of(evidence).map(String::valueOf).collect(Collectors.joining("\n    "))));
         }
         return holds;
+    }
+
+    /**
+     * Returns whether the past says what a call should have seen and done. A restore takes a part of the past away, and
+     * uses its revisions again, so only the usages that began after the last one can be compared with it.
+     */
+    boolean knowsPastOf(Call call) {
+        return !journal.restored.hasCome() || journal.restored.isBefore(call.usageStart);
     }
 
     /** Returns the past with the keys as the view of the call names them. */

@@ -1,5 +1,6 @@
 package dev.pinwheel.etcd.tests.simulation;
 
+import dev.pinwheel.etcd.v3.kv.KeyRange;
 import dev.pinwheel.etcd.Bytes;
 import dev.pinwheel.etcd.v3.kv.Condition;
 import dev.pinwheel.etcd.v3.kv.Delete;
@@ -30,13 +31,14 @@ final class KeyUsages {
         return List.of(
                 Usage.other("get", actor -> read(actor, actor.dataKey())),
                 Usage.other("getRange", KeyUsages::readRange),
-                Usage.other("scan", KeyUsages::scan),
+                Usage.other("scan", actor -> scan(actor, actor.dataRange(), 1)),
                 Usage.write("put", KeyUsages::put),
                 Usage.write(
                         "putWithTtl",
                         actor -> put(actor, newPut(actor, actor.dataKey()).withTtl(actor.ttl()))),
                 Usage.write("putsAtOnce", KeyUsages::putsAtOnce),
-                Usage.write("putAll", KeyUsages::putAll),
+                Usage.write("putsInARow", KeyUsages::putsInARow),
+ Usage.write("putAll", KeyUsages::putAll),
                 Usage.write("putIfAbsent", KeyUsages::putIfAbsent),
                 Usage.write("putIfUnchanged", KeyUsages::putIfUnchanged),
                 Usage.write("delete", KeyUsages::delete),
@@ -76,11 +78,11 @@ final class KeyUsages {
                 (result, model) -> result.entries().equals(model.first()));
     }
 
-    private static void scan(Actor actor) {
-        Get get = Get.range(actor.dataRange());
+    static void scan(Actor actor, KeyRange range, int pages) {
+        Get get = Get.range(range);
         call(
                 actor,
-                actor.begin("scan", 1),
+                actor.begin("scan", pages),
                 Txn.when().then(get),
                 () -> {
                     if (!actor.view.futures()) {
@@ -129,12 +131,25 @@ final class KeyUsages {
         return put.ttl().isPresent() ? 2 : 1;
     }
 
+    /** Goes on writing one key, whatever becomes of each put. */
+    private static void putsInARow(Actor actor) {
+        String key = actor.dataKey();
+        for (int i = 0; i < 3; i++) {
+            actor.goOnAfter(() -> put(actor, newPut(actor, key)));
+        }
+    }
+
     /** Starts more puts than the client sends at once, so that it can join them. */
     private static void putsAtOnce(Actor actor) {
+        putsAtOnce(actor, IntStream.range(0, 6)
+                .mapToObj(i -> Put.of(actor.dataKey(), actor.run.newValue()))
+                .map(put -> actor.random.nextInt(4) == 0 ? put.withTtl(actor.ttl()) : put)
+                .toList());
+    }
+
+    static void putsAtOnce(Actor actor, List<Put> puts) {
         List<CompletableFuture<?>> ends = new ArrayList<>();
-        for (int i = 0; i < 6; i++) {
-            Put plain = Put.of(actor.dataKey(), actor.run.newValue());
-            Put put = actor.random.nextInt(4) == 0 ? plain.withTtl(actor.ttl()) : plain;
+        for (Put put : puts) {
             Call call = actor.begin("put", deadlines(put));
             call.parts = List.of(Txn.when().then(put));
             CompletableFuture<Put.Result> future =
@@ -154,7 +169,11 @@ final class KeyUsages {
         List<Put> puts = IntStream.range(0, 4)
                 .mapToObj(i -> Put.of(actor.view.key(Keys.data(i)), actor.run.newValue()))
                 .toList();
-        Call call = actor.begin("putAll", 2);
+        putAll(actor, puts, 2);
+    }
+
+    static void putAll(Actor actor, List<Put> puts, int deadlines) {
+        Call call = actor.begin("putAll", deadlines);
         call.parts = puts.stream().map(put -> Txn.when().then(put)).toList();
         actor.make(call, Executors.callable(() -> actor.kv().putAll(puts)));
     }

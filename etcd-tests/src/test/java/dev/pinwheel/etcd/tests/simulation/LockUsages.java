@@ -1,5 +1,6 @@
 package dev.pinwheel.etcd.tests.simulation;
 
+import java.util.concurrent.CompletableFuture;
 import dev.pinwheel.etcd.LockLostException;
 import dev.pinwheel.etcd.tests.simulation.Journal.Holding;
 import dev.pinwheel.etcd.tests.simulation.Journal.Registered;
@@ -24,7 +25,8 @@ final class LockUsages {
                 Usage.other("acquire", actor -> holding(actor, Keys.LOCK, lock -> actor.rest(actor.holdingTime()))),
                 Usage.other("tryAcquire", LockUsages::tryAcquire),
                 Usage.other("whileHeld", LockUsages::whileHeld),
-                Usage.other("campaign", LockUsages::campaign),
+                Usage.other("whileHeldInBackground", LockUsages::inBackground),
+ Usage.other("campaign", LockUsages::campaign),
                 Usage.other("lead", LockUsages::lead),
                 Usage.other("observe", LockUsages::observe));
     }
@@ -80,7 +82,7 @@ final class LockUsages {
             held.ask(held.since);
             lock.onLost(() -> {
                 held.lossReports++;
-                WatchUsages.failIf(held.id % 2 == 0);
+                Throwing.when(held.id % 2 == 0, held.id);
             });
             return Optional.of(held);
         } catch (LockLostException lost) {
@@ -92,8 +94,12 @@ final class LockUsages {
         Duration ttl = actor.ttl();
         Duration atMost = Duration.ofSeconds(actor.random.nextInt(2) * 3L);
         Call call = contend(actor, "tryAcquire", 5, Keys.LOCK);
-        actor.make(call, () -> locks(actor, ttl).tryAcquire(actor.view.key(Keys.LOCK), atMost))
-                .ifPresent(lock -> use(actor, call, ttl, lock, held -> actor.rest(actor.holdingTime())));
+        if (actor.journal.wasServed(actor.client)) {
+            call.limit = atMost.plusSeconds(10);
+        }
+        Optional<Lock> acquired = actor.make(call, () -> locks(actor, ttl).tryAcquire(actor.view.key(Keys.LOCK), atMost));
+        call.hasGivenUp = acquired.isEmpty();
+        acquired.ifPresent(lock -> use(actor, call, ttl, lock, held -> actor.rest(actor.holdingTime())));
     }
 
     private static void whileHeld(Actor actor) {
@@ -102,6 +108,12 @@ final class LockUsages {
         actor.make(
                 call,
                 () -> locks(actor, ttl).whileHeld(actor.view.key(Keys.LOCK), lock -> work(actor, call, ttl, lock)));
+    }
+
+    /** Runs a blocking method through {@code async().call}, whose cancellation has to reach that method. */
+    private static void inBackground(Actor actor) {
+        CompletableFuture<Boolean> end = actor.call("call", 1, () -> actor.etcd().async().call(etcd -> actor.goOnAfter(() -> whileHeld(actor))));
+        actor.call("await", 0, () -> actor.await(end));
     }
 
     private static void lead(Actor actor) {
@@ -117,6 +129,7 @@ final class LockUsages {
     /** The job of a holder, on a thread of the client. */
     private static boolean work(Actor actor, Call call, Duration ttl, Lock lock) {
         Optional<Holding> held = note(actor, call, ttl, lock);
+        held.ifPresent(noted -> noted.hasJob = true);
         boolean isComplete = actor.rest(actor.holdingTime());
         held.ifPresent(noted -> noted.closing = actor.run.now());
         return isComplete;

@@ -23,7 +23,7 @@ record Model(boolean succeeded, boolean writes, List<List<KeyValue>> found, List
 
         boolean is(Past.Change change) {
             return key.equals(change.key())
-                    && put.map(asked -> asked.valueBytes().utf8()).equals(change.value())
+                    && put.map(Put::valueBytes).equals(change.entry().map(KeyValue::valueBytes))
                     && put.map(asked -> hasLease(asked, change)).orElse(true);
         }
 

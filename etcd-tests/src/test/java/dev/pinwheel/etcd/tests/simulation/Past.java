@@ -1,5 +1,8 @@
 package dev.pinwheel.etcd.tests.simulation;
 
+import dev.pinwheel.etcd.v3.kv.Txn;
+import dev.pinwheel.etcd.v3.kv.Put;
+import java.util.ArrayList;
 import dev.pinwheel.etcd.Bytes;
 import dev.pinwheel.etcd.v3.kv.KeyRange;
 import dev.pinwheel.etcd.v3.kv.KeyValue;
@@ -39,7 +42,7 @@ public final class Past {
 
         @Override
         public String toString() {
-            return key + value().map(value -> "=" + value).orElse(" deleted") + " at revision " + revision;
+            return key + value().map(value -> "=" + value.strip()).orElse(" deleted") + " at revision " + revision;
         }
     }
 
@@ -60,20 +63,27 @@ public final class Past {
 
     private final List<Entry> entries;
     private final Map<Long, Entry> leaseEnds;
-    private final long compacted;
+    private final NavigableMap<Duration, Long> compactions;
     private final NavigableMap<Long, SortedMap<String, KeyValue>> states = new TreeMap<>();
+    private final Map<Bytes, List<Entry>> byValue = new HashMap<>();
     private final Map<String, Past> namespaces = new HashMap<>();
 
     /** Takes the entries that have changed keys, the entry that has ended each lease, and the last compaction. */
+    /** Creates a past of which only the revision of the last compaction is known, and not its time. */
     public Past(List<Entry> entries, Map<Long, Entry> leaseEnds, long compacted) {
+        this(entries, leaseEnds, new TreeMap<>(Map.of(Duration.ZERO, compacted)));
+    }
+
+    Past(List<Entry> entries, Map<Long, Entry> leaseEnds, NavigableMap<Duration, Long> compactions) {
         this.entries = entries;
         this.leaseEnds = leaseEnds;
-        this.compacted = compacted;
+        this.compactions = compactions;
         SortedMap<String, KeyValue> state = new TreeMap<>();
         states.put(-1L, new TreeMap<>());
         for (Entry entry : entries) {
             for (Change change : entry.changes) {
                 state.compute(change.key, (key, old) -> change.entry.orElse(null));
+                change.entry.ifPresent(put -> byValue.computeIfAbsent(put.valueBytes(), value -> new ArrayList<>()).add(entry));
             }
             states.put(entry.revision, new TreeMap<>(state));
         }
@@ -84,7 +94,7 @@ public final class Past {
         return namespaces.computeIfAbsent(
                 namespace,
                 prefix -> new Past(
-                        entries.stream().map(entry -> strip(prefix, entry)).toList(), leaseEnds, compacted));
+                        entries.stream().map(entry -> strip(prefix, entry)).toList(), leaseEnds, compactions));
     }
 
     private static Entry strip(String prefix, Entry entry) {
@@ -109,6 +119,12 @@ public final class Past {
         return entries;
     }
 
+    /** Returns at least the entries that a transaction may have made. A single put is found by its value. */
+    List<Entry> entriesThatMayBe(Txn txn) {
+        boolean isPut = txn.conditions().isEmpty() && txn.thenBranch().size() == 1;
+        return isPut && txn.thenBranch().get(0) instanceof Put put ? byValue.getOrDefault(put.valueBytes(), List.of()) : entries;
+    }
+
     Stream<Change> changes() {
         return entries.stream().flatMap(entry -> entry.changes.stream());
     }
@@ -125,8 +141,8 @@ public final class Past {
     }
 
     List<KeyValue> at(long revision, KeyRange range) {
-        return at(revision).values().stream()
-                .filter(entry -> range.contains(entry.keyBytes()))
+        return at(revision).tailMap(range.start().utf8()).values().stream()
+                .takeWhile(entry -> range.contains(entry.keyBytes()))
                 .toList();
     }
 
@@ -143,8 +159,18 @@ public final class Past {
     /** Returns the contenders for a lock or an election, the oldest first. */
     List<KeyValue> queue(long revision, String name) {
         return at(revision, KeyRange.prefix(name + "/")).stream()
+                .filter(entry -> entry.leaseId() != 0)
                 .sorted(Comparator.comparingLong(KeyValue::createRevision))
                 .toList();
+    }
+
+    /** Returns whether a contender has lost its key against its will between two moments. */
+    boolean hasLostContender(Moment from, Moment to) {
+        return entries.stream()
+                .filter(entry -> entry.origin == Origin.OTHERS || entry.origin == Origin.EXPIRY)
+                .filter(entry -> entry.revision > from.revision() && entry.revision <= to.revision())
+                .flatMap(entry -> entry.changes.stream())
+                .anyMatch(change -> change.previous.filter(Keys::isQueued).isPresent());
     }
 
     Optional<Entry> endOfLease(long id) {
@@ -160,7 +186,8 @@ public final class Past {
                 .map(this::entryOf);
     }
 
-    long compacted() {
-        return compacted;
+    /** Returns the revision of the last compaction until a moment; 0 for none. */
+    long compactedAt(Moment moment) {
+        return Optional.ofNullable(compactions.floorEntry(moment.time())).map(Map.Entry::getValue).orElse(0L);
     }
 }

@@ -1,5 +1,7 @@
 package dev.pinwheel.etcd.tests.simulation;
 
+import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
+import org.junit.jupiter.api.Tag;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.util.stream.LongStream;
@@ -12,6 +14,17 @@ class RandomHistoriesTest {
     void histories_keepAllPromises() {
         long first = Long.getLong("simulation.seed", 1);
         long count = Long.getLong("simulation.histories", Long.getLong("simulation.seed") == null ? 60 : 1);
+        search(first, count);
+    }
+
+    @Test
+    @Tag("slow")
+    @DisabledIfSystemProperty(named = "simulation.seed", matches = ".+")
+    void moreHistories_keepAllPromises() {
+        search(1001, 400);
+    }
+
+    private static void search(long first, long count) {
         Search search = new Search("RandomHistoriesTest");
         LongStream.range(first, first + count)
                 .forEach(seed -> search.run(RandomScripts.of(seed), "-Dsimulation.seed=" + seed));

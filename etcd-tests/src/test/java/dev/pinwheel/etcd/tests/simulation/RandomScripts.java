@@ -1,56 +1,86 @@
 package dev.pinwheel.etcd.tests.simulation;
 
+import dev.pinwheel.etcd.tests.simulation.Script.At;
 import dev.pinwheel.etcd.tests.simulation.Script.Step;
 import dev.pinwheel.etcd.tests.simulation.world.Mishap;
 import dev.pinwheel.etcd.tests.simulation.world.WorldOptions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.stream.Stream;
 
 /**
- * Draws a history of three clients. Each seed uses its own subset of usages and faults: subsets find more than all at
- * once.
+ * Draws a history of three clients. Each seed uses its own few usages and faults: subsets find more than all at once.
+ * One seed in four has no trouble, so that nothing excuses a failure.
  */
 public final class RandomScripts {
 
     private static final List<String> CLIENTS = List.of("a", "b", "c");
 
-    private RandomScripts() {}
+    private final SplittableRandom random;
+    private final List<Step> steps = new ArrayList<>();
+    private final List<Usage> usages;
+    private final List<Fault> faults;
+    private final List<Mishap> mishaps;
+    private String client = CLIENTS.get(0);
+    private int millis;
+
+    private RandomScripts(long seed) {
+        random = new SplittableRandom(seed);
+        boolean hasTrouble = random.nextInt(4) != 0;
+        usages = some(usages(false), 2, 9);
+        faults = some(Stream.of(Fault.values()).filter(fault -> hasTrouble || !fault.isTrouble()).toList(), 2, 8);
+        mishaps = hasTrouble ? some(Mishap.all(), 2, 8) : List.of();
+    }
 
     public static Script of(long seed) {
-        SplittableRandom random = new SplittableRandom(seed);
-        List<Usage> usages = subset(Usage.all(), random);
-        List<Fault> faults = subset(List.of(Fault.values()), random);
-        List<Mishap> mishaps = subset(Mishap.all(), random);
-        List<Step> steps = new ArrayList<>();
-        int millis = 0;
-        for (int left = random.nextInt(20, 60); left > 0; left--) {
-            // Most steps follow the one before so closely that they meet its requests.
-            millis += random.nextInt(random.nextInt(3) == 0 ? 1500 : 8);
-            Usage usage = one(usages, random);
-            View view = one(usage.views(), random);
-            int variant = random.nextInt(1000);
-            Script.Action action = switch (random.nextInt(4)) {
-                case 0 -> new Script.Disturb(one(faults, random), variant);
-                case 1 -> new Script.Hit(one(mishaps, random));
-                default ->
-                    new Script.Use(
-                            usage,
-                            random.nextBoolean() ? view : new View(view.futures(), view.namespaced(), 0, view.writes()),
-                            variant);
-            };
-            steps.add(new Step(new Script.At(millis), one(CLIENTS, random), action));
+        return new Script(WorldOptions.random(seed), new RandomScripts(seed).draw());
+    }
+
+    private List<Step> draw() {
+        if (random.nextInt(4) == 0) {
+            CLIENTS.forEach(name -> steps.add(new Step(new At(0), name, new Script.Use(Usage.named("sync"), View.PLAIN, 0))));
         }
-        return new Script(WorldOptions.random(seed), List.copyOf(steps));
+        int count = random.nextInt(20, 60);
+        int load = random.nextInt(count * 8); // One history in eight has a step with this number.
+        for (int i = 0; i < count; i++) {
+            // Most steps follow the one before so closely that they meet its requests.
+            millis += random.nextInt(random.nextInt(4) == 0 ? 1500 : 6);
+            client = random.nextBoolean() ? client : one(CLIENTS);
+            if (i == load) {
+                use(one(usages(true)));
+            } else if (random.nextInt(3) == 0) {
+                add(new Script.Disturb(one(faults), random.nextInt(1000)));
+            } else {
+                use(one(usages));
+            }
+        }
+        return List.copyOf(steps);
     }
 
-    private static <T> List<T> subset(List<T> all, SplittableRandom random) {
-        int oneIn = random.nextInt(2, 7);
-        List<T> some = all.stream().filter(item -> random.nextInt(oneIn) == 0).toList();
-        return some.isEmpty() ? all : some;
+    /** Often aims a mishap at one of the first requests of the usage. */
+    private void use(Usage usage) {
+        if (!mishaps.isEmpty() && random.nextBoolean()) {
+            add(new Script.Hit(one(mishaps), random.nextInt(random.nextBoolean() ? 2 : 6)));
+        }
+        View view = one(usage.views());
+        int guards = random.nextInt(3) == 0 ? view.guards() : 0;
+        add(new Script.Use(usage, new View(view.futures(), view.namespaced(), guards, view.writes()), random.nextInt(1000)));
     }
 
-    private static <T> T one(List<T> all, SplittableRandom random) {
+    private void add(Script.Action action) {
+        steps.add(new Step(new At(millis), client, action));
+    }
+
+    private static List<Usage> usages(boolean areLoads) {
+        return Usage.all().stream().filter(usage -> (usage.kind() == Usage.Kind.LOAD) == areLoads).toList();
+    }
+
+    private <T> List<T> some(List<T> all, int least, int bound) {
+        return Stream.generate(() -> one(all)).limit(random.nextInt(least, bound)).toList();
+    }
+
+    private <T> T one(List<T> all) {
         return all.get(random.nextInt(all.size()));
     }
 }

@@ -1,5 +1,7 @@
 package dev.pinwheel.etcd.tests.simulation;
 
+import java.util.stream.IntStream;
+import java.time.Duration;
 import static dev.pinwheel.etcd.tests.simulation.Judge.Promise.BELIEFS_ARE_TRUE;
 import static dev.pinwheel.etcd.tests.simulation.Judge.Promise.EVERYTHING_RETURNS;
 import static dev.pinwheel.etcd.tests.simulation.Judge.Promise.NOTHING_IS_UNDONE;
@@ -19,23 +21,36 @@ import java.util.stream.Stream;
 /** Checks the values of registrations and of leaders. */
 final class RegistrationRules {
 
+    /** How long a report may take to reach the listener. */
+    private static final Duration SOON = Duration.ofSeconds(1);
+
     private final Judge judge;
     private final Journal journal;
 
-    RegistrationRules(Judge judge) {
+    private RegistrationRules(Judge judge) {
         this.judge = judge;
         this.journal = judge.journal;
     }
 
-    void check() {
+    static void check(Judge judge) {
+        new RegistrationRules(judge).checkAll();
+    }
+
+    private void checkAll() {
         for (Registered registered : journal.registrations) {
-            checkValues(registered);
+            boolean isKnown = judge.knowsPastOf(registered.opening());
+            if (isKnown) {
+                checkValues(registered);
+            }
             if (Keys.isService(registered.key)) {
+                checkPresence(registered);
+            }
+            if (isKnown && Keys.isService(registered.key)) {
                 judge.past
                         .changes()
                         .filter(change -> change.entry().isEmpty() && isOwn(registered, change.previous()))
                         .forEach(deletion -> checkDeletion(registered, deletion));
-                checkPresence(registered);
+                checkEnd(registered);
             }
         }
     }
@@ -77,6 +92,17 @@ final class RegistrationRules {
         Entry entry = judge.past.entryOf(deletion);
         Call opening = registered.opening();
         if (entry.origin() == Origin.EXPIRY || entry.origin() == Origin.OTHERS) {
+            // An update that writes the key again hides the loss.
+            boolean mustNotice = opening.hasReturned()
+                    && journal.lasted(opening, registered.closing)
+                    && journal.recovered.isAfter(entry.time())
+                    && registered.writes.stream().allMatch(call -> call.hasReturned() && call.end.isBefore(entry.time()));
+            judge.require(
+                    !mustNotice || isReportedLost(registered, journal.releasing.time()),
+                    BELIEFS_ARE_TRUE,
+                    "a registration has lost its key without a report",
+                    registered,
+                    entry);
             return;
         }
         boolean isGivenUp = !registered.closing.isAfter(entry.sentAt())
@@ -85,7 +111,7 @@ final class RegistrationRules {
                         && (opening.wasCancelled
                                 || deletion.previous().orElseThrow().version() == 1));
         judge.require(
-                entry.client().equals(opening.client) && (isGivenUp || isReportedLost(registered)),
+                entry.client().equals(opening.client) && (isGivenUp || isReportedLost(registered, entry.sentAt().plus(SOON).plus(journal.delayOf(opening.client)))),
                 NOTHING_IS_UNDONE,
                 "a client has deleted a registered key",
                 registered,
@@ -105,12 +131,26 @@ final class RegistrationRules {
                     "a registration is not back",
                     registered);
             judge.require(
-                    isReportedLost(registered) || entries.stream().anyMatch(entry -> isOwn(registered, entry)),
+                    isReportedLost(registered, journal.releasing.time()) || entries.stream().anyMatch(entry -> isOwn(registered, entry)),
                     BELIEFS_ARE_TRUE,
                     "a registration has lost its key without a report",
                     registered,
                     entries);
+            int latest = IntStream.range(0, registered.writes.size())
+                    .filter(index -> registered.writes.get(index).hasReturned())
+                    .max()
+                    .orElseThrow();
+            judge.require(
+                    entries.stream().anyMatch(entry -> !isOwn(registered, entry) || registered.indexOf(entry.map(KeyValue::value)) >= latest),
+                    EVERYTHING_RETURNS,
+                    "a registration keeps an older value",
+                    registered,
+                    entries);
         }
+    }
+
+    private void checkEnd(Registered registered) {
+        Call opening = registered.opening();
         boolean mayExpire = journal.wasClosedInTrouble(opening.client)
                 || (opening.outcome().equals(Optional.of(Outcome.UNKNOWN)) && !opening.wasCancelled);
         Optional<KeyValue> last =
@@ -123,10 +163,13 @@ final class RegistrationRules {
                 last);
     }
 
-    private boolean isReportedLost(Registered registered) {
-        String client = registered.opening().client + " ";
-        return journal.lostRegistrations.contains(client + registered.key)
-                || journal.lostRegistrations.contains(client + registered.key.substring(View.ROOT.length()));
+    private boolean isReportedLost(Registered registered, Duration until) {
+        Call opening = registered.opening();
+        return journal.notes(Journal.LostRegistration.class).stream()
+                .anyMatch(loss -> loss.client().equals(opening.client)
+                        && registered.key.equals(opening.view.namespace() + loss.key())
+                        && opening.start.isBefore(loss.moment())
+                        && !loss.moment().isAfter(until));
     }
 
     private static boolean isOwn(Registered registered, Optional<KeyValue> entry) {

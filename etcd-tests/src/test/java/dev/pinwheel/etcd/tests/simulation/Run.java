@@ -1,6 +1,5 @@
 package dev.pinwheel.etcd.tests.simulation;
 
-import dev.pinwheel.etcd.ClientListener;
 import dev.pinwheel.etcd.tests.simulation.Script.Step;
 import dev.pinwheel.etcd.tests.simulation.world.Mishap;
 import dev.pinwheel.etcd.tests.simulation.world.Trace;
@@ -12,11 +11,8 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.logging.Level;
-import java.util.logging.Logger;
 import java.util.stream.Stream;
 
 /** Plays a script on a stage, lets the cluster recover, closes everything, and keeps the journal of all that. */
@@ -36,8 +32,8 @@ public final class Run {
     /** Longer than any time to live, for which a contender may have to wait. */
     private static final Duration ENDING = Duration.ofMinutes(3);
 
-    /** What a run has shown. {@code requests} has the times at which each client has sent its counted requests. */
-    record Result(Journal journal, Past past, Map<String, List<Duration>> requests, Trace trace) {
+    /** What a run has shown. */
+    record Result(Journal journal, Past past, Trace trace) {
 
         List<Judge.Violation> violations() {
             return Judge.violations(journal, past);
@@ -53,8 +49,7 @@ public final class Run {
 
     private final Script script;
     private final Map<String, EtcdClient> clients = new TreeMap<>();
-    private final Map<String, List<Duration>> requests = new HashMap<>();
-    private final Map<String, Mishap> nextMishaps = new HashMap<>();
+    private final Map<String, Map<Integer, Mishap>> mishaps = new HashMap<>(); // By client and request.
     private final List<Actor> actors = new ArrayList<>();
     private Duration faultsEnd = Duration.ZERO;
     private int values;
@@ -67,18 +62,14 @@ public final class Run {
     /** Plays a script in the simulated world. */
     static Result of(Script script) {
         List<Run> runs = new ArrayList<>();
-        Logger log = Logger.getLogger("dev.pinwheel.etcd");
-        Level level = log.getLevel();
-        log.setLevel(Level.OFF);
-        try {
+        try (ClientLog log = ClientLog.open()) {
             Trace trace = World.run(script.world(), world -> {
                 runs.add(new Run(new SimulatedStage(world), script));
                 runs.get(0).play();
+ runs.get(0).journal.uncaught.addAll(log.failures());
             });
             Run run = runs.get(0);
-            return new Result(run.journal, run.stage.past(), run.requests, trace);
-        } finally {
-            log.setLevel(level);
+            return new Result(run.journal, run.stage.past(), trace);
         }
     }
 
@@ -106,10 +97,9 @@ public final class Run {
             stage.sleep(faultsEnd.plus(AFTERMATH).minus(stage.now()));
         }
         stage.settle();
-        stage.sleep(RECOVERY);
+        recover();
         journal.recovered = now();
-        clients.keySet().stream()
-                .filter(client -> !journal.closingOf(client).hasCome())
+        openClients().stream()
                 .flatMap(client -> Stream.of(View.PLAIN, new View(true, true, 0, View.Writes.ONCE))
                         .map(view -> start(client, new Script.Use(Usage.named("put"), view, 0))))
                 .toList()
@@ -125,9 +115,30 @@ public final class Run {
         awaitActors();
         stage.sleep(Duration.ofSeconds(6));
         journal.remains.addAll(stage.remains());
-        journal.hadTrouble |= stage.hadOtherTrouble();
+        if (stage.hadOtherTrouble()) {
+            troubleFrom(new Moment(Duration.ZERO, 0));
+        }
         journal.slack = stage.slack();
         journal.uncaught.addAll(stage.uncaught());
+    }
+
+    /** Some faults stay. A client that sends nothing cannot notice them, so each reads now and then. */
+    private void recover() {
+        for (int i = 0; i < 3; i++) {
+            if (journal.hadTrouble && i < 2) {
+                openClients().forEach(client -> start(client, new Script.Use(Usage.named("get"), View.PLAIN, 0)));
+            }
+            stage.sleep(RECOVERY.dividedBy(3));
+        }
+    }
+
+    List<String> openClients() {
+        return clients.keySet().stream().filter(client -> !journal.closingOf(client).hasCome()).toList();
+    }
+
+    private void troubleFrom(Moment moment) {
+        journal.hadTrouble = true;
+        journal.excuseFailuresFrom(moment);
     }
 
     private void awaitActors() {
@@ -136,19 +147,14 @@ public final class Run {
     }
 
     private EtcdClient connect(String client) {
-        requests.put(client, new ArrayList<>());
-        return stage.client(
-                client,
-                builder -> builder.deadline(DEADLINE).listener(new ClientListener() {
-                    @Override
-                    public void registrationLost(String key, String reason) {
-                        journal.lostRegistrations.add(client + " " + key);
-                    }
-                }));
+        journal.requests.put(client, new ArrayList<>());
+        mishaps.put(client, new HashMap<>());
+        stage.note(client + " has " + stage.settingsOf(client));
+        return stage.client(client, builder -> stage.settingsOf(client).applyTo(builder, this, client));
     }
 
     private Mishap mishapOf(String client) {
-        List<Duration> sent = requests.get(client);
+        List<Duration> sent = journal.requests.get(client);
         for (Step step : script.steps()) {
             if (step.client().equals(client) && step.trigger().equals(new Script.AtRequest(sent.size()))) {
                 if (step.action() instanceof Script.Hit) {
@@ -159,7 +165,7 @@ public final class Run {
             }
         }
         sent.add(stage.now());
-        return Objects.requireNonNullElse(nextMishaps.remove(client), Mishap.NONE);
+        return mishaps.get(client).getOrDefault(sent.size() - 1, Mishap.NONE);
     }
 
     private void perform(Step step) {
@@ -167,11 +173,13 @@ public final class Run {
         if (step.action() instanceof Script.Use use) {
             start(step.client(), use);
         } else if (step.action() instanceof Script.Disturb disturb) {
-            journal.hadTrouble |= disturb.fault().isTrouble();
+            if (disturb.fault().isTrouble()) {
+ troubleFrom(now());
+}
             disturb.fault().cause(this, step.client(), disturb.variant());
         } else if (step.action() instanceof Script.Hit hit) {
-            journal.hadTrouble = true;
-            nextMishaps.put(step.client(), hit.mishap());
+            troubleFrom(now());
+            mishaps.get(step.client()).put(journal.requests.get(step.client()).size() + hit.spared(), hit.mishap());
         }
     }
 

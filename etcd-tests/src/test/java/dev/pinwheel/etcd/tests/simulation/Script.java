@@ -49,11 +49,15 @@ public record Script(WorldOptions world, List<Step> steps) {
         }
     }
 
-    /** Lets something happen to the request that triggers the step, or to the client's next one. */
-    record Hit(Mishap mishap) implements Action {
+    /**
+     * Lets something happen to the request that triggers the step, or to the client's next one.
+     *
+     * @param spared how many requests pass before
+     */
+    record Hit(Mishap mishap, int spared) implements Action {
         @Override
         public String toString() {
-            return mishap.toString();
+            return mishap + (spared == 0 ? "" : " after " + spared + " requests");
         }
     }
 

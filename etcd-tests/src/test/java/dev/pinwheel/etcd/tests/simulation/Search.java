@@ -1,5 +1,6 @@
 package dev.pinwheel.etcd.tests.simulation;
 
+import java.util.Locale;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -40,7 +41,10 @@ final class Search {
             failedRuns
                     .computeIfAbsent(rule, unused -> new ArrayList<>())
                     .add(replay.substring(replay.indexOf('=') + 1));
-            reports.computeIfAbsent(rule, unused -> report(script, rule, replay));
+            if (!reports.containsKey(rule)) {
+                reports.put(rule, report(script, rule, replay));
+                System.out.println(reports.get(rule)); // A long search shows it at once.
+            }
         }
         return results.stream().findFirst();
     }
@@ -79,7 +83,7 @@ final class Search {
 
     /** Prints what was searched, and fails if a promise was broken. */
     void conclude() {
-        System.out.printf("%s: %d runs, %d calls, %d simulated minutes%n", test, runs, calls, time.toMinutes());
+        System.out.printf(Locale.ROOT, "%s: %d runs, %d calls, %.1f simulated hours, %d runs with a violation%n", test, runs, calls, time.toSeconds() / 3600.0, failedRuns.values().stream().mapToInt(List::size).sum());
         if (!reports.isEmpty()) {
             throw new AssertionError(
                     "runs with a violation: " + failedRuns + "\n\n" + String.join("\n", reports.values()));

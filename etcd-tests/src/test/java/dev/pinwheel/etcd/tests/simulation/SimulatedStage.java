@@ -1,5 +1,8 @@
 package dev.pinwheel.etcd.tests.simulation;
 
+import dev.pinwheel.etcd.embedded.state.v3.Compaction;
+import java.util.TreeMap;
+import java.util.NavigableMap;
 import dev.pinwheel.etcd.Bytes;
 import dev.pinwheel.etcd.embedded.state.v3.LeaseRevocation;
 import dev.pinwheel.etcd.tests.simulation.Past.Change;
@@ -48,6 +51,11 @@ final class SimulatedStage implements Stage {
     @Override
     public EtcdClient client(String name, Consumer<EtcdClient.Builder> settings) {
         return clients.computeIfAbsent(name, unused -> world.client(name, settings));
+    }
+
+    @Override
+    public ClientSettings settingsOf(String client) {
+        return ClientSettings.random(world.options().seed() * 31 + client.hashCode());
     }
 
     @Override
@@ -113,17 +121,21 @@ final class SimulatedStage implements Stage {
         History history = world.history();
         List<Entry> entries = new ArrayList<>();
         Map<Long, Entry> leaseEnds = new HashMap<>();
+        NavigableMap<Duration, Long> compactions = new TreeMap<>();
         for (Commit commit : history.commits()) {
             Entry entry = entry(commit);
             if (!entry.changes().isEmpty()) {
                 entries.add(entry);
+            }
+            if (commit.operation() instanceof Compaction compaction && commit.result().isPresent()) {
+                compactions.put(commit.time(), compaction.revision());
             }
             if (commit.operation() instanceof LeaseRevocation revocation
                     && commit.result().isPresent()) {
                 leaseEnds.putIfAbsent(revocation.id(), entry);
             }
         }
-        return new Past(entries, leaseEnds, history.compacted());
+        return new Past(entries, leaseEnds, compactions);
     }
 
     private static Entry entry(Commit commit) {

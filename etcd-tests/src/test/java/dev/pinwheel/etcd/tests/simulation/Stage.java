@@ -24,6 +24,11 @@ public interface Stage {
     /** Builds the client of the application with this name. */
     EtcdClient client(String name, Consumer<EtcdClient.Builder> settings);
 
+    /** Returns how an application builds its client. */
+    default ClientSettings settingsOf(String client) {
+        return ClientSettings.OF_THE_STAGE;
+    }
+
     /** Closes the client of an application. */
     void close(String client);
 

@@ -1,88 +1,55 @@
 package dev.pinwheel.etcd.tests.simulation;
 
-import dev.pinwheel.etcd.tests.simulation.Script.At;
-import dev.pinwheel.etcd.tests.simulation.Script.Step;
-import dev.pinwheel.etcd.tests.simulation.world.Mishap;
-import dev.pinwheel.etcd.tests.simulation.world.WorldOptions;
-import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Optional;
+import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
-/**
- * Runs each usage in each view without a fault, and then again with each mishap and each fault at each of its requests.
- * By default it runs a fixed sample of the second kind; {@code -Dsimulation.every=1} runs all.
- */
+/** Runs fixed samples of the {@link Sweep}, or the case of {@code -Dsimulation.case}. */
 class SweepTest {
 
-    private static final String CLIENT = "a";
-    private static final int START = 1000;
-
-    /** Requests after this time only keep things alive. */
-    private static final Duration LAST_REQUEST = Duration.ofMillis(START + 3000);
+    private final Search search = new Search("SweepTest");
 
     @Test
-    void eachUsage_keepsAllPromises_underEachMishap() {
-        int every = Integer.getInteger("simulation.every", 997);
+    void eachUsage_keepsAllPromises() {
         String only = System.getProperty("simulation.case", "");
-        Search search = new Search("SweepTest");
-        int cases = 0;
-        for (Usage usage : Usage.all()) {
-            for (int number = 0; number < usage.views().size(); number++) {
-                String name = usage + "/" + number + "/";
-                if (!name.startsWith(only) && !only.startsWith(name)) {
-                    continue;
-                }
-                Script calm = calm(usage, usage.views().get(number), Math.floorMod(name.hashCode(), 1000));
-                List<Script> scripts = disturbed(calm, search.run(calm, "-Dsimulation.case=" + name));
-                for (int i = 0; i < scripts.size(); i++, cases++) {
-                    if (only.length() > name.length() ? only.equals(name + i) : cases % every == 0) {
-                        search.run(scripts.get(i), "-Dsimulation.case=" + name + i);
-                    }
-                }
-            }
+        if (only.isEmpty()) {
+            SplittableRandom random = new SplittableRandom(1);
+            Usage.all().forEach(usage -> Sweep.random(usage, random).sample(search, usage.kind() == Usage.Kind.LOAD ? 1 : 5, random));
+        } else {
+            Sweep.replay(search, only);
         }
-        System.out.println("SweepTest: the whole sweep has " + cases + " cases");
         search.conclude();
     }
 
-    /**
-     * Some keys exist before, others change them meanwhile, and a second client competes for what the first one holds.
-     */
-    private static Script calm(Usage usage, View view, int variant) {
-        List<Step> steps = new ArrayList<>();
-        for (int key = 0; key < 3; key++) {
-            if (key != variant % 4) {
-                steps.add(new Step(new At(0), CLIENT, new Script.Disturb(Fault.OTHERS_PUT, key)));
+    @Test
+    @Tag("slow")
+    @DisabledIfSystemProperty(named = "simulation.case", matches = ".+")
+    void eachView_keepsAllPromises() {
+        SplittableRandom random = new SplittableRandom(2);
+        long cases = 0;
+        for (Usage usage : Usage.all()) {
+            for (int view = 0; view < usage.views().size(); view++) {
+                cases += new Sweep(usage, view, random.nextInt(1000)).sample(search, usage.kind() == Usage.Kind.OTHER ? 6 : 2, random);
             }
         }
-        if (variant % 3 == 0) {
-            steps.add(new Step(new At(0), CLIENT, new Script.Disturb(Fault.OTHERS_REGISTER, variant)));
-        }
-        steps.add(new Step(new At(START), CLIENT, new Script.Use(usage, view, variant)));
-        if (usage.kind() == Usage.Kind.OTHER) {
-            steps.add(new Step(
-                    new At(START + variant % 2 * 200 - 100), "b", new Script.Use(usage, View.PLAIN, variant + 1)));
-        }
-        steps.add(new Step(new At(START + 1500), CLIENT, new Script.Disturb(Fault.OTHERS_PUT, variant)));
-        return new Script(WorldOptions.random(variant), List.copyOf(steps));
+        System.out.printf("SweepTest: a sample of %d cases with one disturbance and %d with two%n", cases, cases * Sweep.PAIRS);
+        search.conclude();
     }
 
-    /** Returns a script for each thing that can happen at each request. */
-    private static List<Script> disturbed(Script calm, Optional<Run.Result> result) {
-        long requests = result.stream()
-                .flatMap(run -> run.requests().get(CLIENT).stream())
-                .filter(time -> time.compareTo(LAST_REQUEST) < 0)
-                .count();
-        List<Script> scripts = new ArrayList<>();
-        for (int request = 0; request < requests; request++) {
-            Script.Trigger trigger = new Script.AtRequest(request);
-            Mishap.all().forEach(mishap -> scripts.add(calm.with(new Step(trigger, CLIENT, new Script.Hit(mishap)))));
-            for (Fault fault : Fault.values()) {
-                scripts.add(calm.with(new Step(trigger, CLIENT, new Script.Disturb(fault, scripts.size()))));
+    /** Runs each single disturbance for the usages whose names match {@code -Dsimulation.usages}. */
+    @Test
+    @EnabledIfSystemProperty(named = "simulation.usages", matches = ".+")
+    void eachCase_keepsAllPromises() {
+        for (Usage usage : Usage.all()) {
+            for (int view = 0; view < usage.views().size() && usage.name().matches(System.getProperty("simulation.usages")); view++) {
+                Sweep sweep = new Sweep(usage, view, view);
+                for (int number = sweep.run(search) - 1; number >= 0; number--) {
+                    sweep.run(search, number);
+                }
             }
         }
-        return scripts;
+        search.conclude();
     }
 }

@@ -2,9 +2,11 @@ package dev.pinwheel.etcd.tests.simulation;
 
 import java.util.List;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 
-/** One way in which an application uses the API, from the first call to the last {@code close}. */
+/**
+ * One way in which an application uses the API, from the first call to the last {@code close}. Each class of this package
+ * whose name ends with {@code Usages} lists some in a static method {@code all()}.
+ */
 record Usage(String name, Kind kind, Consumer<Actor> code) {
 
     /** Which parts of a view change what the usage does. */
@@ -12,13 +14,18 @@ record Usage(String name, Kind kind, Consumer<Actor> code) {
         /** All of them. */
         WRITE,
         /** Futures and the namespace. */
-        OTHER
+        OTHER,
+        /** Futures and the kind of writes. The usage is so expensive that scripts have it rarely. */
+        LOAD
     }
 
+    private static final List<Usage> ALL = Parts.named("Usages").stream()
+            .flatMap(type -> ((List<?>) Parts.call(type, "all")).stream())
+            .map(Usage.class::cast)
+            .toList();
+
     static List<Usage> all() {
-        return Stream.of(KeyUsages.all(), WatchUsages.all(), LeaseUsages.all(), LockUsages.all())
-                .flatMap(List::stream)
-                .toList();
+        return ALL;
     }
 
     static Usage named(String name) {
@@ -36,9 +43,17 @@ record Usage(String name, Kind kind, Consumer<Actor> code) {
         return new Usage(name, Kind.OTHER, code);
     }
 
+    static Usage load(String name, Consumer<Actor> code) {
+        return new Usage(name, Kind.LOAD, code);
+    }
+
     List<View> views() {
         return View.all().stream()
-                .filter(view -> kind == Kind.WRITE || (view.guards() == 0 && !view.isOnce()))
+                .filter(view -> switch (kind) {
+                    case WRITE -> true;
+                    case OTHER -> view.guards() == 0 && !view.isOnce();
+                    case LOAD -> view.guards() == 0 && view.namespaced();
+                })
                 .toList();
     }
 

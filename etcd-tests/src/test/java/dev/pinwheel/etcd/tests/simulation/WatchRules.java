@@ -27,13 +27,17 @@ final class WatchRules {
 
     private final Judge judge;
 
-    WatchRules(Judge judge) {
+    private WatchRules(Judge judge) {
         this.judge = judge;
     }
 
-    void check() {
-        judge.journal.watches.forEach(watch -> new Replay(watch).check());
-        judge.journal.copies.forEach(this::check);
+    static void check(Judge judge) {
+        new WatchRules(judge).checkAll();
+    }
+
+    private void checkAll() {
+        judge.journal.watches.stream().filter(watch -> judge.knowsPastOf(watch.opening)).forEach(watch -> new Replay(watch).check());
+        judge.journal.copies.stream().filter(copy -> judge.knowsPastOf(copy.opening())).forEach(this::check);
     }
 
     private void check(Copy copy) {
@@ -80,7 +84,7 @@ final class WatchRules {
             for (Delivery delivery : watch.deliveries) {
                 WatchEvent event = delivery.event().orElse(null);
                 if (event instanceof WatchEvent.Snapshot snapshot) {
-                    checkSnapshot(snapshot, needsSnapshot);
+                    checkSnapshot(snapshot, needsSnapshot, delivery.moment());
                     needsSnapshot = false;
                 } else if (event != null
                         && !(require(!needsSnapshot, "the first snapshot is missing", event) && checkChange(event))) {
@@ -134,7 +138,7 @@ final class WatchRules {
                     .orElse(Long.MAX_VALUE);
         }
 
-        private void checkSnapshot(WatchEvent.Snapshot snapshot, boolean isFirst) {
+        private void checkSnapshot(WatchEvent.Snapshot snapshot, boolean isFirst, Moment moment) {
             long revision = snapshot.position().revision();
             require(
                     snapshot.entries().equals(past.at(revision, watch.range)),
@@ -145,7 +149,7 @@ final class WatchRules {
                     isFirst
                             || (snapshot.afterGap()
                                     && watch.options.hasSnapshotAfterGap()
-                                    && past.compacted() >= complete),
+                                    && past.compactedAt(moment) > complete),
                     "a snapshot comes without a gap",
                     snapshot);
             skipTo(revision);
@@ -178,7 +182,7 @@ final class WatchRules {
             return previous.isEmpty()
                     ? !watch.options.hasPrevious()
                             || change.previous().isEmpty()
-                            || past.compacted() >= change.revision()
+                            || past.compactedAt(Moment.NEVER) >= change.revision()
                     : watch.options.hasPrevious() && previous.equals(change.previous());
         }
 
@@ -193,7 +197,7 @@ final class WatchRules {
         private void checkFailure(Throwable failure) {
             if (failure instanceof WatchGapException gap) {
                 require(
-                        past.compacted() >= complete && !watch.options.hasSnapshotAfterGap(),
+                        past.compactedAt(watch.closing) > complete && !watch.options.hasSnapshotAfterGap(),
                         "a watch ends without a real gap",
                         gap);
                 require(gap.from() <= nextRevision(), "a gap does not name all that is missing", gap);

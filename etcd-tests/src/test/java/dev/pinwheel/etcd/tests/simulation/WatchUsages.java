@@ -34,7 +34,7 @@ final class WatchUsages {
         return switch (actor.random.nextInt(3)) {
             case 0 -> KeyRange.key(actor.dataKey());
             case 1 -> actor.dataRange();
-            default -> actor.view.namespaced() ? KeyRange.all() : KeyRange.prefix(View.ROOT);
+            default -> KeyRange.all();
         };
     }
 
@@ -63,6 +63,10 @@ final class WatchUsages {
 
     /** Reads from a blocking watch for some time, and returns its last position. */
     private static WatchPosition iterate(Actor actor, KeyRange range, WatchOptions options, Duration time) {
+        return iterate(actor, range, options, time, () -> write(actor));
+    }
+
+    static WatchPosition iterate(Actor actor, KeyRange range, WatchOptions options, Duration time, Runnable first) {
         Watched watch = new Watched(actor.begin("watch", 1), range, options, true);
         Watcher watcher = actor.make(
                 watch.opening,
@@ -72,11 +76,11 @@ final class WatchUsages {
         actor.journal.watches.add(watch);
         Duration until = actor.run.stage.now().plus(time);
         try (watcher) {
-            write(actor);
+            first.run();
             while (actor.run.now().isBefore(until) && !actor.run.releasing.isDone()) {
                 watch.deliveries.add(new Journal.Delivery(
-                        Optional.empty(), watcher.position().revision()));
-                watcher.next(Duration.ofSeconds(1)).ifPresent(watch::add);
+                        Optional.empty(), watcher.position().revision(), actor.run.now()));
+                watcher.next(Duration.ofSeconds(1)).ifPresent(event -> watch.add(event, actor.run.now()));
             }
             return watcher.position();
         } catch (EtcdException | IllegalStateException failure) {
@@ -96,10 +100,10 @@ final class WatchUsages {
         CompletableFuture<Void> end = actor.make(
                 watch.opening,
                 () -> isPublisher
-                        ? Subscriptions.consume(actor.asyncKv().watch(range, options), watch::add)
+                        ? Subscriptions.consume(actor.asyncKv().watch(range, options), event -> watch.add(event, actor.run.now()))
                         : actor.asyncKv().watch(range, options, event -> {
-                            watch.add(event);
-                            failIf(throwsAlways);
+                            watch.add(event, actor.run.now());
+ Throwing.when(throwsAlways, event.position().revision());
                         }));
         actor.journal.watches.add(watch);
         var unused = end.whenComplete((value, failure) -> {
@@ -126,7 +130,7 @@ final class WatchUsages {
                                 entries,
                                 opening.start.revision(),
                                 actor.run.now().revision()));
-                        failIf(throwsLater && heard.size() > 1);
+                        Throwing.when(throwsLater && heard.size() > 1, heard.size());
                     }));
             write(actor)
                     .ifPresent(position -> actor.attempt(actor.begin("await", 1), () -> {
@@ -164,12 +168,6 @@ final class WatchUsages {
                     .position());
         } catch (Actor.Stop failed) {
             return Optional.empty();
-        }
-    }
-
-    static void failIf(boolean fails) {
-        if (fails) {
-            throw new AssertionError("a callback fails on purpose");
         }
     }
 }

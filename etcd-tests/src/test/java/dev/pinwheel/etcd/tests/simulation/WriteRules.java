@@ -9,7 +9,6 @@ import dev.pinwheel.etcd.tests.simulation.Past.Entry;
 import dev.pinwheel.etcd.tests.simulation.Past.Origin;
 import dev.pinwheel.etcd.v3.kv.Txn;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -33,22 +32,30 @@ final class WriteRules {
 
     private final List<Call> mustHaveDeleted = new ArrayList<>();
 
-    WriteRules(Judge judge) {
+    private WriteRules(Judge judge) {
         this.judge = judge;
     }
 
-    void check() {
+    static void check(Judge judge) {
+        new WriteRules(judge).checkAll();
+    }
+
+    private void checkAll() {
         for (Call call : judge.journal.calls) {
-            call.parts.forEach(part -> check(call, part));
+            if (judge.knowsPastOf(call)) {
+ call.parts.forEach(part -> check(call, part));
+}
         }
         matchDeletions();
-        judge.past.entries().forEach(this::checkAskedFor);
-        applied.forEach((first, revision) -> applied.keySet().forEach(second -> checkOrder(first, second)));
+        if (!judge.journal.restored.hasCome()) {
+            judge.past.entries().forEach(this::checkAskedFor);
+        }
+        checkOrder();
     }
 
     private void check(Call call, Txn part) {
         Past past = judge.pastOf(call);
-        List<Entry> candidates = past.entries().stream()
+        List<Entry> candidates = past.entriesThatMayBe(part).stream()
                 .filter(entry ->
                         entry.origin() == Origin.WRITE && entry.client().equals(call.client))
                 .filter(entry -> !call.start.isAfter(entry.sentAt()))
@@ -162,7 +169,7 @@ final class WriteRules {
 
     private void checkAskedFor(Entry entry) {
         for (Change change : entry.changes()) {
-            if (entry.client().isEmpty() || Keys.isQueued(change.key()) || Keys.isService(change.key())) {
+            if (entry.client().isEmpty() || !Keys.isData(change.key())) {
                 continue;
             }
             boolean isAskedFor = entry.origin() == Origin.WRITE
@@ -178,34 +185,37 @@ final class WriteRules {
                 || judge.journal.holdings.stream().anyMatch(held -> !held.isLock() && held.id == lease);
     }
 
+    /** Compares the exactly-once writes of each key, which {@code applied} has in the order of their start. */
+    private void checkOrder() {
+        Map<String, List<Call>> byKey = new HashMap<>();
+        for (Call call : applied.keySet()) {
+            for (String key : call.view.isOnce() ? keys(call) : List.<String>of()) {
+                List<Call> earlier = byKey.computeIfAbsent(key, unused -> new ArrayList<>());
+                earlier.forEach(first -> checkOrder(first, call));
+                earlier.add(call);
+            }
+        }
+    }
+
     private void checkOrder(Call first, Call second) {
-        if (!first.client.equals(second.client)
-                || !first.view.isOnce()
-                || !second.view.isOnce()
-                || first.parts.size() > 1) {
+        if (!first.client.equals(second.client) || first.parts.size() > 1) {
             return;
         }
-        boolean isOrdered = first.end.isBefore(second.start) || areJoinedInOrder(first, second);
+        boolean isOrdered = !second.start.isBefore(first.end) || areJoinedInOrder(first, second);
         judge.require(
-                !isOrdered || !sharesKey(first, second) || applied.get(first) < applied.get(second),
+                !isOrdered || applied.get(first) < applied.get(second),
                 NOTHING_IS_UNDONE,
                 "an exactly-once write has overwritten a later one",
                 first,
                 second);
     }
 
-    private boolean areJoinedInOrder(Call first, Call second) {
-        List<Call> calls = judge.journal.calls;
+    private static boolean areJoinedInOrder(Call first, Call second) {
         return first.view.writes() == View.Writes.JOINED
                 && first.view.equals(second.view)
                 && first.guards.equals(second.guards)
                 && first.name.equals("put")
-                && second.name.equals("put")
-                && calls.indexOf(first) < calls.indexOf(second);
-    }
-
-    private boolean sharesKey(Call first, Call second) {
-        return !Collections.disjoint(keys(first), keys(second));
+                && second.name.equals("put");
     }
 
     private List<String> keys(Call call) {

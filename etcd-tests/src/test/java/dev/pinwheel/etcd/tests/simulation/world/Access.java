@@ -62,6 +62,10 @@ public enum Access {
         return members.stream().filter(member -> member.index() == number - 1).toList();
     }
 
+    static boolean isForBalancer(HttpRequest request) {
+        return request.uri().getHost().equals(NETWORK + BALANCER_NUMBER);
+    }
+
     private static int lastNumber(String address) {
         return Integer.parseInt(address.substring(NETWORK.length()));
     }

@@ -31,6 +31,7 @@ public final class Cluster {
     private final Tokens tokens;
     private final List<Consumer<Member>> stopListeners = new ArrayList<>();
     private boolean isDiskFull;
+    private Duration syncTime = Duration.ZERO;
 
     Cluster(long id, WorldOptions options, Scheduler scheduler, Dice dice) {
         this.id = id;
@@ -120,6 +121,24 @@ public final class Cluster {
         isDiskFull = isFull;
     }
 
+    /** Lets each write wait this long for the disk. The members stay healthy. */
+    public void slowDisk(Duration time) {
+        scheduler.trace().add("a sync of the disk takes " + time);
+        syncTime = time;
+    }
+
+    /**
+     * Lets a member stay as it is when the world heals. Returns false if the cluster cannot do without it, because it is
+     * the only one or another one was given up.
+     */
+    public boolean giveUp(int member) {
+        boolean isSpare = size() > 1 && members.stream().noneMatch(one -> one.isGivenUp);
+        if (isSpare) {
+            change(member, "is given up", one -> one.isGivenUp = true);
+        }
+        return isSpare;
+    }
+
     public void expireTokens() {
         members.forEach(member -> expireTokens(member.index()));
     }
@@ -142,6 +161,11 @@ public final class Cluster {
         execute(new DeleteRange(Bytes.utf8(key), Bytes.EMPTY, false));
     }
 
+    /** Deletes all keys in one revision. */
+    public void deleteAll() {
+        execute(new DeleteRange(new Bytes("\0"), new Bytes("\0"), false));
+    }
+
     public void revoke(long lease) {
         execute(new LeaseRevocation(lease));
     }
@@ -153,12 +177,15 @@ public final class Cluster {
 
     void heal() {
         isDiskFull = false;
+        syncTime = Duration.ZERO;
         for (Member member : members) {
-            member.start();
-            member.isCutOff = false;
-            member.isLearner = false;
             member.lag = Duration.ZERO;
-            member.thaw();
+            if (!member.isGivenUp) {
+                member.start();
+                member.isCutOff = false;
+                member.isLearner = false;
+                member.thaw();
+            }
         }
         raft.update();
     }
@@ -202,6 +229,10 @@ public final class Cluster {
 
     Tokens tokens() {
         return tokens;
+    }
+
+    Duration syncTime() {
+        return syncTime;
     }
 
     boolean isDiskFull() {

@@ -14,6 +14,7 @@ final class Connection {
     private final Set<Relay> relays = new LinkedHashSet<>();
     private final Queue<Runnable> stalled = new ArrayDeque<>();
     private boolean isSilent;
+    private boolean isForgotten;
     private boolean hasLostMember;
     private boolean acceptsExchanges = true;
 
@@ -68,8 +69,21 @@ final class Connection {
         isSilent = true;
     }
 
+    /** Lets the connection fall silent for good. */
+    void forget() {
+        isSilent = true;
+        isForgotten = true;
+    }
+
+    boolean isForgotten() {
+        return isForgotten;
+    }
+
     /** Ends the silence without a loss, as TCP does after a short outage. */
     void resume() {
+        if (isForgotten) {
+            return;
+        }
         if (hasLostMember) {
             reset();
         } else {

@@ -29,6 +29,7 @@ final class Member {
     // Raft and Cluster set these.
     boolean isCutOff;
     boolean isLearner;
+    boolean isGivenUp;
     Duration lag = Duration.ZERO;
     long term;
     Optional<Member> knownLeader = Optional.empty();

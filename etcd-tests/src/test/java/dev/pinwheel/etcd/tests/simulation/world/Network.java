@@ -26,6 +26,10 @@ public final class Network {
     private Function<Request, Mishap> mishaps = request -> Mishap.NONE;
     private Optional<Cluster> otherCluster = Optional.empty();
     private long lastArrival;
+    private long rotatesUntil;
+    private Duration distance = Duration.ZERO;
+    private boolean haveMembersMoved;
+    private boolean hasHealed;
 
     Network(Scheduler scheduler, Dice dice, Cluster cluster) {
         this.scheduler = scheduler;
@@ -34,7 +38,7 @@ public final class Network {
         cluster.onStop(this::resetConnectionsTo);
     }
 
-    /** Lets the address of a member lead to another cluster, until the world heals. The member itself goes on. */
+    /** Lets the address of a member lead to another cluster, until the world heals; for good if the member was given up. The member itself goes on. */
     public void replaceByStranger(int member) {
         scheduler.trace().add("the address of member " + member + " leads to another cluster");
         otherCluster();
@@ -47,9 +51,9 @@ public final class Network {
         return otherCluster.map(other -> other.history().commits()).orElse(List.of());
     }
 
-    /** Lets the open connections of a client fall silent, as after the loss of a NAT's state. New ones work. */
+    /** Lets the open connections of a client fall silent for good, as after the loss of a NAT's state. New ones work. */
     public void silenceConnections(String client) {
-        change(client, "fall silent", Connection::silence);
+        change(client, "fall silent", Connection::forget);
     }
 
     public void resetConnections(String client) {
@@ -62,6 +66,27 @@ public final class Network {
             connection.goAway();
             scheduler.after(Duration.ofSeconds(7), connection::reset);
         });
+    }
+
+    /** Lets a proxy replace its connections so often, for some time, that every other request meets a GOAWAY. */
+    public void rotateConnections(Duration time) {
+        scheduler.trace().add("a proxy replaces connections for " + time);
+        rotatesUntil = scheduler.nanos() + time.toNanos();
+    }
+
+    /** Adds this time to the way of each request. */
+    public void slowDown(Duration time) {
+        scheduler.trace().add("requests take " + time + " more");
+        distance = time;
+    }
+
+    /** Gives the members behind a balancer new addresses, so that only the balancer leads to them. */
+    public void moveMembers() {
+        if (cluster.options().access() == Access.BALANCER) {
+            scheduler.trace().add("the members have new addresses");
+            haveMembersMoved = true;
+            change(all -> true, Connection::reset);
+        }
     }
 
     /** Lets the connections of a client fall silent, and its attempts to connect time out. */
@@ -88,13 +113,20 @@ public final class Network {
         return cluster;
     }
 
+    Duration distance() {
+        return distance;
+    }
+
     boolean isCutOff(String client) {
         return cutOff.contains(client);
     }
 
     /** Returns a new connection; empty if it is refused. */
     Optional<Connection> connect(String client, HttpRequest request) {
+        // A balancer needs some time to notice that a member does not work.
+        boolean isBalanced = Access.isForBalancer(request);
         Optional<Connection> connection = Access.targets(request, cluster.members(), dice).stream()
+                .filter(member -> isBalanced ? !(hasHealed && member.isGivenUp) : !haveMembersMoved)
                 .map(member -> clusterAt(member).members().get(member.index()))
                 .filter(Member::isRunning)
                 .findFirst()
@@ -130,6 +162,9 @@ public final class Network {
 
     Mishap mishapOf(Request request) {
         Mishap mishap = mishaps.apply(request);
+        if (mishap == Mishap.NONE && scheduler.nanos() < rotatesUntil && request.operation().isPresent() && dice.oneIn(2)) {
+            mishap = Mishap.GOAWAY;
+        }
         scheduler.trace().add(request + (mishap == Mishap.NONE ? "" : " MISHAP " + mishap));
         return mishap;
     }
@@ -157,10 +192,16 @@ public final class Network {
     void heal() {
         mishaps = request -> Mishap.NONE;
         cutOff.clear();
-        strangers.clear();
-        change(connection -> connection.isSilent() || !connection.cluster().equals(cluster), Connection::reset);
+        hasHealed = true;
+        distance = Duration.ZERO;
+        strangers.removeIf(member -> !cluster.members().get(member).isGivenUp);
         change(
-                all -> true,
+                connection -> !connection.isForgotten()
+                        && (connection.isSilent()
+                                || !connection.cluster().equals(clusterAt(connection.member()))),
+                Connection::reset);
+        change(
+                connection -> !connection.isForgotten(),
                 connection ->
                         connection.relays().stream().filter(Relay::isSilent).forEach(Relay::reset));
         releaseHeld();

@@ -54,19 +54,19 @@ final class Raft {
 
     boolean isSettled() {
         return leader().isPresent()
-                && undecided.isEmpty()
-                && members.stream().allMatch(member -> member.applied() == history.size());
+                && undecided.stream().allMatch(proposal -> proposal.member().isGivenUp)
+                && members.stream().allMatch(member -> member.isGivenUp || member.applied() == history.size());
     }
 
-    /** Commits a write soon, or after an election, or never. */
-    void propose(Member member, Cause cause, StoreRequest<?> operation, Consumer<Commit> onCommit) {
+    /** Commits a write after the time for the disk, or after an election, or never. */
+    void propose(Member member, Duration syncTime, Cause cause, StoreRequest<?> operation, Consumer<Commit> onCommit) {
         Duration waitsUntil =
                 member.knownLeader.isPresent() ? Duration.ZERO : scheduler.now().plus(ServerCall.REQUEST_TIMEOUT);
         Proposal proposal = new Proposal(
                 member, reachesLeader(member), waitsUntil, () -> onCommit.accept(commit(cause, operation)));
         long proposedIn = term;
         int restoresBefore = restores;
-        scheduler.after(dice.latency(), () -> {
+        scheduler.after(dice.latency().plus(syncTime), () -> {
             if (restores != restoresBefore) {
                 return;
             }

@@ -161,8 +161,13 @@ final class Scheduler {
             return;
         }
         now = Math.max(now, first) + NANOS_OF_A_TURN;
-        SimulatedThread next = dice.oneOf(
-                threads.stream().filter(thread -> thread.readyAt() <= now).toList());
+        List<SimulatedThread> ready = new ArrayList<>();
+        for (SimulatedThread thread : threads) {
+            if (thread.readyAt() <= now) {
+                ready.add(thread);
+            }
+        }
+        SimulatedThread next = dice.oneOf(ready);
         trace.mix(next.getName().hashCode());
         if (TRACES_TURNS) {
             trace.add("turn of " + next.owner().name() + " " + next.getName());

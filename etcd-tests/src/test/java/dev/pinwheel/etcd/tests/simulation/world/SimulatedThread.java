@@ -8,6 +8,9 @@ import java.util.concurrent.locks.LockSupport;
 final class SimulatedThread extends Thread {
     private static final int MAX_IGNORED_ENDS = 5;
 
+    /** A quarter of the usual size, so that hundreds of calls show a recursion that would take thousands. */
+    private static final long STACK_SIZE = 256 * 1024;
+
     private final Scheduler scheduler;
     private final Application owner;
     private final Runnable task;
@@ -27,7 +30,7 @@ final class SimulatedThread extends Thread {
     }
 
     SimulatedThread(Scheduler scheduler, Application owner, String name, Runnable task) {
-        super(name);
+        super(null, null, name, STACK_SIZE);
         this.scheduler = scheduler;
         this.owner = owner;
         this.task = task;

@@ -81,6 +81,10 @@ public final class World {
         return world.trace();
     }
 
+    public static boolean isSimulated(Thread thread) {
+        return thread instanceof SimulatedThread;
+    }
+
     public WorldOptions options() {
         return options;
     }
@@ -197,7 +201,10 @@ public final class World {
         network.releaseHeld();
     }
 
-    /** Ends all mishaps and faults: members come back, what is silent is reset, and held requests arrive. */
+    /**
+     * Ends all mishaps and faults: members come back, what is silent is reset, and held requests arrive. A member that
+     * was given up and connections that a NAT has forgotten stay as they are.
+     */
     public void heal() {
         trace().add("the world heals");
         cluster.heal();

@@ -1,0 +1,53 @@
+package dev.pinwheel.etcd.tests.simulation;
+
+import dev.pinwheel.etcd.tests.simulation.Fault.Place;
+import dev.pinwheel.etcd.tests.simulation.world.Access;
+import dev.pinwheel.etcd.tests.simulation.world.Cluster;
+import dev.pinwheel.etcd.tests.simulation.world.World;
+import java.time.Duration;
+
+/** The faults of the simulated cluster that do not end after some seconds. */
+final class LastingFaults {
+
+    /** Registrations and contenders read their keys this often, because a watch can miss a restore. */
+    private static final Duration TIME_TO_NOTICE_A_RESTORE = Duration.ofSeconds(30);
+
+    private LastingFaults() {}
+
+    static void loseMember(World world, Place at) {
+        Cluster cluster = world.cluster();
+        int member = at.variant() % cluster.size();
+        if (cluster.giveUp(member)) {
+            switch (at.variant() % 5) {
+                case 0 -> cluster.stop(member);
+                case 1 -> cluster.cutOff(member);
+                case 2 -> cluster.setLearner(member, true);
+                default -> cluster.freeze(member);
+            }
+        }
+    }
+
+    /** A new client may take the other cluster for its own, and so may one that sees nothing else behind a balancer. */
+    static void replaceMember(World world, Place at) {
+        Run run = at.run();
+        int member = at.variant() % world.cluster().size();
+        if (world.options().access() != Access.BALANCER
+                && run.openClients().stream().allMatch(run.journal::wasServed)
+                && world.cluster().giveUp(member)) {
+            world.network().replaceByStranger(member);
+        }
+    }
+
+    static void restore(World world, Place at) {
+        world.cluster().restore(Math.max(1, world.history().revision() - at.variant() % 8));
+        at.run().journal.restored = at.run().now();
+        at.run().after(TIME_TO_NOTICE_A_RESTORE, () -> {});
+    }
+
+    static void slowDisk(World world, Place at) {
+        Journal journal = at.run().journal;
+        journal.hadTrouble = true;
+        journal.slowDisks = journal.slowDisks.hasCome() ? journal.slowDisks : at.run().now();
+        world.cluster().slowDisk(Duration.ofMillis(2500));
+    }
+}

@@ -1,0 +1,80 @@
+package dev.pinwheel.etcd.tests.simulation;
+
+import dev.pinwheel.etcd.v3.kv.KeyRange;
+import dev.pinwheel.etcd.v3.kv.Put;
+import dev.pinwheel.etcd.v3.watch.WatchOptions;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
+
+/** Usages that pass the sizes at which the client begins to queue, to page or to leave a stream. */
+final class LoadUsages {
+
+    /** The client has 256 calls in flight, and as many guards. */
+    private static final int CALLS = 700;
+
+    /** A batch has 127 puts, and the first page 250 entries. */
+    private static final int KEYS = 260;
+
+    /** The client has 64 threads for callbacks. */
+    private static final int CALLBACKS = 70;
+
+    /** A watch leaves the shared stream when 16 MiB wait for its reader. */
+    private static final int LARGE_VALUES = 15;
+
+    private static final int LARGE = 1_250_000;
+
+    private LoadUsages() {}
+
+    static List<Usage> all() {
+        return List.of(
+                Usage.load("manyPutsAtOnce", actor -> {
+                    actor.journal.excuseFailuresFrom(actor.run.now());
+                    KeyUsages.putsAtOnce(actor, puts(actor, CALLS, 100, put -> put));
+                }),
+                Usage.load("putAllAndScan", actor -> {
+                    KeyUsages.putAll(actor, puts(actor, KEYS, KEYS, put -> put), 3);
+                    KeyUsages.scan(actor, range(actor), 2);
+                }),
+                Usage.load("putAllWithTtl", actor -> KeyUsages.putAll(actor, puts(actor, 70, 70, put -> put.withTtl(Duration.ofSeconds(90))), 2)),
+                Usage.load("largeValues", LoadUsages::largeValues),
+                Usage.load("callsInCallbacks", LoadUsages::callsInCallbacks));
+    }
+
+    private static KeyRange range(Actor actor) {
+        return KeyRange.prefix(actor.view.key(Keys.BULK));
+    }
+
+    private static List<Put> puts(Actor actor, int count, int keys, UnaryOperator<Put> form) {
+        return IntStream.range(0, count)
+                .mapToObj(i -> form.apply(Put.of(actor.view.key(Keys.BULK + i % keys), actor.run.newValue())))
+                .toList();
+    }
+
+    /** Writes them while its watch is not read. */
+    private static void largeValues(Actor actor) {
+        WatchUsages.iterate(actor, range(actor), WatchOptions.fromNow(), Duration.ofHours(1), () -> {
+            for (int i = 0; i < LARGE_VALUES; i++) {
+                Put put = Put.of(actor.view.key(Keys.BULK + "large"), actor.run.newValue() + " ".repeat(LARGE));
+                actor.goOnAfter(() -> KeyUsages.put(actor, put.returnPrevious()));
+            }
+        });
+    }
+
+    /** Each callback waits for another call. Only the client's own threads for callbacks promise that this is quick. */
+    private static void callsInCallbacks(Actor actor) {
+        if (actor.run.stage.settingsOf(actor.client).callbacks() != ClientSettings.Callbacks.OWN_THREADS) {
+            return;
+        }
+        actor.journal.pauses.merge(actor.client, Run.DEADLINE.plusSeconds(2), Duration::plus);
+        String key = actor.dataKey();
+        Runnable callback = () -> actor.call("get", 1, () -> actor.await(actor.asyncKv().get(key)));
+        Call call = actor.begin("callbacks", 2);
+        call.size = CALLBACKS;
+        actor.make(call, () -> actor.await(CompletableFuture.allOf(IntStream.range(0, CALLBACKS)
+                .mapToObj(i -> actor.asyncKv().get(key).handle((entry, failure) -> actor.goOnAfter(callback)))
+                .toArray(CompletableFuture<?>[]::new))));
+    }
+}

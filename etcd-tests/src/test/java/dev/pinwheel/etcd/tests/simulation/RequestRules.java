@@ -1,0 +1,46 @@
+package dev.pinwheel.etcd.tests.simulation;
+
+import static dev.pinwheel.etcd.tests.simulation.Judge.Promise.EVERYTHING_ENDS;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/**
+ * Checks that the requests for a call are bounded. A request does not name its call, so the rule compares the requests
+ * of each second with the calls that the client may have worked on. A loop without a pause sends about 500.
+ */
+final class RequestRules {
+
+    private static final int FOR_THE_CLIENT = 40;
+    private static final int FOR_A_CALL = 20;
+
+    private RequestRules() {}
+
+    static void check(Judge judge) {
+        judge.journal.requests.forEach((client, times) -> times.stream()
+                .collect(Collectors.groupingBy(Duration::toSeconds, TreeMap::new, Collectors.counting()))
+                .forEach((second, count) -> {
+                    if (count > FOR_THE_CLIENT) {
+                        check(judge, client, Duration.ofSeconds(second), count);
+                    }
+                }));
+    }
+
+    /** The client can still be settling a call that has failed, and removing its leases. */
+    private static void check(Judge judge, String client, Duration from, long count) {
+        List<Call> calls = judge.journal.calls.stream()
+                .filter(call -> call.client.equals(client) && call.start.isBefore(from.plusSeconds(1)))
+                .filter(call -> !call.end.isBefore(from) || !call.hasReturned())
+                .toList();
+        long work = calls.stream().mapToLong(call -> Math.max(call.size, call.parts.size())).sum();
+        long open = judge.journal.holdings.size() + judge.journal.watches.size() + judge.journal.registrations.size();
+        judge.require(
+                count <= FOR_THE_CLIENT + FOR_A_CALL * work + 3 * open,
+                EVERYTHING_ENDS,
+                "a client sends far more requests than its calls need",
+                client + " sends " + count + " in the second after " + from,
+                calls.stream().limit(5).toList());
+    }
+}

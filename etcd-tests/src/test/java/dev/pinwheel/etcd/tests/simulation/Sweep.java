@@ -1,0 +1,105 @@
+package dev.pinwheel.etcd.tests.simulation;
+
+import dev.pinwheel.etcd.tests.simulation.Script.At;
+import dev.pinwheel.etcd.tests.simulation.Script.Step;
+import dev.pinwheel.etcd.tests.simulation.world.Mishap;
+import dev.pinwheel.etcd.tests.simulation.world.WorldOptions;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.random.RandomGenerator;
+
+/**
+ * The cases of one usage in one view: without a fault, with each mishap or fault at each of its first requests, and with
+ * a second one at the same request or the next two.
+ *
+ * <p>The case {@code put/3/41/17+60} has the usage, the number of the view, the variant, and the numbers of the two.
+ *
+ * @param variant chooses the arguments, the world and the settings of the clients
+ */
+record Sweep(Usage usage, int view, int variant) {
+
+    private static final int KINDS = Mishap.all().size() + Fault.values().length;
+
+    /** How many cases with a pair there are for each case with one disturbance. */
+    static final int PAIRS = 3 * KINDS;
+
+    private static final String CLIENT = "a";
+    private static final int START = 1000;
+    private static final int MOST_REQUESTS = 16;
+
+    /** Requests after this time only keep things alive. */
+    private static final Duration LAST_REQUEST = Duration.ofMillis(START + 3000);
+
+    static Sweep random(Usage usage, RandomGenerator random) {
+        return new Sweep(usage, random.nextInt(usage.views().size()), random.nextInt(1000));
+    }
+
+    /** Runs the case with this name. */
+    static void replay(Search search, String name) {
+        String[] parts = name.split("[/+]", -1);
+        int[] numbers = List.of(parts).subList(3, parts.length).stream().mapToInt(Integer::parseInt).toArray();
+        new Sweep(Usage.named(parts[0]), Integer.parseInt(parts[1]), Integer.parseInt(parts[2])).run(search, numbers);
+    }
+
+    /** Runs the case without a fault and some others, a third of them pairs. Returns how many single ones exist. */
+    int sample(Search search, int count, RandomGenerator random) {
+        int cases = run(search);
+        for (int i = 0; i < count && cases > 0; i++) {
+            if (random.nextInt(3) == 0) {
+                run(search, random.nextInt(cases), random.nextInt(PAIRS));
+            } else {
+                run(search, random.nextInt(cases));
+            }
+        }
+        return cases;
+    }
+
+    /** Runs a case, and returns how many disturbances its requests allow. */
+    int run(Search search, int... disturbances) {
+        List<Step> steps = calm();
+        StringBuilder name = new StringBuilder(usage + "/" + view + "/" + variant);
+        int request = 0;
+        for (int i = 0; i < disturbances.length; i++) {
+            request += disturbances[i] / KINDS;
+            steps.add(new Step(new Script.AtRequest(request), CLIENT, action(disturbances[i])));
+            name.append(i == 0 ? '/' : '+').append(disturbances[i]);
+        }
+        Script script = new Script(WorldOptions.random(variant), List.copyOf(steps));
+        return KINDS * (int) search.run(script, "-Dsimulation.case=" + name).stream()
+                .flatMap(run -> run.journal().requests.get(CLIENT).stream())
+                .filter(time -> time.compareTo(LAST_REQUEST) < 0)
+                .limit(MOST_REQUESTS)
+                .count();
+    }
+
+    private Script.Action action(int number) {
+        int kind = number % KINDS;
+        return kind < Mishap.all().size()
+                ? new Script.Hit(Mishap.all().get(kind), 0)
+                : new Script.Disturb(Fault.values()[kind - Mishap.all().size()], variant + number);
+    }
+
+    /** Some keys exist before, others change them meanwhile, and a second client competes for what the first holds. */
+    private List<Step> calm() {
+        List<Step> steps = new ArrayList<>();
+        for (int key = 0; key < 3; key++) {
+            if (key != variant % 4) {
+                steps.add(new Step(new At(0), CLIENT, new Script.Disturb(Fault.OTHERS_PUT, key)));
+            }
+        }
+        if (variant % 3 == 0) {
+            steps.add(new Step(new At(0), CLIENT, new Script.Disturb(Fault.OTHERS_REGISTER, variant)));
+        }
+        if (variant % 5 < (usage.kind() == Usage.Kind.LOAD ? 2 : 1)) {
+            steps.add(new Step(new At(0), CLIENT, new Script.Disturb(Fault.SLOW_NETWORK, variant)));
+        }
+        steps.add(new Step(new At(START), CLIENT, new Script.Use(usage, usage.views().get(view), variant)));
+        if (usage.kind() == Usage.Kind.OTHER) {
+            steps.add(new Step(
+                    new At(START + variant % 2 * 200 - 100), "b", new Script.Use(usage, View.PLAIN, variant + 1)));
+        }
+        steps.add(new Step(new At(START + 1500), CLIENT, new Script.Disturb(Fault.OTHERS_PUT, variant)));
+        return steps;
+    }
+}
