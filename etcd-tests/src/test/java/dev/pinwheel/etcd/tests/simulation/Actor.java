@@ -96,9 +96,9 @@ final class Actor {
     void cancel(Consumer<CompletableFuture<?>> ending) {
         isCancelled = true;
         calls.stream().filter(call -> !call.end.hasCome()).forEach(call -> {
- call.wasCancelled = true;
- call.cancelled = run.now();
-});
+            call.wasCancelled = true;
+            call.cancelled = run.now();
+        });
         futures.stream()
                 .filter(future -> !future.isDone())
                 .findFirst()
@@ -133,7 +133,12 @@ final class Actor {
     /** Notes that a call begins, which may take so many deadlines; 0 for no limit. */
     Call begin(String name, int deadlines) {
         Call call = new Call(
-                client, name, view, start, run.now(), deadlines == 0 ? Call.UNLIMITED : Run.DEADLINE.multipliedBy(deadlines));
+                client,
+                name,
+                view,
+                start,
+                run.now(),
+                deadlines == 0 ? Call.UNLIMITED : Run.DEADLINE.multipliedBy(deadlines));
         call.wasCancelled = isCancelled;
         call.guards = journal.holdings.stream()
                 .filter(held -> calls.contains(held.opening) && held.isLock())

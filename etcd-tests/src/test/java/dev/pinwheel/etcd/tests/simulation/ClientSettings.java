@@ -16,7 +16,8 @@ import java.util.concurrent.RejectedExecutionException;
  * @param hasFewPermits whether only two calls can be in flight
  * @param hasThrowingHooks whether its listener and its observer throw
  */
-public record ClientSettings(Callbacks callbacks, boolean hasMonotonicReads, boolean hasFewPermits, boolean hasThrowingHooks) {
+public record ClientSettings(
+        Callbacks callbacks, boolean hasMonotonicReads, boolean hasFewPermits, boolean hasThrowingHooks) {
 
     static final ClientSettings OF_THE_STAGE = new ClientSettings(Callbacks.OF_THE_STAGE, false, false, false);
 

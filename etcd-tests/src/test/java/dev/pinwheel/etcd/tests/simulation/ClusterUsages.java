@@ -8,6 +8,7 @@ final class ClusterUsages {
     private ClusterUsages() {}
 
     static List<Usage> all() {
-        return List.of(Usage.other("sync", actor -> actor.call("sync", 2, () -> actor.etcd().sync())));
+        return List.of(Usage.other(
+                "sync", actor -> actor.call("sync", 2, () -> actor.etcd().sync())));
     }
 }

@@ -1,6 +1,5 @@
 package dev.pinwheel.etcd.tests.simulation;
 
-import java.util.ArrayList;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.tngtech.archunit.core.domain.JavaClass;
@@ -10,6 +9,7 @@ import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -47,10 +47,9 @@ class CoverageTest {
     @Test
     void eachPublicMethod_isUsedOrHasAReason() {
         List<Class<?>> callers = new ArrayList<>(Parts.named("Usages"));
- callers.addAll(List.of(Run.class, Actor.class, SimulatedStage.class));
+        callers.addAll(List.of(Run.class, Actor.class, SimulatedStage.class));
         Set<String> used = new HashSet<>();
-        for (JavaClass type : new ClassFileImporter()
-                .importClasses(callers)) {
+        for (JavaClass type : new ClassFileImporter().importClasses(callers)) {
             type.getCodeUnitAccessesFromSelf().stream()
                     .map(access -> access.getTarget())
                     .flatMap(target -> Stream.of(target.getOwner().reflect().getMethods())

@@ -30,10 +30,18 @@ final class EndRules {
     private void checkAll() {
         journal.calls.forEach(this::check);
         for (Journal.Observed observed : journal.notes(Journal.Observed.class)) {
-            judge.require(observed.ends == 1, EVERYTHING_ENDS, "an observation does not end once", observed.operation, observed.ends);
+            judge.require(
+                    observed.ends == 1,
+                    EVERYTHING_ENDS,
+                    "an observation does not end once",
+                    observed.operation,
+                    observed.ends);
         }
         judge.require(
-                journal.uncaught.isEmpty(), EVERYTHING_ENDS, "a thread or a step of the client has thrown", journal.uncaught);
+                journal.uncaught.isEmpty(),
+                EVERYTHING_ENDS,
+                "a thread or a step of the client has thrown",
+                journal.uncaught);
         judge.require(journal.remains.isEmpty(), NOTHING_REMAINS, "a closed client has not stopped", journal.remains);
     }
 
@@ -47,9 +55,11 @@ final class EndRules {
                 EVERYTHING_ENDS,
                 "a call ends after its deadline",
                 call);
-        Duration afterCancellation = Run.DEADLINE.multipliedBy(2).plus(TOLERANCE).plus(journal.delayOf(call.client));
+        Duration afterCancellation =
+                Run.DEADLINE.multipliedBy(2).plus(TOLERANCE).plus(journal.delayOf(call.client));
         judge.require(
-                !call.limit.equals(Call.UNLIMITED) || !call.end.isAfter(call.cancelled.time().plus(afterCancellation)),
+                !call.limit.equals(Call.UNLIMITED)
+                        || !call.end.isAfter(call.cancelled.time().plus(afterCancellation)),
                 EVERYTHING_ENDS,
                 "a call goes on after its cancellation",
                 call);
@@ -86,7 +96,7 @@ final class EndRules {
             judge.require(
                     call.settled().isPresent()
                             || judge.past.compactedAt(Moment.NEVER) > call.start.revision()
- || journal.restored.hasCome()
+                            || journal.restored.hasCome()
                             || journal.closingOf(call.client).isBefore(journal.recovered),
                     EVERYTHING_RETURNS,
                     "an exactly-once write is not settled",

@@ -54,7 +54,8 @@ public enum Fault {
     OTHERS_DELETE((world, at) -> at.one(world.history().current().keySet())
             .ifPresent(key -> world.cluster().delete(key.toString()))),
     OTHERS_DELETE_ALL((world, at) -> world.cluster().deleteAll()),
-    OTHERS_PUT_BELOW_ELECTION((world, at) -> world.cluster().put(View.ROOT + Keys.belowElection(at.variant), at.newValue())),
+    OTHERS_PUT_BELOW_ELECTION(
+            (world, at) -> world.cluster().put(View.ROOT + Keys.belowElection(at.variant), at.newValue())),
     OTHERS_REVOKE((world, at) -> at.one(world.remains().leases()).ifPresent(world.cluster()::revoke)),
 
     PAUSE(at -> at.run.pause(at.client, at.duration())),
@@ -95,7 +96,13 @@ public enum Fault {
     /** Returns whether this excuses a call that fails. */
     boolean isTrouble() {
         return !Set.of(
-                        SLOW_DISK, ROTATE_CONNECTIONS, SLOW_NETWORK, COMPACT, OTHERS_PUT, OTHERS_DELETE_ALL, OTHERS_PUT_BELOW_ELECTION,
+                        SLOW_DISK,
+                        ROTATE_CONNECTIONS,
+                        SLOW_NETWORK,
+                        COMPACT,
+                        OTHERS_PUT,
+                        OTHERS_DELETE_ALL,
+                        OTHERS_PUT_BELOW_ELECTION,
                         OTHERS_REGISTER,
                         OTHERS_DELETE,
                         OTHERS_REVOKE,

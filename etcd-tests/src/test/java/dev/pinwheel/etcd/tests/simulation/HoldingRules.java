@@ -1,9 +1,9 @@
 package dev.pinwheel.etcd.tests.simulation;
 
-import static dev.pinwheel.etcd.tests.simulation.Judge.Promise.OUTCOMES_ARE_TRUE;
 import static dev.pinwheel.etcd.tests.simulation.Judge.Promise.BELIEFS_ARE_TRUE;
 import static dev.pinwheel.etcd.tests.simulation.Judge.Promise.EVERYTHING_RETURNS;
 import static dev.pinwheel.etcd.tests.simulation.Judge.Promise.NOTHING_REMAINS;
+import static dev.pinwheel.etcd.tests.simulation.Judge.Promise.OUTCOMES_ARE_TRUE;
 
 import dev.pinwheel.etcd.tests.simulation.Journal.Holding;
 import dev.pinwheel.etcd.tests.simulation.Past.Entry;
@@ -75,7 +75,11 @@ final class HoldingRules {
         Duration due = held.doubted.time().plus(SOON).plus(journal.delayOf(opening.client));
         judge.require(held.lossReports > 0 || !closing.isAfter(due), BELIEFS_ARE_TRUE, "onLost did not run", held);
         judge.require(!held.hasJob || !closing.isAfter(due), BELIEFS_ARE_TRUE, "a job goes on without its lock", held);
-        judge.require(!held.hasJob || !opening.isDenied(), OUTCOMES_ARE_TRUE, "a job has run, and its call reports NOT_APPLIED", held);
+        judge.require(
+                !held.hasJob || !opening.isDenied(),
+                OUTCOMES_ARE_TRUE,
+                "a job has run, and its call reports NOT_APPLIED",
+                held);
         if (judge.knowsPastOf(opening)) {
             checkEnd(held);
         }
@@ -131,7 +135,9 @@ final class HoldingRules {
             checkGoesOn(call);
             judge.require(
                     !call.hasGivenUp
-                            || judge.past.between(call.start.revision(), call.end.revision()).anyMatch(revision -> oldest(revision, call).isPresent()),
+                            || judge.past
+                                    .between(call.start.revision(), call.end.revision())
+                                    .anyMatch(revision -> oldest(revision, call).isPresent()),
                     OUTCOMES_ARE_TRUE,
                     "tryAcquire has given up a free lock",
                     call);

@@ -80,7 +80,8 @@ final class Journal {
 
     /** Returns whether the cluster has served the client, so that the client knows which one is its own. */
     boolean wasServed(String client) {
-        return calls.stream().anyMatch(call -> call.client.equals(client) && call.hasReturned() && !call.parts.isEmpty());
+        return calls.stream()
+                .anyMatch(call -> call.client.equals(client) && call.hasReturned() && !call.parts.isEmpty());
     }
 
     /** Returns how long the threads of a client may have been kept from running. */

@@ -7,8 +7,8 @@ import java.util.stream.Stream;
 
 /**
  * Checks the promises of the public API. It sees the journal of the applications and the past of the store, and knows
- * neither the script nor the faults. Each class of this package whose name ends with {@code Rules} takes part, with a static
- * method {@code check(Judge)}.
+ * neither the script nor the faults. Each class of this package whose name ends with {@code Rules} takes part, with a
+ * static method {@code check(Judge)}.
  */
 public final class Judge {
 

@@ -1,10 +1,10 @@
 package dev.pinwheel.etcd.tests.simulation;
 
-import dev.pinwheel.etcd.v3.kv.KeyRange;
 import dev.pinwheel.etcd.Bytes;
 import dev.pinwheel.etcd.v3.kv.Condition;
 import dev.pinwheel.etcd.v3.kv.Delete;
 import dev.pinwheel.etcd.v3.kv.Get;
+import dev.pinwheel.etcd.v3.kv.KeyRange;
 import dev.pinwheel.etcd.v3.kv.KeyValue;
 import dev.pinwheel.etcd.v3.kv.Kv;
 import dev.pinwheel.etcd.v3.kv.Operation;
@@ -38,7 +38,7 @@ final class KeyUsages {
                         actor -> put(actor, newPut(actor, actor.dataKey()).withTtl(actor.ttl()))),
                 Usage.write("putsAtOnce", KeyUsages::putsAtOnce),
                 Usage.write("putsInARow", KeyUsages::putsInARow),
- Usage.write("putAll", KeyUsages::putAll),
+                Usage.write("putAll", KeyUsages::putAll),
                 Usage.write("putIfAbsent", KeyUsages::putIfAbsent),
                 Usage.write("putIfUnchanged", KeyUsages::putIfUnchanged),
                 Usage.write("delete", KeyUsages::delete),
@@ -141,10 +141,12 @@ final class KeyUsages {
 
     /** Starts more puts than the client sends at once, so that it can join them. */
     private static void putsAtOnce(Actor actor) {
-        putsAtOnce(actor, IntStream.range(0, 6)
-                .mapToObj(i -> Put.of(actor.dataKey(), actor.run.newValue()))
-                .map(put -> actor.random.nextInt(4) == 0 ? put.withTtl(actor.ttl()) : put)
-                .toList());
+        putsAtOnce(
+                actor,
+                IntStream.range(0, 6)
+                        .mapToObj(i -> Put.of(actor.dataKey(), actor.run.newValue()))
+                        .map(put -> actor.random.nextInt(4) == 0 ? put.withTtl(actor.ttl()) : put)
+                        .toList());
     }
 
     static void putsAtOnce(Actor actor, List<Put> puts) {

@@ -47,7 +47,8 @@ final class LastingFaults {
     static void slowDisk(World world, Place at) {
         Journal journal = at.run().journal;
         journal.hadTrouble = true;
-        journal.slowDisks = journal.slowDisks.hasCome() ? journal.slowDisks : at.run().now();
+        journal.slowDisks =
+                journal.slowDisks.hasCome() ? journal.slowDisks : at.run().now();
         world.cluster().slowDisk(Duration.ofMillis(2500));
     }
 }

@@ -38,7 +38,10 @@ final class LoadUsages {
                     KeyUsages.putAll(actor, puts(actor, KEYS, KEYS, put -> put), 3);
                     KeyUsages.scan(actor, range(actor), 2);
                 }),
-                Usage.load("putAllWithTtl", actor -> KeyUsages.putAll(actor, puts(actor, 70, 70, put -> put.withTtl(Duration.ofSeconds(90))), 2)),
+                Usage.load(
+                        "putAllWithTtl",
+                        actor -> KeyUsages.putAll(
+                                actor, puts(actor, 70, 70, put -> put.withTtl(Duration.ofSeconds(90))), 2)),
                 Usage.load("largeValues", LoadUsages::largeValues),
                 Usage.load("callsInCallbacks", LoadUsages::callsInCallbacks));
     }
@@ -70,11 +73,14 @@ final class LoadUsages {
         }
         actor.journal.pauses.merge(actor.client, Run.DEADLINE.plusSeconds(2), Duration::plus);
         String key = actor.dataKey();
-        Runnable callback = () -> actor.call("get", 1, () -> actor.await(actor.asyncKv().get(key)));
+        Runnable callback =
+                () -> actor.call("get", 1, () -> actor.await(actor.asyncKv().get(key)));
         Call call = actor.begin("callbacks", 2);
         call.size = CALLBACKS;
-        actor.make(call, () -> actor.await(CompletableFuture.allOf(IntStream.range(0, CALLBACKS)
-                .mapToObj(i -> actor.asyncKv().get(key).handle((entry, failure) -> actor.goOnAfter(callback)))
-                .toArray(CompletableFuture<?>[]::new))));
+        actor.make(
+                call,
+                () -> actor.await(CompletableFuture.allOf(IntStream.range(0, CALLBACKS)
+                        .mapToObj(i -> actor.asyncKv().get(key).handle((entry, failure) -> actor.goOnAfter(callback)))
+                        .toArray(CompletableFuture<?>[]::new))));
     }
 }

@@ -1,6 +1,5 @@
 package dev.pinwheel.etcd.tests.simulation;
 
-import java.util.concurrent.CompletableFuture;
 import dev.pinwheel.etcd.LockLostException;
 import dev.pinwheel.etcd.tests.simulation.Journal.Holding;
 import dev.pinwheel.etcd.tests.simulation.Journal.Registered;
@@ -12,6 +11,7 @@ import dev.pinwheel.etcd.v3.lock.Locks;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.function.Consumer;
 
@@ -26,7 +26,7 @@ final class LockUsages {
                 Usage.other("tryAcquire", LockUsages::tryAcquire),
                 Usage.other("whileHeld", LockUsages::whileHeld),
                 Usage.other("whileHeldInBackground", LockUsages::inBackground),
- Usage.other("campaign", LockUsages::campaign),
+                Usage.other("campaign", LockUsages::campaign),
                 Usage.other("lead", LockUsages::lead),
                 Usage.other("observe", LockUsages::observe));
     }
@@ -97,7 +97,8 @@ final class LockUsages {
         if (actor.journal.wasServed(actor.client)) {
             call.limit = atMost.plusSeconds(10);
         }
-        Optional<Lock> acquired = actor.make(call, () -> locks(actor, ttl).tryAcquire(actor.view.key(Keys.LOCK), atMost));
+        Optional<Lock> acquired =
+                actor.make(call, () -> locks(actor, ttl).tryAcquire(actor.view.key(Keys.LOCK), atMost));
         call.hasGivenUp = acquired.isEmpty();
         acquired.ifPresent(lock -> use(actor, call, ttl, lock, held -> actor.rest(actor.holdingTime())));
     }
@@ -112,7 +113,8 @@ final class LockUsages {
 
     /** Runs a blocking method through {@code async().call}, whose cancellation has to reach that method. */
     private static void inBackground(Actor actor) {
-        CompletableFuture<Boolean> end = actor.call("call", 1, () -> actor.etcd().async().call(etcd -> actor.goOnAfter(() -> whileHeld(actor))));
+        CompletableFuture<Boolean> end =
+                actor.call("call", 1, () -> actor.etcd().async().call(etcd -> actor.goOnAfter(() -> whileHeld(actor))));
         actor.call("await", 0, () -> actor.await(end));
     }
 

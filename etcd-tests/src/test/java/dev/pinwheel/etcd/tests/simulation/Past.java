@@ -1,12 +1,12 @@
 package dev.pinwheel.etcd.tests.simulation;
 
-import dev.pinwheel.etcd.v3.kv.Txn;
-import dev.pinwheel.etcd.v3.kv.Put;
-import java.util.ArrayList;
 import dev.pinwheel.etcd.Bytes;
 import dev.pinwheel.etcd.v3.kv.KeyRange;
 import dev.pinwheel.etcd.v3.kv.KeyValue;
+import dev.pinwheel.etcd.v3.kv.Put;
+import dev.pinwheel.etcd.v3.kv.Txn;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -83,7 +83,8 @@ public final class Past {
         for (Entry entry : entries) {
             for (Change change : entry.changes) {
                 state.compute(change.key, (key, old) -> change.entry.orElse(null));
-                change.entry.ifPresent(put -> byValue.computeIfAbsent(put.valueBytes(), value -> new ArrayList<>()).add(entry));
+                change.entry.ifPresent(put -> byValue.computeIfAbsent(put.valueBytes(), value -> new ArrayList<>())
+                        .add(entry));
             }
             states.put(entry.revision, new TreeMap<>(state));
         }
@@ -122,7 +123,9 @@ public final class Past {
     /** Returns at least the entries that a transaction may have made. A single put is found by its value. */
     List<Entry> entriesThatMayBe(Txn txn) {
         boolean isPut = txn.conditions().isEmpty() && txn.thenBranch().size() == 1;
-        return isPut && txn.thenBranch().get(0) instanceof Put put ? byValue.getOrDefault(put.valueBytes(), List.of()) : entries;
+        return isPut && txn.thenBranch().get(0) instanceof Put put
+                ? byValue.getOrDefault(put.valueBytes(), List.of())
+                : entries;
     }
 
     Stream<Change> changes() {
@@ -188,6 +191,8 @@ public final class Past {
 
     /** Returns the revision of the last compaction until a moment; 0 for none. */
     long compactedAt(Moment moment) {
-        return Optional.ofNullable(compactions.floorEntry(moment.time())).map(Map.Entry::getValue).orElse(0L);
+        return Optional.ofNullable(compactions.floorEntry(moment.time()))
+                .map(Map.Entry::getValue)
+                .orElse(0L);
     }
 }

@@ -1,11 +1,11 @@
 package dev.pinwheel.etcd.tests.simulation;
 
-import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
-import org.junit.jupiter.api.Tag;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 
 /** Three clients use all features on a few keys, while the world fails at random. */
 class RandomHistoriesTest {

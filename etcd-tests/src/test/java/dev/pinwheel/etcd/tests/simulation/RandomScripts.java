@@ -29,7 +29,12 @@ public final class RandomScripts {
         random = new SplittableRandom(seed);
         boolean hasTrouble = random.nextInt(4) != 0;
         usages = some(usages(false), 2, 9);
-        faults = some(Stream.of(Fault.values()).filter(fault -> hasTrouble || !fault.isTrouble()).toList(), 2, 8);
+        faults = some(
+                Stream.of(Fault.values())
+                        .filter(fault -> hasTrouble || !fault.isTrouble())
+                        .toList(),
+                2,
+                8);
         mishaps = hasTrouble ? some(Mishap.all(), 2, 8) : List.of();
     }
 
@@ -39,7 +44,8 @@ public final class RandomScripts {
 
     private List<Step> draw() {
         if (random.nextInt(4) == 0) {
-            CLIENTS.forEach(name -> steps.add(new Step(new At(0), name, new Script.Use(Usage.named("sync"), View.PLAIN, 0))));
+            CLIENTS.forEach(
+                    name -> steps.add(new Step(new At(0), name, new Script.Use(Usage.named("sync"), View.PLAIN, 0))));
         }
         int count = random.nextInt(20, 60);
         int load = random.nextInt(count * 8); // One history in eight has a step with this number.
@@ -65,7 +71,8 @@ public final class RandomScripts {
         }
         View view = one(usage.views());
         int guards = random.nextInt(3) == 0 ? view.guards() : 0;
-        add(new Script.Use(usage, new View(view.futures(), view.namespaced(), guards, view.writes()), random.nextInt(1000)));
+        add(new Script.Use(
+                usage, new View(view.futures(), view.namespaced(), guards, view.writes()), random.nextInt(1000)));
     }
 
     private void add(Script.Action action) {
@@ -73,11 +80,15 @@ public final class RandomScripts {
     }
 
     private static List<Usage> usages(boolean areLoads) {
-        return Usage.all().stream().filter(usage -> (usage.kind() == Usage.Kind.LOAD) == areLoads).toList();
+        return Usage.all().stream()
+                .filter(usage -> (usage.kind() == Usage.Kind.LOAD) == areLoads)
+                .toList();
     }
 
     private <T> List<T> some(List<T> all, int least, int bound) {
-        return Stream.generate(() -> one(all)).limit(random.nextInt(least, bound)).toList();
+        return Stream.generate(() -> one(all))
+                .limit(random.nextInt(least, bound))
+                .toList();
     }
 
     private <T> T one(List<T> all) {

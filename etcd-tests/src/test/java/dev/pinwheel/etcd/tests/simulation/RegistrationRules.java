@@ -1,7 +1,5 @@
 package dev.pinwheel.etcd.tests.simulation;
 
-import java.util.stream.IntStream;
-import java.time.Duration;
 import static dev.pinwheel.etcd.tests.simulation.Judge.Promise.BELIEFS_ARE_TRUE;
 import static dev.pinwheel.etcd.tests.simulation.Judge.Promise.EVERYTHING_RETURNS;
 import static dev.pinwheel.etcd.tests.simulation.Judge.Promise.NOTHING_IS_UNDONE;
@@ -14,8 +12,10 @@ import dev.pinwheel.etcd.tests.simulation.Past.Change;
 import dev.pinwheel.etcd.tests.simulation.Past.Entry;
 import dev.pinwheel.etcd.tests.simulation.Past.Origin;
 import dev.pinwheel.etcd.v3.kv.KeyValue;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Checks the values of registrations and of leaders. */
@@ -96,7 +96,8 @@ final class RegistrationRules {
             boolean mustNotice = opening.hasReturned()
                     && journal.lasted(opening, registered.closing)
                     && journal.recovered.isAfter(entry.time())
-                    && registered.writes.stream().allMatch(call -> call.hasReturned() && call.end.isBefore(entry.time()));
+                    && registered.writes.stream()
+                            .allMatch(call -> call.hasReturned() && call.end.isBefore(entry.time()));
             judge.require(
                     !mustNotice || isReportedLost(registered, journal.releasing.time()),
                     BELIEFS_ARE_TRUE,
@@ -111,7 +112,10 @@ final class RegistrationRules {
                         && (opening.wasCancelled
                                 || deletion.previous().orElseThrow().version() == 1));
         judge.require(
-                entry.client().equals(opening.client) && (isGivenUp || isReportedLost(registered, entry.sentAt().plus(SOON).plus(journal.delayOf(opening.client)))),
+                entry.client().equals(opening.client)
+                        && (isGivenUp
+                                || isReportedLost(
+                                        registered, entry.sentAt().plus(SOON).plus(journal.delayOf(opening.client)))),
                 NOTHING_IS_UNDONE,
                 "a client has deleted a registered key",
                 registered,
@@ -131,7 +135,8 @@ final class RegistrationRules {
                     "a registration is not back",
                     registered);
             judge.require(
-                    isReportedLost(registered, journal.releasing.time()) || entries.stream().anyMatch(entry -> isOwn(registered, entry)),
+                    isReportedLost(registered, journal.releasing.time())
+                            || entries.stream().anyMatch(entry -> isOwn(registered, entry)),
                     BELIEFS_ARE_TRUE,
                     "a registration has lost its key without a report",
                     registered,
@@ -141,7 +146,9 @@ final class RegistrationRules {
                     .max()
                     .orElseThrow();
             judge.require(
-                    entries.stream().anyMatch(entry -> !isOwn(registered, entry) || registered.indexOf(entry.map(KeyValue::value)) >= latest),
+                    entries.stream()
+                            .anyMatch(entry -> !isOwn(registered, entry)
+                                    || registered.indexOf(entry.map(KeyValue::value)) >= latest),
                     EVERYTHING_RETURNS,
                     "a registration keeps an older value",
                     registered,

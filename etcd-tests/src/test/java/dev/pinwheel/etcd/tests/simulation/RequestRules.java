@@ -34,10 +34,12 @@ final class RequestRules {
                 .filter(call -> call.client.equals(client) && call.start.isBefore(from.plusSeconds(1)))
                 .filter(call -> !call.end.isBefore(from) || !call.hasReturned())
                 .toList();
-        long work = calls.stream().mapToLong(call -> Math.max(call.size, call.parts.size())).sum();
-        long open = judge.journal.holdings.size() + judge.journal.watches.size() + judge.journal.registrations.size();
+        long work = calls.stream()
+                .mapToLong(call -> Math.max(call.size, call.parts.size()))
+                .sum();
+        int open = judge.journal.holdings.size() + judge.journal.watches.size() + judge.journal.registrations.size();
         judge.require(
-                count <= FOR_THE_CLIENT + FOR_A_CALL * work + 3 * open,
+                count <= FOR_THE_CLIENT + FOR_A_CALL * work + 3L * open,
                 EVERYTHING_ENDS,
                 "a client sends far more requests than its calls need",
                 client + " sends " + count + " in the second after " + from,

@@ -66,7 +66,7 @@ public final class Run {
             Trace trace = World.run(script.world(), world -> {
                 runs.add(new Run(new SimulatedStage(world), script));
                 runs.get(0).play();
- runs.get(0).journal.uncaught.addAll(log.failures());
+                runs.get(0).journal.uncaught.addAll(log.failures());
             });
             Run run = runs.get(0);
             return new Result(run.journal, run.stage.past(), trace);
@@ -133,7 +133,9 @@ public final class Run {
     }
 
     List<String> openClients() {
-        return clients.keySet().stream().filter(client -> !journal.closingOf(client).hasCome()).toList();
+        return clients.keySet().stream()
+                .filter(client -> !journal.closingOf(client).hasCome())
+                .toList();
     }
 
     private void troubleFrom(Moment moment) {
@@ -174,8 +176,8 @@ public final class Run {
             start(step.client(), use);
         } else if (step.action() instanceof Script.Disturb disturb) {
             if (disturb.fault().isTrouble()) {
- troubleFrom(now());
-}
+                troubleFrom(now());
+            }
             disturb.fault().cause(this, step.client(), disturb.variant());
         } else if (step.action() instanceof Script.Hit hit) {
             troubleFrom(now());

@@ -1,10 +1,10 @@
 package dev.pinwheel.etcd.tests.simulation;
 
-import java.util.Locale;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -83,7 +83,14 @@ final class Search {
 
     /** Prints what was searched, and fails if a promise was broken. */
     void conclude() {
-        System.out.printf(Locale.ROOT, "%s: %d runs, %d calls, %.1f simulated hours, %d runs with a violation%n", test, runs, calls, time.toSeconds() / 3600.0, failedRuns.values().stream().mapToInt(List::size).sum());
+        System.out.printf(
+                Locale.ROOT,
+                "%s: %d runs, %d calls, %.1f simulated hours, %d runs with a violation%n",
+                test,
+                runs,
+                calls,
+                time.toSeconds() / 3600.0,
+                failedRuns.values().stream().mapToInt(List::size).sum());
         if (!reports.isEmpty()) {
             throw new AssertionError(
                     "runs with a violation: " + failedRuns + "\n\n" + String.join("\n", reports.values()));

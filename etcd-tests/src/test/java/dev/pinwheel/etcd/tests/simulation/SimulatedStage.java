@@ -1,9 +1,7 @@
 package dev.pinwheel.etcd.tests.simulation;
 
-import dev.pinwheel.etcd.embedded.state.v3.Compaction;
-import java.util.TreeMap;
-import java.util.NavigableMap;
 import dev.pinwheel.etcd.Bytes;
+import dev.pinwheel.etcd.embedded.state.v3.Compaction;
 import dev.pinwheel.etcd.embedded.state.v3.LeaseRevocation;
 import dev.pinwheel.etcd.tests.simulation.Past.Change;
 import dev.pinwheel.etcd.tests.simulation.Past.Entry;
@@ -21,7 +19,9 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.function.Consumer;
@@ -127,7 +127,8 @@ final class SimulatedStage implements Stage {
             if (!entry.changes().isEmpty()) {
                 entries.add(entry);
             }
-            if (commit.operation() instanceof Compaction compaction && commit.result().isPresent()) {
+            if (commit.operation() instanceof Compaction compaction
+                    && commit.result().isPresent()) {
                 compactions.put(commit.time(), compaction.revision());
             }
             if (commit.operation() instanceof LeaseRevocation revocation

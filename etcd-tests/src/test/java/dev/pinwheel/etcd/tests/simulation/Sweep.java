@@ -7,11 +7,15 @@ import dev.pinwheel.etcd.tests.simulation.world.WorldOptions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
- * The cases of one usage in one view: without a fault, with each mishap or fault at each of its first requests, and with
- * a second one at the same request or the next two.
+ * The cases of one usage in one view: without a fault, with each mishap or fault at each of its first requests, and
+ * with a second one at the same request or the next two.
  *
  * <p>The case {@code put/3/41/17+60} has the usage, the number of the view, the variant, and the numbers of the two.
  *
@@ -37,8 +41,8 @@ record Sweep(Usage usage, int view, int variant) {
 
     /** Runs the case with this name. */
     static void replay(Search search, String name) {
-        String[] parts = name.split("[/+]", -1);
-        int[] numbers = List.of(parts).subList(3, parts.length).stream().mapToInt(Integer::parseInt).toArray();
+        String[] parts = name.replaceFirst("/$", "").split("[/+]", -1);
+        int[] numbers = Stream.of(parts).skip(3).mapToInt(Integer::parseInt).toArray();
         new Sweep(Usage.named(parts[0]), Integer.parseInt(parts[1]), Integer.parseInt(parts[2])).run(search, numbers);
     }
 
@@ -57,27 +61,38 @@ record Sweep(Usage usage, int view, int variant) {
 
     /** Runs a case, and returns how many disturbances its requests allow. */
     int run(Search search, int... disturbances) {
-        List<Step> steps = calm();
-        StringBuilder name = new StringBuilder(usage + "/" + view + "/" + variant);
-        int request = 0;
-        for (int i = 0; i < disturbances.length; i++) {
-            request += disturbances[i] / KINDS;
-            steps.add(new Step(new Script.AtRequest(request), CLIENT, action(disturbances[i])));
-            name.append(i == 0 ? '/' : '+').append(disturbances[i]);
-        }
-        Script script = new Script(WorldOptions.random(variant), List.copyOf(steps));
-        return KINDS * (int) search.run(script, "-Dsimulation.case=" + name).stream()
+        return cases(search.run(script(disturbances), "-Dsimulation.case=" + name(disturbances)));
+    }
+
+    static int cases(Optional<Run.Result> result) {
+        long requests = result.stream()
                 .flatMap(run -> run.journal().requests.get(CLIENT).stream())
                 .filter(time -> time.compareTo(LAST_REQUEST) < 0)
-                .limit(MOST_REQUESTS)
                 .count();
+        return KINDS * (int) Math.min(requests, MOST_REQUESTS);
+    }
+
+    String name(int... disturbances) {
+        return usage + "/" + view + "/" + variant + "/"
+                + IntStream.of(disturbances).mapToObj(Integer::toString).collect(Collectors.joining("+"));
+    }
+
+    Script script(int... disturbances) {
+        List<Step> steps = calm();
+        int request = 0;
+        for (int number : disturbances) {
+            request += number / KINDS;
+            steps.add(new Step(new Script.AtRequest(request), CLIENT, action(number)));
+        }
+        return new Script(WorldOptions.random(variant), List.copyOf(steps));
     }
 
     private Script.Action action(int number) {
         int kind = number % KINDS;
         return kind < Mishap.all().size()
                 ? new Script.Hit(Mishap.all().get(kind), 0)
-                : new Script.Disturb(Fault.values()[kind - Mishap.all().size()], variant + number);
+                : new Script.Disturb(
+                        List.of(Fault.values()).get(kind - Mishap.all().size()), variant + number);
     }
 
     /** Some keys exist before, others change them meanwhile, and a second client competes for what the first holds. */
@@ -94,7 +109,8 @@ record Sweep(Usage usage, int view, int variant) {
         if (variant % 5 < (usage.kind() == Usage.Kind.LOAD ? 2 : 1)) {
             steps.add(new Step(new At(0), CLIENT, new Script.Disturb(Fault.SLOW_NETWORK, variant)));
         }
-        steps.add(new Step(new At(START), CLIENT, new Script.Use(usage, usage.views().get(view), variant)));
+        steps.add(new Step(
+                new At(START), CLIENT, new Script.Use(usage, usage.views().get(view), variant)));
         if (usage.kind() == Usage.Kind.OTHER) {
             steps.add(new Step(
                     new At(START + variant % 2 * 200 - 100), "b", new Script.Use(usage, View.PLAIN, variant + 1)));

@@ -16,7 +16,9 @@ class SweepTest {
         String only = System.getProperty("simulation.case", "");
         if (only.isEmpty()) {
             SplittableRandom random = new SplittableRandom(1);
-            Usage.all().forEach(usage -> Sweep.random(usage, random).sample(search, usage.kind() == Usage.Kind.LOAD ? 1 : 5, random));
+            Usage.all()
+                    .forEach(usage -> Sweep.random(usage, random)
+                            .sample(search, usage.kind() == Usage.Kind.LOAD ? 1 : 5, random));
         } else {
             Sweep.replay(search, only);
         }
@@ -31,10 +33,12 @@ class SweepTest {
         long cases = 0;
         for (Usage usage : Usage.all()) {
             for (int view = 0; view < usage.views().size(); view++) {
-                cases += new Sweep(usage, view, random.nextInt(1000)).sample(search, usage.kind() == Usage.Kind.OTHER ? 6 : 2, random);
+                cases += new Sweep(usage, view, random.nextInt(1000))
+                        .sample(search, usage.kind() == Usage.Kind.OTHER ? 6 : 2, random);
             }
         }
-        System.out.printf("SweepTest: a sample of %d cases with one disturbance and %d with two%n", cases, cases * Sweep.PAIRS);
+        System.out.printf(
+                "SweepTest: a sample of %d cases with one disturbance and %d with two%n", cases, cases * Sweep.PAIRS);
         search.conclude();
     }
 
@@ -43,7 +47,9 @@ class SweepTest {
     @EnabledIfSystemProperty(named = "simulation.usages", matches = ".+")
     void eachCase_keepsAllPromises() {
         for (Usage usage : Usage.all()) {
-            for (int view = 0; view < usage.views().size() && usage.name().matches(System.getProperty("simulation.usages")); view++) {
+            for (int view = 0;
+                    view < usage.views().size() && usage.name().matches(System.getProperty("simulation.usages"));
+                    view++) {
                 Sweep sweep = new Sweep(usage, view, view);
                 for (int number = sweep.run(search) - 1; number >= 0; number--) {
                     sweep.run(search, number);

@@ -4,8 +4,8 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * One way in which an application uses the API, from the first call to the last {@code close}. Each class of this package
- * whose name ends with {@code Usages} lists some in a static method {@code all()}.
+ * One way in which an application uses the API, from the first call to the last {@code close}. Each class of this
+ * package whose name ends with {@code Usages} lists some in a static method {@code all()}.
  */
 record Usage(String name, Kind kind, Consumer<Actor> code) {
 

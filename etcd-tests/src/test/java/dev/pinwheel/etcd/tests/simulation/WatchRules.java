@@ -36,8 +36,12 @@ final class WatchRules {
     }
 
     private void checkAll() {
-        judge.journal.watches.stream().filter(watch -> judge.knowsPastOf(watch.opening)).forEach(watch -> new Replay(watch).check());
-        judge.journal.copies.stream().filter(copy -> judge.knowsPastOf(copy.opening())).forEach(this::check);
+        judge.journal.watches.stream()
+                .filter(watch -> judge.knowsPastOf(watch.opening))
+                .forEach(watch -> new Replay(watch).check());
+        judge.journal.copies.stream()
+                .filter(copy -> judge.knowsPastOf(copy.opening()))
+                .forEach(this::check);
     }
 
     private void check(Copy copy) {

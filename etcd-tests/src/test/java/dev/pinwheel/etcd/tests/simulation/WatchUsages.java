@@ -100,10 +100,11 @@ final class WatchUsages {
         CompletableFuture<Void> end = actor.make(
                 watch.opening,
                 () -> isPublisher
-                        ? Subscriptions.consume(actor.asyncKv().watch(range, options), event -> watch.add(event, actor.run.now()))
+                        ? Subscriptions.consume(
+                                actor.asyncKv().watch(range, options), event -> watch.add(event, actor.run.now()))
                         : actor.asyncKv().watch(range, options, event -> {
                             watch.add(event, actor.run.now());
- Throwing.when(throwsAlways, event.position().revision());
+                            Throwing.when(throwsAlways, event.position().revision());
                         }));
         actor.journal.watches.add(watch);
         var unused = end.whenComplete((value, failure) -> {

@@ -43,8 +43,8 @@ final class WriteRules {
     private void checkAll() {
         for (Call call : judge.journal.calls) {
             if (judge.knowsPastOf(call)) {
- call.parts.forEach(part -> check(call, part));
-}
+                call.parts.forEach(part -> check(call, part));
+            }
         }
         matchDeletions();
         if (!judge.journal.restored.hasCome()) {

@@ -128,8 +128,8 @@ public final class Cluster {
     }
 
     /**
-     * Lets a member stay as it is when the world heals. Returns false if the cluster cannot do without it, because it is
-     * the only one or another one was given up.
+     * Lets a member stay as it is when the world heals. Returns false if the cluster cannot do without it, because it
+     * is the only one or another one was given up.
      */
     public boolean giveUp(int member) {
         boolean isSpare = size() > 1 && members.stream().noneMatch(one -> one.isGivenUp);

@@ -38,7 +38,10 @@ public final class Network {
         cluster.onStop(this::resetConnectionsTo);
     }
 
-    /** Lets the address of a member lead to another cluster, until the world heals; for good if the member was given up. The member itself goes on. */
+    /**
+     * Lets the address of a member lead to another cluster, until the world heals; for good if the member was given up.
+     * The member itself goes on.
+     */
     public void replaceByStranger(int member) {
         scheduler.trace().add("the address of member " + member + " leads to another cluster");
         otherCluster();
@@ -51,7 +54,9 @@ public final class Network {
         return otherCluster.map(other -> other.history().commits()).orElse(List.of());
     }
 
-    /** Lets the open connections of a client fall silent for good, as after the loss of a NAT's state. New ones work. */
+    /**
+     * Lets the open connections of a client fall silent for good, as after the loss of a NAT's state. New ones work.
+     */
     public void silenceConnections(String client) {
         change(client, "fall silent", Connection::forget);
     }
@@ -162,7 +167,10 @@ public final class Network {
 
     Mishap mishapOf(Request request) {
         Mishap mishap = mishaps.apply(request);
-        if (mishap == Mishap.NONE && scheduler.nanos() < rotatesUntil && request.operation().isPresent() && dice.oneIn(2)) {
+        if (mishap == Mishap.NONE
+                && scheduler.nanos() < rotatesUntil
+                && request.operation().isPresent()
+                && dice.oneIn(2)) {
             mishap = Mishap.GOAWAY;
         }
         scheduler.trace().add(request + (mishap == Mishap.NONE ? "" : " MISHAP " + mishap));
@@ -197,8 +205,7 @@ public final class Network {
         strangers.removeIf(member -> !cluster.members().get(member).isGivenUp);
         change(
                 connection -> !connection.isForgotten()
-                        && (connection.isSilent()
-                                || !connection.cluster().equals(clusterAt(connection.member()))),
+                        && (connection.isSilent() || !connection.cluster().equals(clusterAt(connection.member()))),
                 Connection::reset);
         change(
                 connection -> !connection.isForgotten(),

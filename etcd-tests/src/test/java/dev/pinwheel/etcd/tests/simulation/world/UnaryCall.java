@@ -81,7 +81,9 @@ final class UnaryCall extends ServerCall {
                 () -> fail(member.term == term ? RequestError.TIMEOUT : RequestError.TIMEOUT_AFTER_LEADER_FAILURE));
         cluster.raft()
                 .propose(
-                        member, cluster.syncTime(), new Cause.Client(request),
+                        member,
+                        cluster.syncTime(),
+                        new Cause.Client(request),
                         operation,
                         commit -> when(() -> member.applied() > commit.index(), () -> respond(commit)));
     }

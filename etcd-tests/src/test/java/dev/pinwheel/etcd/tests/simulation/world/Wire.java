@@ -33,7 +33,9 @@ final class Wire {
 
     void toMember(Duration delay, Runnable arrival) {
         lastToMember = Math.max(
-                lastToMember, scheduler.nanos() + dice.latency().plus(delay).plus(network.distance()).toNanos());
+                lastToMember,
+                scheduler.nanos()
+                        + dice.latency().plus(delay).plus(network.distance()).toNanos());
         network.arriveAt(
                 lastToMember, () -> connection.carry(() -> connection.member().run(arrival)));
     }

@@ -5,23 +5,19 @@ import static org.junit.jupiter.api.Assertions.assertAll;
 import java.time.Duration;
 import java.util.List;
 import java.util.SplittableRandom;
-import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /** Runs random histories and random cases of the sweep in turn, for a given time. {@code bin/simulate} starts it. */
-@EnabledIfSystemProperty(named = "simulation.minutes", matches = "[0-9]+")
-class TimedSearchTest {
+final class TimedSearch {
 
     private static final int HISTORIES_OF_A_ROUND = 10;
     private static final int CASES_OF_A_ROUND = 9;
 
-    @Test
-    @Timeout(value = 7, unit = TimeUnit.DAYS)
-    void search_findsNoViolation() {
-        Duration time = Duration.ofMinutes(Long.getLong("simulation.minutes"));
-        long firstSeed = Long.getLong("simulation.seed", 1);
+    private TimedSearch() {}
+
+    /** Takes the minutes and the first seed. Ends with an error if a promise was broken. */
+    public static void main(String[] arguments) {
+        Duration time = Duration.ofMinutes(Long.parseLong(arguments[0]));
+        long firstSeed = Long.parseLong(arguments[1]);
         Search histories = new Search("RandomHistoriesTest");
         Search sweep = new Search("SweepTest");
         SplittableRandom random = new SplittableRandom(firstSeed);
