@@ -14,9 +14,12 @@ import org.jspecify.annotations.Nullable;
 
 /** Finds certificates and keys in a text, whatever surrounds them. */
 final class PemText {
-    /** The first or last line of a block. Some editors replace hyphens by dashes. */
-    private static final Pattern MARK =
-            Pattern.compile("\\p{Pd}{3,} ?(BEGIN|END) ((?:[A-Z0-9]+ )*(?:CERTIFICATE|REQUEST|KEY|PKCS7)) ?\\p{Pd}{3,}");
+    /**
+     * The first or last line of a block. Some editors replace hyphens by dashes. Each repetition has a limit, which
+     * bounds time and stack; Base64 ignores the further dashes.
+     */
+    private static final Pattern MARK = Pattern.compile(
+            "\\p{Pd}{3} ?(BEGIN|END) ((?:[A-Z0-9]{1,32} ){0,8}(?:CERTIFICATE|REQUEST|KEY|PKCS7)) ?\\p{Pd}{3}");
 
     /** The header of a key that older versions of OpenSSL have encrypted. */
     private static final String ENCRYPTED = "Proc-Type: 4,ENCRYPTED";
@@ -55,22 +58,22 @@ final class PemText {
         List<PemBlock> blocks = new ArrayList<>();
         Matcher mark = MARK.matcher(text);
         String open = null;
-        int line = 0;
+        int line = 1; // Where the last block begins.
         int start = 0;
         while (mark.find()) {
             String type = mark.group(2);
             if (mark.group(1).equals("BEGIN")) {
                 requireClosed(open, line);
                 open = type;
-                line = lineOf(mark.start());
+                line += lineEnds(start, mark.start());
                 start = mark.end();
             } else if (type.equals(open)) {
                 blocks.add(block(type, text.substring(start, mark.start()), line));
                 open = null;
             } else {
                 requireClosed(open, line);
-                throw new IllegalArgumentException(name + ": line " + lineOf(mark.start()) + " ends a "
-                        + PemBlock.readable(type) + " without a BEGIN line; copy the whole file again");
+                throw new IllegalArgumentException(name + ": line " + (line + lineEnds(start, mark.start()))
+                        + " ends a " + PemBlock.readable(type) + " without a BEGIN line; copy the whole file again");
             }
         }
         requireClosed(open, line);
@@ -98,11 +101,7 @@ final class PemText {
         }
     }
 
-    private int lineOf(int position) {
-        return 1
-                + (int) text.substring(0, position)
-                        .chars()
-                        .filter(c -> c == '\n')
-                        .count();
+    private int lineEnds(int from, int to) {
+        return (int) text.substring(from, to).chars().filter(c -> c == '\n').count();
     }
 }
