@@ -1,6 +1,7 @@
 package dev.pinwheel.etcd.internal.v3.wire;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.DynamicMessage;
 import dev.pinwheel.etcd.Bytes;
 import dev.pinwheel.etcd.v3.admin.Maintenance.KvHash;
@@ -64,6 +65,26 @@ record Expected(DynamicMessage message) {
             return inner("response_delete_range").delete(header);
         }
         return inner("response_txn").commit((Txn) operation, header);
+    }
+
+    List<Object> watch() {
+        List<WatchedChange> changes = list("events").stream()
+                .map(event -> new WatchedChange(
+                        ((EnumValueDescriptor) event.value("type")).getNumber() != 0,
+                        event.inner("kv").entry(),
+                        event.has("prev_kv")
+                                ? Optional.of(event.inner("prev_kv").entry())
+                                : Optional.empty()))
+                .toList();
+        return List.of(
+                header(),
+                number("watch_id"),
+                flag("created"),
+                flag("canceled"),
+                number("compact_revision"),
+                text("cancel_reason"),
+                flag("fragment"),
+                changes);
     }
 
     Status status() {
@@ -142,7 +163,7 @@ record Expected(DynamicMessage message) {
                 .stream().map(inner -> new Expected((DynamicMessage) inner)).toList();
     }
 
-    private List<String> texts(String field) {
+    List<String> texts(String field) {
         return ((List<?>) value(field)).stream().map(String.class::cast).toList();
     }
 
@@ -158,7 +179,7 @@ record Expected(DynamicMessage message) {
         return ((Number) value(field)).longValue();
     }
 
-    private boolean flag(String field) {
+    boolean flag(String field) {
         return (boolean) value(field);
     }
 

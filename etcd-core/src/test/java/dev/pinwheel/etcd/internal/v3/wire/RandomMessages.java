@@ -48,6 +48,10 @@ final class RandomMessages {
             case BYTE_STRING -> ByteString.copyFrom(bytes(random));
             case STRING -> (field.getName().endsWith("URLs") ? "http://é:" : "text é 🙂 ") + random.nextInt(1000);
             case MESSAGE -> of(field.getMessageType(), random).build();
+            case ENUM ->
+                field.getEnumType()
+                        .getValues()
+                        .get(random.nextInt(field.getEnumType().getValues().size()));
             case INT -> random.nextInt();
             case LONG -> field.getName().equals("revision") ? number(random) & Long.MAX_VALUE : number(random);
             default -> throw new AssertionError(field);

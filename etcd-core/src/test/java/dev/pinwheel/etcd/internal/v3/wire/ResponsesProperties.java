@@ -94,7 +94,7 @@ class ResponsesProperties {
                 expected -> values(expected.status()));
     }
 
-    private static List<Object> values(Status status) {
+    static List<Object> values(Status status) {
         return List.of(
                 status.memberId(),
                 status.version(),
@@ -162,7 +162,7 @@ class ResponsesProperties {
     }
 
     /** A response that has one result for each operation. */
-    private static DynamicMessage response(Txn txn, Random random) {
+    static DynamicMessage response(Txn txn, Random random) {
         DynamicMessage.Builder response = RandomMessages.of("TxnResponse", random);
         Descriptor type = response.getDescriptorForType();
         boolean succeeded = random.nextBoolean();
