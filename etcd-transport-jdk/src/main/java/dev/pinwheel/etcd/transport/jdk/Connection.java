@@ -264,7 +264,7 @@ final class Connection {
     /** Ends the connection. Only the first cause counts: the thread that reads then finds a closed socket. */
     private void fail(Throwable cause) {
         isLeaving = true;
-        ended.compareAndSet(null, failureOf(cause));
+        ended.compareAndSet(null, failureOf(writer.causeOfEnd(cause)));
         Failure failure = requireNonNull(ended.get());
         output.close();
         socket.closeSocket();

@@ -110,7 +110,7 @@ final class Connector {
 
     /** Gives each address its share of the time that is left. */
     private SocketChannel connect(InetAddress[] addresses, int port) throws IOException {
-        IOException last = new IOException("the name has no address");
+        IOException last = null;
         for (int i = 0; i < addresses.length; i++) {
             SocketChannel channel = SocketChannel.open();
             try {
@@ -125,7 +125,9 @@ final class Connector {
                 return channel;
             } catch (IOException failed) {
                 channel.close();
-                failed.addSuppressed(last);
+                if (last != null) {
+                    failed.addSuppressed(last);
+                }
                 last = failed;
             } catch (RuntimeException failed) { // Such as one for an address that is not supported.
                 channel.close();
@@ -135,7 +137,7 @@ final class Connector {
                 break;
             }
         }
-        throw last;
+        throw last == null ? new IOException("the name has no address") : last;
     }
 
     private Wire secure(SocketChannel channel, int port) throws IOException {

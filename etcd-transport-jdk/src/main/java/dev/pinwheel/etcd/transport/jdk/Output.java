@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import dev.pinwheel.etcd.spi.HttpRequest;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -139,7 +140,9 @@ final class Output {
 
     /** Lets the server send more bytes, on a stream or, with 0, on the whole connection. */
     synchronized void widen(int stream, int bytes) {
-        pending.frame(Frames.WINDOW_UPDATE, stream, bytes);
+        if (stream == 0 || streams.containsKey(stream)) { // Another thread may have reset it meanwhile.
+            pending.frame(Frames.WINDOW_UPDATE, stream, bytes);
+        }
     }
 
     synchronized void answerPing(long payload) throws Http2Exception {
@@ -156,7 +159,9 @@ final class Output {
 
     // What the server allows.
 
-    synchronized void apply(int setting, long value) throws Http2Exception {
+    record Setting(int name, long value) {}
+
+    private void apply(int setting, long value) throws Http2Exception {
         switch (setting) {
             case Frames.HEADER_TABLE_SIZE -> headers.limit(value);
             case Frames.MAX_CONCURRENT_STREAMS -> maxStreams = value;
@@ -167,9 +172,15 @@ final class Output {
         }
     }
 
-    /** Confirms the settings. Requests are allowed from then on. */
-    synchronized void answerSettings() throws Http2Exception {
+    /**
+     * Applies and confirms settings. That is one step, because a server may insist on the old ones until it has read
+     * the confirmation. Requests are allowed from then on.
+     */
+    synchronized void answerSettings(List<Setting> settings) throws Http2Exception {
         countAnswer();
+        for (Setting setting : settings) {
+            apply(setting.name(), setting.value());
+        }
         pending.end(pending.begin(Frames.SETTINGS, Frames.ACK, 0));
         isReady = true;
         bodies.sendBlocked(pending);

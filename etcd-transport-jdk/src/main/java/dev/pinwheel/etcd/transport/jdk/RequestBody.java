@@ -26,9 +26,12 @@ final class RequestBody {
     /** How many bytes the server accepts on this stream. It can be negative. */
     long window;
 
-    /** Adds a part, which leaves with {@link #send}. */
+    /**
+     * Adds a part, which leaves with {@link #send}. Only the last may be empty: servers take other empty frames for a
+     * flood.
+     */
     void add(byte[] bytes, boolean isLast) {
-        if (!isSent && !isDropped) {
+        if (!isSent && !isDropped && (bytes.length > 0 || isLast)) {
             unsent.add(new Part(bytes, isLast));
         }
     }

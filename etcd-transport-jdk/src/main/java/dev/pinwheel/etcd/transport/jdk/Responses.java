@@ -18,6 +18,7 @@ final class Responses implements FrameReader.Handler {
     private final Output output;
     private final HeaderDecoder decoder = new HeaderDecoder();
     private final List<Stream> news = new ArrayList<>();
+    private final List<Output.Setting> settings = new ArrayList<>(); // Of the current frame.
     private int received; // Since the window of the connection was last widened.
     private boolean hasSettings;
 
@@ -93,14 +94,15 @@ final class Responses implements FrameReader.Handler {
     }
 
     @Override
-    public void setting(int name, long value) throws Http2Exception {
-        output.apply(name, value);
+    public void setting(int name, long value) {
+        settings.add(new Output.Setting(name, value));
     }
 
     @Override
     public void settingsEnd() throws Http2Exception {
         hasSettings = true;
-        output.answerSettings();
+        output.answerSettings(settings);
+        settings.clear();
     }
 
     @Override

@@ -3,6 +3,7 @@ package dev.pinwheel.etcd.transport.jdk;
 import dev.pinwheel.etcd.spi.support.VirtualThreads;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,6 +24,7 @@ final class SocketWriter {
 
     private final Output output;
     private final Reader reader;
+    private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>(); // Of the first failed write.
     private volatile @Nullable Wire wire;
     private ByteBuffer content = ByteBuffer.allocate(0); // Only for the thread that writes.
 
@@ -79,6 +81,21 @@ final class SocketWriter {
         }
     }
 
+    /**
+     * Returns why the connection has ended. If a write has closed the socket, the reader only finds it closed. If a
+     * write has found it broken, the reader usually knows more.
+     *
+     * @param found what the thread that reads has found
+     */
+    Throwable causeOfEnd(Throwable found) {
+        Throwable thrown = failure.get();
+        if (thrown instanceof IOException && thrown != found) {
+            found.addSuppressed(thrown);
+            return found;
+        }
+        return thrown == null ? found : thrown;
+    }
+
     private void writePending(Wire to) {
         for (ByteBuffer next = output.take(to); next != null; next = output.take(to)) {
             content = next;
@@ -95,7 +112,9 @@ final class SocketWriter {
             isWritten = to.write(content);
         } catch (IOException broken) {
             // The thread that reads finds the end of the connection, after what the server has sent.
+            failure.compareAndSet(null, broken);
         } catch (RuntimeException | Error broken) { // Such as a lack of memory. Some bytes may have left.
+            failure.compareAndSet(null, broken);
             to.close();
         }
         if (!isWritten) {

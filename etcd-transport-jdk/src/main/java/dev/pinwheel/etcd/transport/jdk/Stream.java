@@ -165,13 +165,15 @@ final class Stream implements SerialExchange.Stack {
 
     private void deliverBody() {
         ByteBuffer chunk;
+        boolean isEnd;
         int widening = 0;
         synchronized (this) {
-            if (!isWanted || (chunks.isEmpty() && !isComplete)) {
+            if (!isWanted) {
                 return;
             }
-            isWanted = false;
             chunk = chunks.poll();
+            isEnd = chunk == null && isComplete;
+            isWanted = chunk == null && !isEnd; // Also then the window may have to grow: padding takes from it.
             consumed += chunk == null ? 0 : chunk.remaining();
             if (consumed >= widenAfter && !isComplete) {
                 widening = consumed;
@@ -185,12 +187,12 @@ final class Stream implements SerialExchange.Stack {
         }
         if (chunk != null) {
             exchange.data(chunk);
-            return;
+        } else if (isEnd) {
+            if (trailers != null) {
+                exchange.trailers(trailers);
+            }
+            exchange.complete();
         }
-        if (trailers != null) {
-            exchange.trailers(trailers);
-        }
-        exchange.complete();
     }
 
     /** Ends the exchange with a failure. */

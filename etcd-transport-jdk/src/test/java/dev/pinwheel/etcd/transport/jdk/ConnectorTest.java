@@ -2,7 +2,13 @@ package dev.pinwheel.etcd.transport.jdk;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pinwheel.etcd.spi.HttpRequest;
+import java.net.ConnectException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.net.URI;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -12,5 +18,19 @@ class ConnectorTest {
     @CsvSource({"http://etcd_1:2379, etcd_1", "http://[::1]:2379, ::1", "https://localhost, localhost"})
     void hostOf_knowsAllHosts(URI server, String host) {
         assertThat(Connector.hostOf(server)).isEqualTo(host);
+    }
+
+    @Test
+    void refusedConnection_hasNoOtherReason() throws Exception {
+        try (Socket notListening = new Socket();
+                JdkTransport transport = Scripted.transport()) {
+            notListening.bind(new InetSocketAddress(InetAddress.getByAddress(new byte[] {127, 0, 0, 1}), 0));
+            URI server = URI.create("http://127.0.0.1:" + notListening.getLocalPort());
+            assertThat(Scripted.start(transport, HttpRequest.builder("POST", server))
+                            .awaitFailure())
+                    .cause()
+                    .isInstanceOf(ConnectException.class)
+                    .hasNoSuppressedExceptions();
+        }
     }
 }

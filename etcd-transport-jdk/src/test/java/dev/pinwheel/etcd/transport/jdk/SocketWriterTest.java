@@ -2,17 +2,19 @@ package dev.pinwheel.etcd.transport.jdk;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.channels.ClosedChannelException;
 import java.nio.channels.SocketChannel;
 import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.Test;
 
 class SocketWriterTest implements SocketWriter.Reader {
+    private final SocketWriter writer = new SocketWriter(new Output(false, 1, new ConcurrentHashMap<>()), this);
     private int waits;
 
-    /** The JDK needs memory of its own for each write. */
-    private record WithoutMemory(SocketChannel channel) implements Wire {
+    private record Failing(SocketChannel channel, Throwable failure) implements Wire {
         @Override
         public int read(ByteBuffer into) {
             return 0;
@@ -24,8 +26,11 @@ class SocketWriterTest implements SocketWriter.Reader {
         }
 
         @Override
-        public boolean write(ByteBuffer from) {
-            throw new InternalError("thrown by the test");
+        public boolean write(ByteBuffer from) throws IOException {
+            if (failure instanceof IOException broken) {
+                throw broken;
+            }
+            throw (Error) failure;
         }
 
         @Override
@@ -44,13 +49,27 @@ class SocketWriterTest implements SocketWriter.Reader {
         throw new AssertionError("the writer can write itself");
     }
 
-    /** Otherwise all later requests would wait for this write. */
+    /** Otherwise all later requests would wait for this write. The JDK needs memory of its own for each. */
     @Test
-    void errorOfWrite_endsTheConnection() throws IOException {
+    void errorOfWrite_endsTheConnection_andIsItsCause() throws IOException {
         try (SocketChannel channel = SocketChannel.open()) {
-            new SocketWriter(new Output(false, 1, new ConcurrentHashMap<>()), this).begin(new WithoutMemory(channel));
+            Error thrown = new InternalError("thrown by the test");
+            writer.begin(new Failing(channel, thrown));
             assertThat(channel.isOpen()).isFalse();
             assertThat(waits).isEqualTo(1);
+            assertThat(writer.causeOfEnd(new ClosedChannelException())).isSameAs(thrown);
+        }
+    }
+
+    @Test
+    void brokenSocket_staysReadable_andIsReportedWithTheEnd() throws IOException {
+        try (SocketChannel channel = SocketChannel.open()) {
+            IOException thrown = new IOException("thrown by the test");
+            writer.begin(new Failing(channel, thrown));
+            assertThat(channel.isOpen()).isTrue();
+            assertThat(writer.causeOfEnd(new EOFException()))
+                    .isInstanceOf(EOFException.class)
+                    .hasSuppressedException(thrown);
         }
     }
 }

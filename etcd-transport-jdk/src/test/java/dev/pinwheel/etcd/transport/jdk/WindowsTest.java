@@ -105,4 +105,23 @@ class WindowsTest {
             assertThat(start(transport, post(server)).awaitBody().length()).isEqualTo(3 * LIMIT);
         }
     }
+
+    @Test
+    void windowThatPaddingHasUsedUp_isWidened() throws Exception {
+        try (RawServer server = RawServer.plain(Http2Peer.speaking(peer -> {
+                    int stream = peer.awaitRequest();
+                    peer.head(stream, 0);
+                    byte[] padding = new byte[256];
+                    padding[0] = (byte) 255;
+                    for (int i = 0; i < MIB / padding.length; i++) {
+                        peer.send(new Frame(Frame.DATA, Frame.PADDED, stream, padding));
+                    }
+                    peer.await(Frame.WINDOW_UPDATE);
+                    peer.data(stream, Http2Peer.END_STREAM, "a");
+                    peer.stall();
+                }));
+                Transport transport = transport(1)) {
+            start(transport, post(server)).awaitBody("a");
+        }
+    }
 }

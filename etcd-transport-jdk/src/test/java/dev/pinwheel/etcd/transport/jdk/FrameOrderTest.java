@@ -1,0 +1,56 @@
+package dev.pinwheel.etcd.transport.jdk;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pinwheel.etcd.spi.HttpRequest;
+import dev.pinwheel.etcd.spi.Route;
+import dev.pinwheel.etcd.spi.TransportConfig;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.channels.SocketChannel;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import org.junit.jupiter.api.Test;
+
+/** The steps of races between the threads of a connection, one by one. Nothing connects. */
+class FrameOrderTest {
+    private final Map<Integer, Stream> streams = new ConcurrentHashMap<>();
+    private final Output output = new Output(false, 1, streams);
+
+    @Test
+    void setting_countsOnlyWithItsAcknowledgement() throws Http2Exception {
+        URI server = URI.create("http://localhost");
+        Route route = HttpRequest.builder("POST", server).build().route();
+        TransportConfig config = Scripted.config().build();
+        ConnectionPool pool = new ConnectionPool(server, route, config, discarded -> {});
+        Responses responses = new Responses(streams, new Connection(server, route, config, pool), output);
+        responses.setting(Frames.MAX_CONCURRENT_STREAMS, 0);
+        responses.settingsEnd();
+
+        responses.setting(Frames.MAX_CONCURRENT_STREAMS, 1);
+        assertThat(output.allowsStreams()).isFalse();
+        responses.settingsEnd();
+        assertThat(output.allowsStreams()).isTrue();
+    }
+
+    @Test
+    void windowOfEndedStream_isNotWidened() throws IOException {
+        try (SocketChannel channel = SocketChannel.open()) {
+            output.widen(1, 100);
+            assertThat(output.beginWriting(false, new PlainWire(channel))).isFalse();
+            output.widen(0, 100);
+            assertThat(output.beginWriting(false, new PlainWire(channel))).isTrue();
+        }
+    }
+
+    @Test
+    void emptyPartOfRequest_isSentOnlyAsTheLast() {
+        RequestBody body = new RequestBody();
+        FrameBuffer out = new FrameBuffer();
+        body.add(new byte[0], false);
+        body.add(new byte[0], true);
+        body.send(0, out);
+        assertThat(out.size()).isEqualTo(Frames.HEAD);
+        assertThat(body.isSent()).isTrue();
+    }
+}
