@@ -6,6 +6,8 @@ import java.security.KeyStore;
 import java.security.cert.Certificate;
 import java.security.cert.X509Certificate;
 import java.util.Arrays;
+import javax.crypto.spec.IvParameterSpec;
+import javax.crypto.spec.PBEParameterSpec;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
@@ -29,10 +31,16 @@ final class Contexts {
     static KeyManager[] keyManagers(Identity identity) throws GeneralSecurityException, IOException {
         KeyStore store = emptyStore();
         Certificate[] chain = {identity.certificate()};
-        store.setKeyEntry(ALIAS, identity.privateKey(), NO_PASSWORD, chain);
+        store.setEntry(ALIAS, new KeyStore.PrivateKeyEntry(identity.privateKey(), chain), cheapProtection());
         KeyManagerFactory keys = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
         keys.init(store, NO_PASSWORD);
         return keys.getKeyManagers();
+    }
+
+    /** The store never leaves the memory. By default it would hash its password 20,000 times for each context. */
+    private static KeyStore.PasswordProtection cheapProtection() {
+        PBEParameterSpec oneRound = new PBEParameterSpec(new byte[16], 1, new IvParameterSpec(new byte[16]));
+        return new KeyStore.PasswordProtection(NO_PASSWORD, "PBEWithHmacSHA256AndAES_128", oneRound);
     }
 
     static X509TrustManager trustManager(X509Certificate authority) throws GeneralSecurityException, IOException {
