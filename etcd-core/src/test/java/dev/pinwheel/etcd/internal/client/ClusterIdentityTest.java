@@ -50,7 +50,9 @@ class ClusterIdentityTest {
             assertThat(a.count("Put")).isZero();
 
             a.cluster = FakeMember.OURS;
-            await().ignoreException(ClusterException.class)
+            network.time()
+                    .await()
+                    .ignoreException(ClusterException.class)
                     .until(() -> client.kv().put("k", "v").header().revision() > 0);
         }
     }
@@ -71,7 +73,7 @@ class ClusterIdentityTest {
     void newClient_prefersClusterOfMostEndpoints() {
         a.cluster = FakeMember.FOREIGN;
         try (EtcdClient client = network.client(ABC).build()) {
-            await().until(() -> clusterOf(client).equals("a"));
+            network.time().await().until(() -> clusterOf(client).equals("a"));
             client.kv().put("k", "v");
         }
         assertThat(a.count("Put")).isZero();
@@ -91,7 +93,8 @@ class ClusterIdentityTest {
         try (EtcdClient client = network.client(ABC).build()) {
             client.kv().get("k");
             List.of(a, b, c).forEach(member -> member.cluster = FakeMember.FOREIGN);
-            await().atMost(ScriptedClients.LONG)
+            network.time()
+                    .await()
                     .ignoreException(ClusterException.class)
                     .until(() -> clusterOf(client).equals("f"));
             assertThat(client.health().isWhole()).isTrue();
@@ -139,7 +142,9 @@ class ClusterIdentityTest {
             a.revision = 5;
             Get local = Get.key("k").serializable();
             assertThatThrownBy(() -> client.kv().get(local)).hasMessageContaining("lags behind");
-            await().ignoreException(ClusterException.class)
+            network.time()
+                    .await()
+                    .ignoreException(ClusterException.class)
                     .until(() -> client.kv().get(local).header().revision() == 5);
         }
     }
@@ -152,7 +157,7 @@ class ClusterIdentityTest {
         try (EtcdClient client =
                 balanced.client("http://etcd:1").monotonicReads().build()) {
             client.kv().get("k");
-            await().until(() -> {
+            balanced.time().await().until(() -> {
                 assertThatThrownBy(() -> client.kv().get(Get.key("k").serializable()))
                         .hasMessageContaining("lags behind");
                 return a.count("Range") > 3;
@@ -166,7 +171,7 @@ class ClusterIdentityTest {
         FakeNetwork secured = new FakeNetwork(at -> at.equals("a") ? this::withoutUsers : this::withUsers);
         try (EtcdClient client =
                 secured.client(ABC).credentials("ann", "secret").build()) {
-            await().until(() -> clusterOf(client).equals("a"));
+            secured.time().await().until(() -> clusterOf(client).equals("a"));
             assertThat(client.health().isWhole()).isFalse();
         }
     }

@@ -3,7 +3,6 @@ package dev.pinwheel.etcd.internal.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
-import static org.awaitility.Awaitility.await;
 
 import dev.pinwheel.etcd.ClusterException;
 import dev.pinwheel.etcd.DeadlineExceededException;
@@ -52,7 +51,9 @@ class DeadConnectionTest {
             client.kv().get("k");
             network.forgetConnections();
             EtcdClient hasty = client.withDeadline(Duration.ofMillis(100));
-            await().ignoreException(DeadlineExceededException.class)
+            network.time()
+                    .await()
+                    .ignoreException(DeadlineExceededException.class)
                     .until(() -> hasty.kv().get("k").isEmpty());
         }
     }
@@ -65,7 +66,7 @@ class DeadConnectionTest {
                 .responseTimeout(Duration.ofSeconds(5))
                 .build()) {
             CompletableFuture<?> slow = client.async().kv().get("k");
-            await().until(() -> member.count("MemberList") > 1);
+            network.time().await().until(() -> member.count("MemberList") > 1);
             client.kv().put("k", "v");
             slow.cancel(true);
         }
@@ -91,7 +92,9 @@ class DeadConnectionTest {
         AtomicInteger chosen = new AtomicInteger();
         FakeNetwork network = new FakeNetwork(at -> chosen.getAndIncrement() == 0 ? useless : member);
         try (EtcdClient client = network.client("http://etcd:1").build()) {
-            await().ignoreException(ClusterException.class)
+            network.time()
+                    .await()
+                    .ignoreException(ClusterException.class)
                     .until(() -> client.kv().put("k", "v").header().revision() > 0);
         }
         assertThat(member.count("Put")).isEqualTo(1);

@@ -1,7 +1,6 @@
 package dev.pinwheel.etcd.internal.client;
 
 import dev.pinwheel.etcd.internal.client.ScriptedTransport.Reaction;
-import dev.pinwheel.etcd.internal.runtime.SystemRuntime;
 import dev.pinwheel.etcd.spi.Capability;
 import dev.pinwheel.etcd.spi.HttpRequest;
 import dev.pinwheel.etcd.spi.Transport;
@@ -18,10 +17,16 @@ import java.util.function.Function;
 
 /**
  * A transport with routes and a name service, without a network. It asks for the server of each new connection, as a
- * balancer would choose one. Its clients have the default settings.
+ * balancer would choose one. Its clients have the default settings, and run in virtual time.
  */
 final class FakeNetwork implements TransportFactory {
-    private final ScriptedTransport transport = new ScriptedTransport().onAny(this::react);
+    private final VirtualTime time = new VirtualTime() {
+        @Override
+        public InetAddress[] addressesOf(String host) throws UnknownHostException {
+            return lookUp(host);
+        }
+    };
+    private final ScriptedTransport transport = new ScriptedTransport(time).onAny(this::react);
     private final Map<String, List<String>> names = new ConcurrentHashMap<>();
     private final Map<String, Function<HttpRequest, Reaction>> connections = new ConcurrentHashMap<>();
     private final Function<String, Function<HttpRequest, Reaction>> serverAt;
@@ -32,13 +37,7 @@ final class FakeNetwork implements TransportFactory {
     }
 
     EtcdClient.Builder client(String... endpoints) {
-        SystemRuntime runtime = new SystemRuntime() {
-            @Override
-            public InetAddress[] addressesOf(String host) throws UnknownHostException {
-                return lookUp(host);
-            }
-        };
-        return CoreClientProvider.newV3Builder(runtime)
+        return CoreClientProvider.newV3Builder(time)
                 .transport(this)
                 .endpoints(endpoints)
                 .random(ScriptedClients.inOrder());
@@ -52,6 +51,10 @@ final class FakeNetwork implements TransportFactory {
     /** Lets all open connections fall silent, as a NAT does that has forgotten them. */
     void forgetConnections() {
         connections.replaceAll((route, server) -> request -> ScriptedTransport.silence());
+    }
+
+    VirtualTime time() {
+        return time;
     }
 
     int connections() {

@@ -26,6 +26,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ScheduledExecutorService;
@@ -73,6 +74,16 @@ final class ScriptedTransport implements TransportFactory, Transport {
     private final OpenExchanges open = new OpenExchanges();
     private final BlockingQueue<ScriptedStream> streams = new LinkedBlockingQueue<>();
     private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor();
+    private final Executor reactions;
+
+    ScriptedTransport() {
+        reactions = thread;
+    }
+
+    /** Reacts on threads that the clock waits for. Streams and reactions with pauses stay in real time. */
+    ScriptedTransport(VirtualTime time) {
+        reactions = reaction -> time.threads("scripted").newThread(reaction).start();
+    }
 
     static Reaction.Answer etcd(int status, String body) {
         return new Reaction.Answer(
@@ -188,7 +199,7 @@ final class ScriptedTransport implements TransportFactory, Transport {
                 sent.add(request); // Last, so that a test that sees it here knows that the script has moved on.
             }
             exchange.attach(new Stack(exchange, reaction, aborted));
-            thread.execute(() -> react(exchange, reaction));
+            reactions.execute(() -> react(exchange, reaction));
         });
     }
 

@@ -3,7 +3,6 @@ package dev.pinwheel.etcd.internal.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
-import static org.awaitility.Awaitility.await;
 
 import dev.pinwheel.etcd.ClientListener;
 import dev.pinwheel.etcd.ClusterException;
@@ -61,7 +60,7 @@ class SeveralAddressesTest {
                     .matches(EndpointHealth::isHealthy);
             assertThat(client.clientStats().endpoints()).isEqualTo(1);
             assertThat(client.clientStats().suspects()).isZero();
-            await().untilAsserted(() -> assertThat(events).containsExactly("answered by " + ENDPOINT));
+            network.time().await().untilAsserted(() -> assertThat(events).containsExactly("answered by " + ENDPOINT));
         }
     }
 
@@ -84,7 +83,9 @@ class SeveralAddressesTest {
             assertThat(failed).hasMessageContainingAll("at 127.0.0.8: ", "at 127.0.0.9: ");
 
             network.name("etcd", "127.0.0.9", "127.0.0.3");
-            await().ignoreException(ClusterException.class)
+            network.time()
+                    .await()
+                    .ignoreException(ClusterException.class)
                     .until(() -> client.kv().get("k").isEmpty());
         }
         assertThat(third.count("Range")).isPositive();

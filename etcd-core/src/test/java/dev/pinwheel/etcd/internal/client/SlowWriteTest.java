@@ -2,7 +2,6 @@ package dev.pinwheel.etcd.internal.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import dev.pinwheel.etcd.ClusterException;
 import dev.pinwheel.etcd.DeadlineExceededException;
@@ -42,7 +41,7 @@ class SlowWriteTest {
         try (EtcdClient client = network.client("http://a:1", "http://b:1").build()) {
             client.kv().get("k");
             CompletableFuture<?> write = client.async().kv().put("k", "v");
-            await().until(() -> member.count("MemberList") > 2);
+            network.time().await().until(() -> member.count("MemberList") > 2);
             member.term = 3;
             assertInDoubt(write, "an election");
         }
@@ -79,8 +78,8 @@ class SlowWriteTest {
         }
     }
 
-    private static void assertInDoubt(CompletableFuture<?> write, String reason) {
-        assertThatThrownBy(write::join)
+    private void assertInDoubt(CompletableFuture<?> write, String reason) {
+        assertThatThrownBy(() -> network.time().join(write))
                 .cause()
                 .hasMessageContaining(reason)
                 .isInstanceOfSatisfying(
