@@ -66,6 +66,7 @@ class OldNamesTest {
         Path output = dir.resolve("output");
         List<String> java = List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-XX:TieredStopAtLevel=1",
                 "-cp",
                 programs + File.pathSeparator + System.getProperty("java.class.path"),
                 "dev.pinwheel.etcd.examples." + name);

@@ -172,7 +172,9 @@ class LaunchTest {
         Path java = Path.of(System.getProperty("java.home"), "bin", "java");
         Path output = dir.resolve("output");
         try {
-            Process process = new ProcessBuilder(Stream.concat(Stream.of(java.toString()), Arrays.stream(arguments))
+            Process process = new ProcessBuilder(Stream.concat(
+                                    Stream.of(java.toString(), "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"),
+                                    Arrays.stream(arguments))
                             .toList())
                     .redirectErrorStream(true)
                     .redirectOutput(output.toFile())

@@ -30,6 +30,7 @@ final class EmbeddedEtcdCommandTest {
                 .toURI());
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-XX:TieredStopAtLevel=1",
                 "-cp",
                 classes.toString(),
                 EmbeddedEtcdCommand.class.getName()));
