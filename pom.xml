@@ -83,6 +83,14 @@
     <!-- With only that compiler, the code cache has 48 MB by default, and a JVM can fail when it is full. Also see .mvn/jvm.config. -->
     <test.jit>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=256m</test.jit>
 
+    <!-- Test classes at a time in a module, each in a JVM of its own: many of them wait more than they compute. -->
+    <forkCount>3</forkCount>
+    <!-- Maven tests a module only after those that it needs. So bin/test starts three Mavens at once, and each skips the groups of the other two. -->
+    <skip.modules>false</skip.modules>
+    <skip.transports>false</skip.transports>
+    <skip.integration>false</skip.integration>
+    <skipTests>${skip.modules}</skipTests>
+
     <!-- What javac may not warn about, beside nothing: a module adds its own with the reason. -->
     <lint>all,-processing</lint>
   </properties>
@@ -453,16 +461,13 @@
             <include>**/*Properties.java</include>
           </includes>
           <trimStackTrace>false</trimStackTrace>
-          <!-- Three test classes at a time, each in a JVM of its own: most of them wait more than they compute. -->
-          <forkCount>3</forkCount>
-          <!-- Also starts the certification of a transport early, which takes longest. -->
           <runOrder>alphabetical</runOrder>
           <argLine>-XX:+UseSerialGC ${test.jit}</argLine>
           <systemPropertyVariables>
             <!-- For tests that choose their own cases: fewer if the tag full is excluded. -->
             <excludedGroups>${excludedGroups}</excludedGroups>
           </systemPropertyVariables>
-          <forkedProcessTimeoutInSeconds>900</forkedProcessTimeoutInSeconds>
+          <forkedProcessTimeoutInSeconds>1500</forkedProcessTimeoutInSeconds>
           <properties>
             <configurationParameters>
               jqwik.database = target/jqwik-database
