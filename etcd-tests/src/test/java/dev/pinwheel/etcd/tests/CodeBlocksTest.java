@@ -15,6 +15,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.tools.JavaCompiler;
+import javax.tools.StandardJavaFileManager;
 import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,6 +26,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Every Java code block of the documentation compiles, if the variables exist that it uses. */
 class CodeBlocksTest {
     private static final Path SPRING_BOOT = Path.of("../docs/start/spring-boot.md");
+    private static final JavaCompiler COMPILER = ToolProvider.getSystemJavaCompiler();
+    // Shared, because each one would read all jars again.
+    private static final StandardJavaFileManager FILES = COMPILER.getStandardFileManager(null, null, null);
     private static final Pattern BLOCK = Pattern.compile("```java\n(.*?)```", Pattern.DOTALL);
     private static final Pattern LAST_COLUMN = Pattern.compile("`([^`]+)` \\|\n");
 
@@ -147,16 +151,15 @@ class CodeBlocksTest {
     }
 
     private boolean compiles(String program, Writer errors) {
-        JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
         try {
             Path source = Files.writeString(dir.resolve("Block.java"), program);
-            return compiler.getTask(
+            return COMPILER.getTask(
                             errors,
-                            null,
+                            FILES,
                             null,
                             List.of("-proc:none", "-nowarn", "-d", dir.toString()),
                             null,
-                            compiler.getStandardFileManager(null, null, null).getJavaFileObjects(source))
+                            FILES.getJavaFileObjects(source))
                     .call();
         } catch (IOException failure) {
             throw new UncheckedIOException(failure);

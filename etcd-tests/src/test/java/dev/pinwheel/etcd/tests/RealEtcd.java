@@ -333,6 +333,7 @@ public final class RealEtcd implements AutoCloseable {
                 "--initial-cluster=" + cluster,
                 "--heartbeat-interval=50",
                 "--election-timeout=500",
+                "--bcrypt-cost=4",
                 // Else members refuse changes of the cluster until they have been connected for 5 s.
                 "--strict-reconfig-check=false"));
         // etcd uses the last value if an option is repeated.

@@ -54,9 +54,9 @@ public final class RealEtcdCommand implements AutoCloseable {
         List<String> command = new ArrayList<>(List.of("../bin/real-etcd"));
         command.addAll(arguments.toList());
         try {
-            return new ProcessBuilder(command)
-                    .redirectError(ProcessBuilder.Redirect.INHERIT)
-                    .start();
+            ProcessBuilder process = new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT);
+            process.environment().put("ETCD_BCRYPT_COST", "4"); // Checking a password then costs a 64th.
+            return process.start();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
