@@ -3,8 +3,10 @@ package dev.pinwheel.etcd.benchmarks.driver;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pinwheel.etcd.embedded.EmbeddedEtcd;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class KeysComparisonTest {
 
     @Test

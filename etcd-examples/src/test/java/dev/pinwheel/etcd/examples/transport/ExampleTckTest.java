@@ -3,6 +3,7 @@ package dev.pinwheel.etcd.examples.transport;
 import dev.pinwheel.etcd.spi.TransportFactory;
 import dev.pinwheel.etcd.tck.TransportTck;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.ConditionEvaluationResult;
 import org.junit.jupiter.api.extension.ExecutionCondition;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -10,6 +11,7 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 
 /** Certifies the example, and lists the rules that java.net.http cannot keep on Java 17 and 25. */
 @ExtendWith(ExampleTckTest.FastChapters.class)
+@Tag("other-transports")
 class ExampleTckTest extends TransportTck {
 
     ExampleTckTest() {

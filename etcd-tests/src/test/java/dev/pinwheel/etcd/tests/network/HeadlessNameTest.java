@@ -41,6 +41,7 @@ class HeadlessNameTest {
                         "-XX:+UseSerialGC",
                         "-Djdk.net.hosts.file=" + Files.writeString(dir.resolve("hosts"), "127.0.0.1 localhost\n"),
                         "-Dsun.net.inetaddr.ttl=0",
+                        "-DexcludedGroups=" + System.getProperty("excludedGroups", ""),
                         "-cp",
                         System.getProperty("java.class.path"),
                         HeadlessNameTest.class.getName())

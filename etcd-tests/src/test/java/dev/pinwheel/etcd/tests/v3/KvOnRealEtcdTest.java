@@ -56,7 +56,8 @@ class KvOnRealEtcdTest {
         return ServiceLoader.load(TransportFactory.class).stream()
                 .map(ServiceLoader.Provider::get)
                 .filter(factory -> factory.capabilities().contains(Capability.GRPC))
-                .map(TransportFactory::name);
+                .map(TransportFactory::name)
+                .filter(V3Clients.TRANSPORTS::contains);
     }
 
     @ParameterizedTest

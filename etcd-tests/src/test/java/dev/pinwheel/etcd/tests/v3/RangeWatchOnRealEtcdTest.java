@@ -66,7 +66,8 @@ class RangeWatchOnRealEtcdTest {
         return ServiceLoader.load(TransportFactory.class).stream()
                 .map(ServiceLoader.Provider::get)
                 .filter(factory -> factory.capabilities().contains(Capability.GRPC))
-                .map(TransportFactory::name);
+                .map(TransportFactory::name)
+                .filter(V3Clients.TRANSPORTS::contains);
     }
 
     private static EtcdClient client(String transport) {

@@ -15,8 +15,11 @@ public final class V3Clients {
      */
     public static final String TRANSPORT = System.getProperty("etcd.v3.transport", "jdk");
 
-    /** The transports for the v3 API. */
-    public static final List<String> TRANSPORTS = List.of("jdk", "apache", "okhttp", "jetty");
+    /** The transports for the v3 API; only {@link #TRANSPORT} if the tag {@code other-transports} is excluded. */
+    public static final List<String> TRANSPORTS =
+            System.getProperty("excludedGroups", "").contains("other-transports")
+                    ? List.of(TRANSPORT)
+                    : List.of("jdk", "apache", "okhttp", "jetty");
 
     /** The name of {@link #TRANSPORTS} for a {@code FieldSource}. */
     public static final String EACH_TRANSPORT = "dev.pinwheel.etcd.tests.v3.V3Clients#TRANSPORTS";

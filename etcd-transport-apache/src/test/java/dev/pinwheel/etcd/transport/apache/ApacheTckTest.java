@@ -2,8 +2,10 @@ package dev.pinwheel.etcd.transport.apache;
 
 import dev.pinwheel.etcd.spi.TransportFactory;
 import dev.pinwheel.etcd.tck.TransportTck;
+import org.junit.jupiter.api.Tag;
 
 /** Runs the certification suite for rules T. */
+@Tag("other-transports")
 class ApacheTckTest extends TransportTck {
 
     @Override

@@ -1,6 +1,5 @@
 package dev.pinwheel.etcd.transport.jdk;
 
-import dev.pinwheel.etcd.tck.fixture.Timeouts;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pinwheel.etcd.spi.Http2;
@@ -12,6 +11,7 @@ import dev.pinwheel.etcd.spi.TransportException;
 import dev.pinwheel.etcd.spi.TransportException.Kind;
 import dev.pinwheel.etcd.tck.fixture.Certificates;
 import dev.pinwheel.etcd.tck.fixture.RecordingListener;
+import dev.pinwheel.etcd.tck.fixture.Timeouts;
 import dev.pinwheel.etcd.tck.server.Http2Peer;
 import dev.pinwheel.etcd.tck.server.RawScript;
 import dev.pinwheel.etcd.tck.server.RawServer;

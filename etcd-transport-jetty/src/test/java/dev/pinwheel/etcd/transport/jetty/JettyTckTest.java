@@ -2,8 +2,10 @@ package dev.pinwheel.etcd.transport.jetty;
 
 import dev.pinwheel.etcd.spi.TransportFactory;
 import dev.pinwheel.etcd.tck.TransportTck;
+import org.junit.jupiter.api.Tag;
 
 /** Runs the certification suite for rules T. */
+@Tag("other-transports")
 class JettyTckTest extends TransportTck {
 
     @Override
