@@ -139,14 +139,6 @@ final class Attribution {
     private Entry expiry(long lease, long revision, Duration time, List<Change> changes) {
         boolean isEarly =
                 requests.stream().anyMatch(request -> hasLeft(request, time) && request.promises(lease, time));
-        if (isEarly) {
-            System.out.println("EARLY " + prefix + " " + lease + " at " + time.toMillis() + " rev " + revision
-                    + requests.stream()
-                            .filter(r -> r.promises(lease, time))
-                            .map(r -> r + " " + r.sentAt.toMillis() + " "
-                                    + r.response().get().time().toMillis())
-                            .toList());
-        }
         tally.add("expiries", isEarly ? "before etcd's own promise" : "when due");
         return new Entry(revision, time, isEarly ? Origin.OTHERS : Origin.EXPIRY, "", time, changes);
     }

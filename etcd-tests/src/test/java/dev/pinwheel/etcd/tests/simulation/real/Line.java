@@ -10,6 +10,7 @@ import java.net.URI;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /** The TCP relays between one client and the members. Not thread-safe. */
 final class Line implements AutoCloseable {
@@ -49,7 +50,10 @@ final class Line implements AutoCloseable {
 
     /** Returns the number of the member behind an endpoint. Behind a balancer that is a guess. */
     int memberAt(URI uri) {
-        return endpoints().stream().map(URI::getPort).toList().indexOf(uri.getPort());
+        // After a sync the client uses the members' own endpoints.
+        return Stream.of(endpoints(), members)
+                .mapToInt(all -> all.stream().map(URI::getPort).toList().indexOf(uri.getPort()))
+                .reduce(0, Math::max);
     }
 
     boolean canFail() {

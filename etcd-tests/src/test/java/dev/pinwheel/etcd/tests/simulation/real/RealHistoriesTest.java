@@ -82,8 +82,8 @@ class RealHistoriesTest {
                     }
                 });
             }
+            System.out.println("RealHistoriesTest on etcd " + version + ", up to round " + (round + 1) + tally);
         }
-        System.out.println("RealHistoriesTest on etcd " + version + tally);
     }
 
     private void play(SharedCluster cluster, String version, long seed, Tally tally) {
@@ -93,11 +93,11 @@ class RealHistoriesTest {
         try (stage) {
             Run.Verdict verdict = stage.play(script);
             tally.add("histories", "slack below " + (stage.slack().toMillis() / 500 + 1) * 500 + " ms");
-            tally.add("machine after the last fault", stage.wasStarved() ? "too busy" : "fast enough");
+            tally.add("machine", stage.wasStarved() ? "too busy" : "fast enough");
             tally.add("calls", "returned", verdict.calls() - verdict.failures());
             tally.add("calls", "failed", verdict.failures());
             for (Judge.Violation violation : verdict.violations()) {
-                if (violation.promise() == Judge.Promise.EVERYTHING_RETURNS && stage.wasStarved()) {
+                if (!stage.canJudge(violation)) {
                     tally.add("not judged, because the machine was too busy", violation.rule());
                 } else {
                     findings.add(violation);

@@ -7,6 +7,7 @@ import dev.pinwheel.etcd.embedded.wire.proto.ProtoWriter.Content;
 import dev.pinwheel.etcd.internal.client.CoreClientProvider;
 import dev.pinwheel.etcd.internal.runtime.ClientRuntime;
 import dev.pinwheel.etcd.tests.simulation.Fault;
+import dev.pinwheel.etcd.tests.simulation.Judge;
 import dev.pinwheel.etcd.tests.simulation.Past;
 import dev.pinwheel.etcd.tests.simulation.Run;
 import dev.pinwheel.etcd.tests.simulation.Script;
@@ -33,6 +34,9 @@ import java.util.stream.Stream;
 final class RealStage implements Stage, AutoCloseable {
     private static final Duration LEAST_SLACK = Duration.ofMillis(100);
 
+    /** More slack than a deadline says nothing about deadlines. */
+    private static final Duration MOST_SLACK = Duration.ofSeconds(5);
+
     /** Two such stalls use up the time for which a client waits for a response. */
     private static final Duration STARVATION = Duration.ofSeconds(1);
 
@@ -48,7 +52,8 @@ final class RealStage implements Stage, AutoCloseable {
     private boolean hasEndedFaults;
     private Duration settled = Duration.ZERO;
     private Duration slack = Duration.ZERO;
-    private boolean wasStarved;
+    private boolean hasRealTime;
+    private final Set<Judge.Promise> unjudged = new HashSet<>();
 
     private record Application(EtcdClient client, Line line, Tap tap, ThreadFactory threads) {}
 
@@ -212,9 +217,12 @@ final class RealStage implements Stage, AutoCloseable {
 
     @Override
     public List<String> remains() {
-        // The end of a call passes from the client's timer to its thread, and each of the two can stall.
-        slack = turns.longestStall(now()).multipliedBy(2).plus(LEAST_SLACK);
-        wasStarved = turns.longestStall(now().minus(settled)).compareTo(STARVATION) > 0 || cluster.hadLateElection();
+        // The end of a call passes through the client's timer, the transport and a callback. Each can stall.
+        slack = turns.longestStall(now()).multipliedBy(3).plus(LEAST_SLACK);
+        if (turns.longestStall(now().minus(settled)).compareTo(STARVATION) > 0 || cluster.hadLateElection()) {
+            unjudged.add(Judge.Promise.EVERYTHING_RETURNS);
+        }
+        hasRealTime = slack.compareTo(MOST_SLACK) <= 0;
         return Stream.concat(
                         applications.values().stream()
                                 .flatMap(application -> application.tap().open().stream())
@@ -244,9 +252,14 @@ final class RealStage implements Stage, AutoCloseable {
         return slack;
     }
 
-    /** Returns whether the machine was too busy, after the last fault, for a cluster and its clients to work. */
+    /** Returns whether the machine was fast enough for the rule of a violation. */
+    boolean canJudge(Judge.Violation violation) {
+        return !unjudged.contains(violation.promise())
+                && (hasRealTime || !violation.rule().contains("deadline"));
+    }
+
     boolean wasStarved() {
-        return wasStarved;
+        return !hasRealTime || !unjudged.isEmpty();
     }
 
     @Override

@@ -23,8 +23,9 @@ import java.util.concurrent.locks.ReentrantLock;
  */
 final class Turns implements AutoCloseable {
     private static final Duration TICK = Duration.ofMillis(100);
+    private static final Duration SHORTEST_STALL = Duration.ofMillis(10);
 
-    private final ReentrantLock turn = new ReentrantLock();
+    private final ReentrantLock turn = new ReentrantLock(true);
 
     private final Thread timer = new SystemRuntime().threads("real-timer").newThread(this::keepTime);
     private final PriorityBlockingQueue<Task> tasks =
@@ -142,7 +143,7 @@ final class Turns implements AutoCloseable {
         return List.copyOf(uncaught);
     }
 
-    /** Returns the longest time for which a task has lately waited for a processor and its turn. */
+    /** Returns the longest time for which a task or a thread has lately waited for a processor and its turn. */
     Duration longestStall(Duration lately) {
         return Duration.ofNanos(stalls.tailMap(System.nanoTime() - lately.toNanos()).values().stream()
                 .reduce(0L, Math::max));
@@ -167,7 +168,8 @@ final class Turns implements AutoCloseable {
     }
 
     private void runDueTasks() {
-        while (untilNextTask() <= 0) {
+        long start = System.nanoTime();
+        while (tasks.element().due() - start <= 0) {
             try {
                 tasks.remove().work().run();
             } catch (Throwable failure) {
@@ -183,7 +185,7 @@ final class Turns implements AutoCloseable {
 
     private void take() {
         String owner = owners.getOrDefault(Thread.currentThread(), "");
-        turn.lock();
+        lock();
         while (restOfPause(owner) > 0) {
             turn.unlock();
             boolean wasInterrupted = Thread.interrupted();
@@ -191,7 +193,20 @@ final class Turns implements AutoCloseable {
             if (wasInterrupted) {
                 Thread.currentThread().interrupt();
             }
-            turn.lock();
+            lock();
+        }
+    }
+
+    private void lock() {
+        long start = System.nanoTime();
+        turn.lock();
+        stalledSince(start);
+    }
+
+    private void stalledSince(long due) {
+        long now = System.nanoTime();
+        if (now - due > SHORTEST_STALL.toNanos()) {
+            stalls.put(now, now - due);
         }
     }
 
@@ -203,8 +218,7 @@ final class Turns implements AutoCloseable {
     private void measureStalls() {
         long due = System.nanoTime() + TICK.toNanos();
         after(TICK, () -> {
-            long now = System.nanoTime();
-            stalls.put(now, now - due);
+            stalledSince(due);
             measureStalls();
         });
     }
