@@ -80,3 +80,11 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} has lost a lease and its keys"
           description: "If etcd was available, look for pauses of the process, and for others who revoke leases."
+      - alert: EtcdConfigNotCurrent
+        # Only Spring Boot applications with an import have this gauge.
+        expr: etcd_config_state{state!="current"} == 1
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "The configuration of {{ $labels.instance }} is not the one in etcd: {{ $labels.state }}"
+          description: "The log and the health indicator etcd give the reason. Correct a refused value before the next start, which would fail."

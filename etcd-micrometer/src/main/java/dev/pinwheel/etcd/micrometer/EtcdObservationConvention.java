@@ -5,7 +5,6 @@ import dev.pinwheel.etcd.EndpointFailure;
 import io.micrometer.common.KeyValues;
 import io.micrometer.observation.Observation;
 import io.micrometer.observation.ObservationConvention;
-import java.net.URI;
 import java.util.stream.Collectors;
 
 /**
@@ -46,24 +45,11 @@ public interface EtcdObservationConvention extends ObservationConvention<EtcdCal
     @Override
     default KeyValues getHighCardinalityKeyValues(EtcdCallContext context) {
         return context.result()
-                .map(result -> server(result).and(failedAttempts(result)))
+                .map(result -> result.endpoint()
+                        .map(ServerTags::of)
+                        .orElse(KeyValues.empty())
+                        .and(failedAttempts(result)))
                 .orElse(KeyValues.empty());
-    }
-
-    private static KeyValues server(Result result) {
-        URI endpoint = result.endpoint().orElse(null);
-        if (endpoint == null) {
-            return KeyValues.empty();
-        }
-        // URI.getHost() is null for names with an underscore, which containers often have.
-        String authority = endpoint.getAuthority();
-        int colon = authority.lastIndexOf(':');
-        boolean hasPort = colon > authority.lastIndexOf(']');
-        String host = hasPort ? authority.substring(0, colon) : authority;
-        String defaultPort = endpoint.getScheme().equals("https") ? "443" : "80";
-        return KeyValues.of(
-                "server.address", host.startsWith("[") ? host.substring(1, host.length() - 1) : host,
-                "server.port", hasPort ? authority.substring(colon + 1) : defaultPort);
     }
 
     // Not events: Micrometer would create a counter for them, and give all of them the time of the call's end.

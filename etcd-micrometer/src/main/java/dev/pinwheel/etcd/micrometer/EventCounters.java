@@ -70,8 +70,12 @@ final class EventCounters implements ClientListener {
         gaps(reason).increment();
     }
 
+    /** Names the endpoint twice, because the Prometheus Operator overwrites the label {@code endpoint}. */
     private Counter failedAttempts(URI endpoint) {
-        return counter(FAILED_ATTEMPTS, "Failed attempts of calls and watches", "endpoint", endpoint.getAuthority());
+        String[] tags = ServerTags.of(endpoint).and("endpoint", endpoint.getAuthority()).stream()
+                .flatMap(tag -> Stream.of(tag.getKey(), tag.getValue()))
+                .toArray(String[]::new);
+        return counter(FAILED_ATTEMPTS, "Failed attempts of calls and watches", tags);
     }
 
     private Counter gaps(GapReason reason) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pinwheel.etcd.embedded.EmbeddedEtcd;
 import dev.pinwheel.etcd.v3.EtcdClient;
+import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.observation.DefaultMeterObservationHandler;
 import io.micrometer.observation.ObservationRegistry;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
@@ -22,7 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The dashboard and the alert rules use only metrics and labels that a client has. */
 class DashboardTest {
     private static final Path FILES = Path.of("src/main/resources/META-INF/pinwheel");
-    private static final String METRIC = "\\b((?:etcd|db)_client_\\w+)";
+    private static final String METRIC = "\\b((?:etcd|db)_(?:client|config)_\\w+)";
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
@@ -52,6 +53,9 @@ class DashboardTest {
         Set<String> labels = new HashSet<>(find("(\\w+)[=!][=~]?\"", query));
         labels.addAll(find("\\{\\{(?: \\$labels\\.)?(\\w+)", query));
         find("by \\(([^)]+)", query).forEach(list -> labels.addAll(find("(\\w+)", list)));
+        assertThat(labels)
+                .as("labels that the Prometheus Operator overwrites")
+                .doesNotContain("endpoint", "namespace", "service");
         labels.removeAll(Set.of("job", "instance")); // Prometheus adds these.
 
         assertThat(find(METRIC, query)).isNotEmpty().allSatisfy(metric -> {
@@ -65,6 +69,8 @@ class DashboardTest {
     private static String scrape(boolean hasObservations) {
         PrometheusMeterRegistry meters =
                 new PrometheusMeterRegistry(PrometheusConfig.DEFAULT).throwExceptionOnRegistrationFailure();
+        // The starter has this gauge, and a test that these files use its name.
+        meters.gauge("etcd.config.state", Tags.of("state", "current"), 1);
         EtcdMetrics metrics = new EtcdMetrics(meters);
         if (hasObservations) {
             meters.config().meterFilter(EtcdMetrics.histogramBuckets());

@@ -78,6 +78,8 @@ class EtcdMetricsTest {
             await().until(() -> meters.get("etcd.client.failovers").counter().count() == 1);
             assertThat(meters.get("etcd.client.attempts.failed")
                             .tag("endpoint", endpoints.get(0).getAuthority())
+                            .tag("server.address", endpoints.get(0).getHost())
+                            .tag("server.port", "" + endpoints.get(0).getPort())
                             .counter()
                             .count())
                     .isOne();
