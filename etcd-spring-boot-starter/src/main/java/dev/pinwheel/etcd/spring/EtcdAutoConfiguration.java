@@ -14,7 +14,8 @@ import org.springframework.context.annotation.Import;
         afterName = {
             "org.springframework.boot.actuate.autoconfigure.metrics.CompositeMeterRegistryAutoConfiguration",
             "org.springframework.boot.micrometer.metrics.autoconfigure.CompositeMeterRegistryAutoConfiguration",
-            "org.springframework.cloud.autoconfigure.RefreshAutoConfiguration"
+            "org.springframework.cloud.autoconfigure.RefreshAutoConfiguration",
+            "org.springframework.cloud.autoconfigure.RefreshEndpointAutoConfiguration"
         })
 @ConditionalOnEtcdEnabled
 @Import({

@@ -3,26 +3,40 @@ package dev.pinwheel.etcd.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.pinwheel.etcd.spring.internal.reload.WaitingRefresh;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.micrometer.observation.Observation;
 import io.micrometer.observation.ObservationHandler;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.actuate.context.properties.ConfigurationPropertiesReportEndpoint;
 import org.springframework.boot.actuate.endpoint.SanitizingFunction;
 import org.springframework.boot.actuate.endpoint.Show;
+import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
+import org.springframework.boot.actuate.endpoint.web.annotation.EndpointWebExtension;
 import org.springframework.boot.actuate.env.EnvironmentEndpoint;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.cloud.endpoint.RefreshEndpoint;
 import org.springframework.context.ApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Primary;
+import org.springframework.core.io.ClassPathResource;
+import org.springframework.security.crypto.encrypt.Encryptors;
 import org.springframework.test.util.ReflectionTestUtils;
 
 class ActuatorTest extends ApplicationFixture {
@@ -46,11 +60,100 @@ class ActuatorTest extends ApplicationFixture {
         assertThat(health(context)).startsWith("DOWN").contains("closed");
     }
 
-    /** Uses reflection, because the indicator's type depends on the version of Boot. */
-    private static String health(ApplicationContext context) {
-        return String.valueOf(
-                ReflectionTestUtils.<Object>invokeMethod(context.getBean("etcdHealthIndicator"), "health"));
+    @Test
+    void refusedChange_isInHealthAndGaugeButStaysUp() throws IOException {
+        sources.add(SimpleMeterRegistry.class);
+        ApplicationContext context = start(OPTIONAL_IMPORT);
+        assertThat(states(context)).containsExactly("current");
+
+        etcd.kv().put("app/shop/limit", SECRET);
+
+        await().untilAsserted(() -> assertThat(health(context))
+                .startsWith("UP")
+                .contains("configuration=REFUSED", "shop.limit")
+                .doesNotContain(SECRET));
+        assertThat(states(context)).containsExactly("refused");
+        for (String file : List.of("prometheus-alerts.yml", "grafana-dashboard.json")) {
+            assertThat(new ClassPathResource("META-INF/pinwheel/" + file).getContentAsString(StandardCharsets.UTF_8))
+                    .contains("etcd_config_state");
+        }
     }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void twoClients_haveAnIndicatorEach(boolean hasPrimary) {
+        sources.add(hasPrimary ? PrimaryClient.class : FirstClient.class);
+        sources.add(ClosedClient.class);
+        ApplicationContext context = start();
+
+        Object composite = context.getBean(hasPrimary ? "etcdClientsHealthContributor" : "etcdHealthContributor");
+
+        assertThat(healthOf(ReflectionTestUtils.invokeMethod(composite, "getContributor", "closed")))
+                .startsWith("DOWN");
+        Object first = hasPrimary
+                ? context.getBean("etcdHealthIndicator")
+                : ReflectionTestUtils.invokeMethod(composite, "getContributor", "first");
+        await().until(() -> healthOf(first).startsWith("UP"));
+    }
+
+    static class FirstClient {
+        @Bean
+        EtcdClient first(@Value("${pinwheel.etcd.endpoints}") String endpoint) {
+            return EtcdClient.builder().endpoints(endpoint).transport("jdk").build();
+        }
+    }
+
+    static class PrimaryClient {
+        @Bean
+        @Primary
+        EtcdClient primary(@Value("${pinwheel.etcd.endpoints}") String endpoint) {
+            return new FirstClient().first(endpoint);
+        }
+    }
+
+    static class ClosedClient {
+        @Bean
+        EtcdClient closed(@Value("${pinwheel.etcd.endpoints}") String endpoint) {
+            EtcdClient etcd = new FirstClient().first(endpoint);
+            etcd.close();
+            return etcd;
+        }
+    }
+
+    @Test
+    void refreshEndpoint_waitsAndReturnsNamesOrReason() {
+        sources.set(0, WithActuator.class);
+        ApplicationContext context = start(
+                OPTIONAL_IMPORT,
+                "pinwheel.etcd.config.watch=false",
+                "pinwheel.etcd.deadline=5s",
+                "management.endpoints.web.exposure.include=refresh");
+        WaitingRefresh endpoint = context.getBean(WaitingRefresh.class);
+
+        etcd.kv().put("app/db/user", "ann");
+        assertThat(endpoint.refresh().getBody()).isEqualTo(Set.of("db.user"));
+        assertThat(context.getEnvironment().getProperty("db.user")).isEqualTo("ann");
+
+        etcd.kv().put("app/logging/level/noisy", SECRET);
+        WebEndpointResponse<Object> refused = endpoint.refresh();
+        assertThat(refused.getStatus()).isEqualTo(409);
+        assertThat(refused.getBody()).asString().contains("logging.level.noisy").doesNotContain(SECRET);
+
+        member.kill();
+        assertThat(endpoint.refresh().getStatus()).isEqualTo(503);
+    }
+
+    @Test
+    void ownExtensionOfRefreshEndpoint_staysTheOnlyOne() {
+        sources.set(0, WithActuator.class);
+        sources.add(OwnExtension.class);
+
+        assertThat(start("management.endpoints.web.exposure.include=refresh").getBeanNamesForType(WaitingRefresh.class))
+                .isEmpty();
+    }
+
+    @EndpointWebExtension(endpoint = RefreshEndpoint.class)
+    static class OwnExtension {}
 
     @Test
     void health_canBeDisabled() {
@@ -107,9 +210,17 @@ class ActuatorTest extends ApplicationFixture {
                         "app/db/tokens[0]",
                         SECRET)
                 .forEach(etcd.kv()::put);
+        Stream.of("db/pass2", "mail/pass_old", "jwt/signing_key_base64", "jwt/signingKeyBase64")
+                .forEach(name -> etcd.kv().put("app/" + name, SECRET));
+        etcd.kv().put("app/pg/url", "pg://shop:" + SECRET + "/x@db");
+        etcd.kv()
+                .put(
+                        "app/harmless",
+                        "{cipher}" + Encryptors.text("for-tests", "deadbeef").encrypt(SECRET));
         enableAuthentication();
         sources.set(0, WithActuator.class);
-        ApplicationContext context = start(IMPORT, "pinwheel.etcd.username=root", "pinwheel.etcd.password=" + SECRET);
+        ApplicationContext context = start(
+                IMPORT, "encrypt.key=for-tests", "pinwheel.etcd.username=root", "pinwheel.etcd.password=" + SECRET);
 
         assertHidesSecrets(context);
     }

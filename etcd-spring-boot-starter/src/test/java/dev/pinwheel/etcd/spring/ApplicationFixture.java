@@ -7,10 +7,13 @@ import static org.awaitility.Awaitility.await;
 import dev.pinwheel.etcd.embedded.EmbeddedEtcd;
 import dev.pinwheel.etcd.embedded.EmbeddedMember;
 import dev.pinwheel.etcd.v3.EtcdClient;
+import io.micrometer.core.instrument.MeterRegistry;
 import jakarta.validation.constraints.Size;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
@@ -22,7 +25,9 @@ import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.cloud.autoconfigure.ConfigurationPropertiesRebinderAutoConfiguration;
 import org.springframework.cloud.autoconfigure.RefreshAutoConfiguration;
+import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.test.util.ReflectionTestUtils;
 import org.springframework.validation.annotation.Validated;
 
 /** A cluster, and a small application that uses it. The tests compile with every supported version of Spring Boot. */
@@ -97,6 +102,23 @@ abstract class ApplicationFixture {
 
     static void awaitLog(CapturedOutput output, String text) {
         await().untilAsserted(() -> assertThat(output).contains(text));
+    }
+
+    static String health(ApplicationContext context) {
+        return healthOf(context.getBean("etcdHealthIndicator"));
+    }
+
+    /** Uses reflection, because the indicator's type depends on the version of Boot. */
+    static String healthOf(@Nullable Object indicator) {
+        return String.valueOf(ReflectionTestUtils.<Object>invokeMethod(Objects.requireNonNull(indicator), "health"));
+    }
+
+    /** Returns the states whose gauge is 1. */
+    static List<String> states(ApplicationContext context) {
+        return context.getBean(MeterRegistry.class).get("etcd.config.state").gauges().stream()
+                .filter(gauge -> gauge.value() == 1)
+                .map(gauge -> String.valueOf(gauge.getId().getTag("state")))
+                .toList();
     }
 
     void enableAuthentication() {

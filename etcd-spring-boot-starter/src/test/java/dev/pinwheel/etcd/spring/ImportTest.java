@@ -49,6 +49,58 @@ class ImportTest extends ApplicationFixture {
     }
 
     @Test
+    void filesOfOtherProfiles_areNamedAtTheStart(CapturedOutput output) {
+        Map.of("app/application.yml", "a: 1", "app/application-dev.yml", "a: 2", "app,default/b", "3")
+                .forEach(etcd.kv()::put);
+
+        assertThat(start(IMPORT).getEnvironment().resolvePlaceholders("${a} ${b}"))
+                .isEqualTo("1 3");
+        assertThat(output).contains("left out for other profiles: app/application-dev.yml");
+    }
+
+    @Test
+    void importOfOneFile_readsItsProfilesAndFollowsIt() {
+        Map.of("app/db.yml", "{a: 1, b: 1}", "app/db-eu.yml", "b: 2", "app/other.yml", "a: 9", "app/db.yml/c", "3")
+                .forEach(etcd.kv()::put);
+        Environment environment = start("spring.config.import=etcd:app/db.yml", "spring.profiles.active=eu")
+                .getEnvironment();
+        assertThat(environment.resolvePlaceholders("${a} ${b} ${c}")).isEqualTo("1 2 3");
+
+        etcd.kv().put("app/db.yml", "a: 4");
+
+        await().until(() -> environment.getProperty("a"), "4"::equals);
+    }
+
+    @Test
+    void bareImport_readsSharedAndOwnPrefix() {
+        Map.of(
+                        "config/application/all.yml",
+                        "{a: 1, b: 1, c: 1}",
+                        "config/application,eu/all.yml",
+                        "{b: 2, c: 2}",
+                        "config/shop/c",
+                        "3")
+                .forEach(etcd.kv()::put);
+
+        assertThat(start("spring.config.import=etcd:", "spring.application.name=shop", "spring.profiles.active=eu")
+                        .getEnvironment()
+                        .resolvePlaceholders("${a} ${b} ${c}"))
+                .isEqualTo("1 2 3");
+    }
+
+    @Test
+    void addressAsImportAndMisspelledSetting_getWarnings(CapturedOutput output) {
+        start(
+                "spring.config.import=optional:etcd:127.0.0.1:2379",
+                "pinwheel.etcd.endpoint=a",
+                "pinwheel.etcd.responseTimeout=5s");
+
+        assertThat(output)
+                .contains("addresses belong in pinwheel.etcd.endpoints")
+                .contains("does not know them: pinwheel.etcd.endpoint" + System.lineSeparator());
+    }
+
+    @Test
     void settingsInProfileFileAndOtherImport_areUsed(@TempDir Path dir) throws IOException {
         etcd.kv().put("app/shop/color", "blue");
         enableAuthentication();
@@ -114,7 +166,8 @@ class ImportTest extends ApplicationFixture {
 
     @ParameterizedTest
     @CsvSource({
-        "spring.config.import=etcd:, needs one prefix",
+        "spring.config.import=etcd:a/;etcd:b/, needs one prefix",
+        "spring.config.import=etcd:127.0.0.1:2379, Addresses belong in",
         "spring.config.import=etcd://root:" + SECRET + "@127.0.0.1/app, Addresses belong in",
         "spring.config.import=etcd:${missing}/, placeholder without a value",
         "pinwheel.etcd.endpoints=http://root:" + SECRET + "@127.0.0.1:0, cannot be built",

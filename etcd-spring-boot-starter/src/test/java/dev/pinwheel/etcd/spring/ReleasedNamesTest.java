@@ -100,16 +100,15 @@ class ReleasedNamesTest extends ApplicationFixture {
         Stream.of(context.getBeanDefinitionNames())
                 .filter(name -> name.startsWith("etcd"))
                 .forEach(name -> current.add("bean " + name));
-        current.add(await().until(() -> health(context), health -> !health.contains("DOWN")));
+        current.add(await().until(() -> status(context), health -> !health.contains("DOWN")));
         context.getBean(EtcdClient.class).close();
-        current.add(health(context));
+        current.add(status(context));
     }
 
-    /** Returns the status and the first detail, without the words for people. Its type depends on Boot's version. */
-    private String health(ApplicationContext context) {
-        Object health = ReflectionTestUtils.invokeMethod(context.getBean("etcdHealthIndicator"), "health");
+    /** Returns the status and the first detail, without the words for people. */
+    private String status(ApplicationContext context) {
         return "health "
-                + String.valueOf(health)
+                + health(context)
                         .replace(member.uri().toString(), "ENDPOINT")
                         .replaceFirst("\\{(\\w+(=[A-Z]+\\b)?).*", "$1");
     }

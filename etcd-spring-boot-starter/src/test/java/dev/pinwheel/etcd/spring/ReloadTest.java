@@ -24,6 +24,7 @@ import org.springframework.cloud.context.refresh.ContextRefresher;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.env.Environment;
+import org.springframework.core.env.PropertySource;
 
 class ReloadTest extends ApplicationFixture {
     @Test
@@ -134,6 +135,25 @@ class ReloadTest extends ApplicationFixture {
 
         awaitLog(output, "a record or a constructor binds them: fixed.size");
         awaitLog(output, ": fixed.size, limits.maxSize" + System.lineSeparator());
+    }
+
+    @Test
+    void documentsComeAndGo_keepTheirOrder() {
+        etcd.kv().put("app/application.yml", "shop.color: base");
+        ConfigurableApplicationContext context = start(IMPORT, "spring.profiles.active=eu");
+
+        etcd.kv().put("app/application-eu.yml", "shop.color: eu");
+        awaitColor(context, "eu");
+        etcd.kv().put("app/application-eu.yml", "{shop.color: eu, spring.config.activate.on-profile: us}");
+        awaitColor(context, "base");
+        etcd.kv().put("app/application.yml", "shop.color: base\n---\nshop.color: second");
+        awaitColor(context, "second");
+        etcd.kv().transact(tx -> tx.put("app/all.yml", "shop.color: lowest").delete("app/application.yml"));
+        awaitColor(context, "lowest");
+
+        assertThat(context.getEnvironment().getPropertySources().stream().map(PropertySource::getName))
+                .filteredOn(name -> name.startsWith("etcd:"))
+                .containsExactly("etcd:app/", "etcd:app/ [app/all.yml]");
     }
 
     @Test

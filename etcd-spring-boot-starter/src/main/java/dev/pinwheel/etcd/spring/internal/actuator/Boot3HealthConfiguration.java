@@ -1,26 +1,53 @@
 package dev.pinwheel.etcd.spring.internal.actuator;
 
+import dev.pinwheel.etcd.spring.internal.config.ConfigStatus;
 import dev.pinwheel.etcd.v3.EtcdClient;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Supplier;
 import org.springframework.boot.actuate.autoconfigure.health.ConditionalOnEnabledHealthIndicator;
+import org.springframework.boot.actuate.health.CompositeHealthContributor;
 import org.springframework.boot.actuate.health.Health;
 import org.springframework.boot.actuate.health.HealthIndicator;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandidate;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
-/** The health indicator with the types of Spring Boot 3. */
+/** A health indicator for each client, with the types of Spring Boot 3. */
 @Configuration(proxyBeanMethods = false)
 @ConditionalOnClass({HealthIndicator.class, ConditionalOnEnabledHealthIndicator.class})
 @ConditionalOnEnabledHealthIndicator("etcd")
 public class Boot3HealthConfiguration {
+    /** The clients beside the primary one. Boot does not show a composite without parts. */
     @Bean
     @ConditionalOnSingleCandidate(EtcdClient.class)
     @ConditionalOnMissingBean(name = {"etcdHealthIndicator", "etcdHealthContributor"})
-    HealthIndicator etcdHealthIndicator(EtcdClient etcd) {
+    CompositeHealthContributor etcdClientsHealthContributor(EtcdClient primary, Map<String, EtcdClient> clients) {
+        Map<String, EtcdClient> others = new TreeMap<>(clients);
+        others.values().remove(primary);
+        return CompositeHealthContributor.fromMap(others, etcd -> indicator(() -> HealthReport.of(etcd)));
+    }
+
+    @Bean
+    @ConditionalOnSingleCandidate(EtcdClient.class)
+    @ConditionalOnMissingBean(name = {"etcdHealthIndicator", "etcdHealthContributor"})
+    HealthIndicator etcdHealthIndicator(EtcdClient etcd, ConfigStatus config) {
+        return indicator(() -> HealthReport.of(etcd, config));
+    }
+
+    @Bean
+    @ConditionalOnBean(EtcdClient.class)
+    @ConditionalOnMissingBean(name = {"etcdHealthIndicator", "etcdHealthContributor"})
+    CompositeHealthContributor etcdHealthContributor(Map<String, EtcdClient> clients, ConfigStatus config) {
+        return CompositeHealthContributor.fromMap(clients, etcd -> indicator(() -> HealthReport.of(etcd, config)));
+    }
+
+    private static HealthIndicator indicator(Supplier<HealthReport> reports) {
         return () -> {
-            HealthReport report = HealthReport.of(etcd);
+            HealthReport report = reports.get();
             return Health.status(report.status()).withDetails(report.details()).build();
         };
     }

@@ -2,8 +2,10 @@ package dev.pinwheel.etcd.spring.internal.actuator;
 
 import dev.pinwheel.etcd.ClusterHealth;
 import dev.pinwheel.etcd.EtcdException;
+import dev.pinwheel.etcd.spring.internal.config.ConfigStatus;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -11,6 +13,23 @@ import java.util.TreeMap;
 record HealthReport(String status, Map<String, String> details) {
     /** Leaves time for the rest of a request that must end within a second. */
     private static final Duration DEADLINE = Duration.ofMillis(800);
+
+    /** Stays up after a refused change, because one wrong value would otherwise take down all instances at once. */
+    static HealthReport of(EtcdClient etcd, ConfigStatus config) {
+        HealthReport cluster = of(etcd);
+        return config.report()
+                .map(report -> {
+                    Map<String, String> details = new LinkedHashMap<>(cluster.details);
+                    details.put("configuration", report.state() + ": " + report.detail());
+                    if (config.hasNothing()) {
+                        return new HealthReport("DOWN", details);
+                    }
+                    boolean isIncomplete = report.state() == ConfigStatus.State.NEVER_READ;
+                    return new HealthReport(
+                            isIncomplete && cluster.status.equals("UP") ? "UNKNOWN" : cluster.status, details);
+                })
+                .orElse(cluster);
+    }
 
     static HealthReport of(EtcdClient etcd) {
         try {

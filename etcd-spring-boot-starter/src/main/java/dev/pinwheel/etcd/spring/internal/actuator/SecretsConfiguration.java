@@ -1,15 +1,16 @@
 package dev.pinwheel.etcd.spring.internal.actuator;
 
+import dev.pinwheel.etcd.spring.internal.config.Decryption;
 import dev.pinwheel.etcd.spring.internal.config.Imports;
+import dev.pinwheel.etcd.spring.internal.config.StoredProperty;
+import java.util.Objects;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.springframework.boot.actuate.endpoint.SanitizableData;
 import org.springframework.boot.actuate.endpoint.SanitizingFunction;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.core.env.ConfigurableEnvironment;
-import org.springframework.core.env.EnumerablePropertySource;
 import org.springframework.core.env.PropertySource;
 
 /** Hides the client's password and likely secrets from etcd, even if the actuator is set to show values. */
@@ -19,8 +20,9 @@ public class SecretsConfiguration {
     private static final Pattern OWN_PASSWORD = Pattern.compile("(?i)pinwheel[._]etcd[._]password");
     private static final Pattern SECRET_NAME =
             Pattern.compile("(?i)pass(w|phrase|\\b)|pwd|secret|token|credential|authorization|keys?\\b");
-    private static final Pattern SECRET_IN_VALUE =
-            Pattern.compile("(?i)://[^/\\s]*@|(password|pwd|secret|token|key)\"?\\s*[=:]|PRIVATE KEY");
+    private static final Pattern BETWEEN_WORDS = Pattern.compile("(?<=[a-z])(?=[A-Z])|[\\d_]");
+    private static final Pattern SECRET_IN_VALUE = Pattern.compile(
+            "(?i)://[^/\\s]*@|://[^/\\s:]*+:\\S*@|(password|pwd|secret|token|key)\"?\\s*[=:]|PRIVATE KEY");
 
     @Bean
     SanitizingFunction etcdSanitizingFunction(ConfigurableEnvironment environment) {
@@ -34,26 +36,44 @@ public class SecretsConfiguration {
         }
         String value = String.valueOf(data.getValue());
         PropertySource<?> source = data.getPropertySource();
-        if (source != null && value.equals(String.valueOf(source.getProperty(name)))) {
-            return Imports.isImported(source) && looksSecret(name, value);
+        boolean isAsStored = source != null && value.equals(String.valueOf(source.getProperty(name)));
+        if (source != null && isAsStored && !source.getName().equals(Decryption.SOURCE)) {
+            return Imports.isImported(source)
+                    && (looksSecret(name, value)
+                            || StoredProperty.in(source)
+                                    .anyMatch(one -> one.name().equals(name) && isSecret(one)));
         }
-        // A placeholder may have brought the value, or the endpoint configprops does not know its source.
-        return looksSecret(name, value)
+        // A placeholder or decryption may have brought the value, or the endpoint configprops does not know its source.
+        return (!isAsStored && looksSecret(name, value))
                 || environment.getPropertySources().stream()
                         .filter(Imports::isImported)
-                        .anyMatch(imported -> containsSecretOf(imported, value));
+                        .flatMap(StoredProperty::in)
+                        .filter(SecretsConfiguration::isSecret)
+                        .map(one -> one.isEncrypted()
+                                ? plainText(one, environment)
+                                : one.value().toString())
+                        .anyMatch(secret -> !secret.isBlank() && value.contains(secret));
     }
 
-    private static boolean containsSecretOf(PropertySource<?> source, String text) {
-        return source instanceof EnumerablePropertySource<?> listed
-                && Stream.of(listed.getPropertyNames()).anyMatch(name -> {
-                    String value = String.valueOf(source.getProperty(name));
-                    return !value.isBlank() && text.contains(value) && looksSecret(name, value);
-                });
+    private static String plainText(StoredProperty encrypted, ConfigurableEnvironment environment) {
+        return environment.getPropertySources().stream()
+                .map(source -> source.getProperty(encrypted.name()))
+                .filter(Objects::nonNull)
+                .findFirst()
+                .map(Object::toString)
+                .orElse("");
+    }
+
+    private static boolean isSecret(StoredProperty property) {
+        return property.isEncrypted()
+                || looksSecret(property.name(), property.value().toString());
     }
 
     private static boolean looksSecret(String name, String value) {
         return SECRET_NAME.matcher(name).find()
+                || SECRET_NAME
+                        .matcher(BETWEEN_WORDS.matcher(name).replaceAll(" "))
+                        .find()
                 || SECRET_IN_VALUE.matcher(value).find();
     }
 }

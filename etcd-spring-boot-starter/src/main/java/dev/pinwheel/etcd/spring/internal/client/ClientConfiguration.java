@@ -5,18 +5,25 @@ import dev.pinwheel.etcd.spring.EtcdClientBuilderCustomizer;
 import dev.pinwheel.etcd.spring.EtcdConnectionDetails;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.ssl.SslBundles;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.core.env.Environment;
 import org.springframework.util.ClassUtils;
 
 /** The client, unless the application has its own. */
 @Configuration(proxyBeanMethods = false)
 @EnableConfigurationProperties(EtcdProperties.class)
 public class ClientConfiguration {
+    @Bean
+    SmartInitializingSingleton etcdUnknownSettings(Environment environment) {
+        return () -> UnknownSettings.warn(environment);
+    }
+
     @Bean
     @ConditionalOnMissingBean
     EtcdConnectionDetails etcdConnectionDetails(

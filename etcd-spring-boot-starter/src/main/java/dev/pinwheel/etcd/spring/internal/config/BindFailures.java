@@ -1,5 +1,6 @@
 package dev.pinwheel.etcd.spring.internal.config;
 
+import dev.pinwheel.etcd.spi.ServerText;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -29,7 +30,7 @@ public final class BindFailures implements FailureAnalyzer {
                 causes(failure, BindException.class).map(BindException::getProperty),
                 causes(failure, BindValidationException.class)
                         .flatMap(invalid -> invalid.getValidationErrors().getBoundProperties().stream()));
-        return involved.anyMatch(property -> keyOf(property).isPresent())
+        return involved.anyMatch(property -> keyOf(property).isPresent() || isDecrypted(property))
                 ? new FailureAnalysis(describe(failure), "Correct the value.", null)
                 : null;
     }
@@ -53,26 +54,37 @@ public final class BindFailures implements FailureAnalyzer {
                         .or(() -> causes(failure, BeanCreationException.class)
                                 .findFirst()
                                 .map(bean -> "The bean " + bean.getBeanName() + " fails with " + type))
-                        .orElse("A listener fails with " + type)
+                        .orElse("A listener or another part of the reload fails with " + type)
                 + ".";
     }
 
     private static String wrongType(BindException failure) {
-        return failure.getName() + in(failure.getProperty()) + " is not a valid "
+        ConfigurationProperty last = failure.getProperty();
+        if (last != null && failure.getName().isAncestorOf(last.getName())) {
+            return failure.getTarget().getType() + " rejects its values, the last of which is "
+                    + ServerText.printable(last.getName().toString()) + in(last);
+        }
+        return ServerText.printable(failure.getName().toString()) + in(failure.getProperty()) + " is not a valid "
                 + failure.getTarget().getType();
     }
 
     private static String unbound(UnboundConfigurationPropertiesException failure) {
         return failure.getUnboundProperties().stream()
-                .map(property -> property.getName() + in(property))
+                .map(property -> ServerText.printable(property.getName().toString()) + in(property))
                 .collect(Collectors.joining(", ", "The bean has no place for ", ""));
     }
 
     private static String violations(ValidationErrors errors) {
         return errors.getAllErrors().stream()
-                .map(error -> errors.getName() + (error instanceof FieldError field ? "." + field.getField() : "")
+                .map(error -> ServerText.printable(
+                                errors.getName() + (error instanceof FieldError field ? "." + field.getField() : ""))
                         + in(error) + " violates the constraint " + error.getCode())
                 .collect(Collectors.joining("; "));
+    }
+
+    private static boolean isDecrypted(@Nullable Object property) {
+        return Origin.from(property) instanceof PropertySourceOrigin origin
+                && origin.getPropertySource().getName().equals(Decryption.SOURCE);
     }
 
     private static String in(@Nullable Object property) {

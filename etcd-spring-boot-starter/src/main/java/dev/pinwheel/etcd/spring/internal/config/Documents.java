@@ -8,17 +8,15 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import org.springframework.boot.cloud.CloudPlatform;
-import org.springframework.boot.context.properties.bind.Binder;
-import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
+import org.jspecify.annotations.Nullable;
 import org.springframework.boot.env.PropertiesPropertySourceLoader;
 import org.springframework.boot.env.YamlPropertySourceLoader;
 import org.springframework.boot.origin.OriginTrackedValue;
 import org.springframework.core.env.EnumerablePropertySource;
-import org.springframework.core.env.Environment;
 import org.springframework.core.env.PropertySource;
 import org.springframework.core.io.ByteArrayResource;
 import org.springframework.util.StringUtils;
@@ -26,6 +24,10 @@ import org.yaml.snakeyaml.error.MarkedYAMLException;
 
 /** Parses values that are whole files, in YAML or as properties. */
 final class Documents {
+    private static final int MOST_CHARACTERS = 4_000_000;
+    /** The start of a line with a name and a value. The padding of Base64 is not a value. */
+    private static final Pattern ASSIGNMENT = Pattern.compile("(?m)^\\h*+([^\\s=:]++)\\h*+[=:]\\h*+[^=\\s]");
+
     private static final Pattern YAML = Pattern.compile("(?i)\\.ya?ml$");
     private static final Pattern BACKSLASHES_OR_NON_ASCII = Pattern.compile("\\\\\\\\|\\\\?(\\P{ASCII})");
 
@@ -39,13 +41,25 @@ final class Documents {
         return StringUtils.endsWithIgnoreCase(key, ".properties");
     }
 
-    /** Returns the properties of each document in the text that {@code spring.config.activate} does not exclude. */
-    static List<Map<String, Object>> parse(KeyOrigin origin, String text, Environment environment) {
+    /** Returns the properties of each document in the text. */
+    static List<Map<String, Object>> parse(KeyOrigin origin, String text) {
+        if (text.length() > MOST_CHARACTERS) {
+            throw new SetupException(
+                    "The document in " + origin + " has more than " + MOST_CHARACTERS + " characters.", "Split it.");
+        }
         try {
-            return load(origin.key(), text).stream()
-                    .filter(document -> isActive(document, environment))
-                    .map(document -> properties((EnumerablePropertySource<?>) document, origin))
+            Set<String> assigned = isProperties(origin.key())
+                    ? ASSIGNMENT
+                            .matcher(text)
+                            .results()
+                            .map(line -> line.group(1))
+                            .collect(Collectors.toSet())
+                    : null;
+            return load(origin, text).stream()
+                    .map(document -> properties((EnumerablePropertySource<?>) document, origin.key(), assigned))
                     .toList();
+        } catch (SetupException e) {
+            throw e;
         } catch (IOException | RuntimeException e) {
             // The parser's message quotes the text, which may have secrets. So it is not even the cause.
             String place = e instanceof MarkedYAMLException yaml && yaml.getProblemMark() != null
@@ -60,11 +74,13 @@ final class Documents {
         }
     }
 
-    private static List<PropertySource<?>> load(String key, String text) throws IOException {
+    private static List<PropertySource<?>> load(KeyOrigin origin, String text) throws IOException {
+        String key = origin.key();
         if (isProperties(key)) {
             return new PropertiesPropertySourceLoader()
                     .load(key, new ByteArrayResource(ascii(text).getBytes(UTF_8)));
         }
+        YamlLimits.check(origin, text);
         List<PropertySource<?>> documents =
                 new YamlPropertySourceLoader().load(key, new ByteArrayResource(text.getBytes(UTF_8)));
         // Spring gives this name to a text without any "name: value", such as lines of "name=value".
@@ -90,22 +106,14 @@ final class Documents {
                                         .collect(Collectors.joining())));
     }
 
-    private static boolean isActive(PropertySource<?> document, Environment environment) {
-        Binder binder = new Binder(ConfigurationPropertySources.from(document));
-        String[] profiles =
-                binder.bind("spring.config.activate.on-profile", String[].class).orElse(new String[0]);
-        CloudPlatform platform = Objects.requireNonNullElse(CloudPlatform.getActive(environment), CloudPlatform.NONE);
-        return (profiles.length == 0 || environment.matchesProfiles(profiles))
-                && binder.bind("spring.config.activate.on-cloud-platform", CloudPlatform.class)
-                                .orElse(platform)
-                        == platform;
-    }
-
-    private static Map<String, Object> properties(EnumerablePropertySource<?> document, KeyOrigin origin) {
+    /** In a properties file, only the names of assignments are certain. In YAML, all names with a value are. */
+    private static Map<String, Object> properties(
+            EnumerablePropertySource<?> document, String key, @Nullable Set<String> assigned) {
         Map<String, Object> properties = new LinkedHashMap<>();
         for (String name : document.getPropertyNames()) {
-            properties.put(
-                    name, OriginTrackedValue.of(Objects.requireNonNullElse(document.getProperty(name), ""), origin));
+            Object value = Objects.requireNonNullElse(document.getProperty(name), "");
+            boolean isDoubtful = assigned == null ? value.equals("") : !assigned.contains(name);
+            properties.put(name, OriginTrackedValue.of(value, new KeyOrigin(key, isDoubtful)));
         }
         return properties;
     }

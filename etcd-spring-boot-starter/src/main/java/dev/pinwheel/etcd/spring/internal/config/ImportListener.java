@@ -10,8 +10,10 @@ import dev.pinwheel.etcd.spring.internal.client.EtcdConnection;
 import dev.pinwheel.etcd.spring.internal.client.EtcdProperties;
 import dev.pinwheel.etcd.spring.internal.client.PropertiesConnectionDetails;
 import dev.pinwheel.etcd.spring.internal.client.SetupException;
+import dev.pinwheel.etcd.spring.internal.config.ConfigStatus.Report;
+import dev.pinwheel.etcd.spring.internal.config.ConfigStatus.State;
 import dev.pinwheel.etcd.v3.EtcdClient;
-import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -37,7 +39,7 @@ import org.springframework.core.env.PropertySource;
 /** Reads the imports when all other configuration is known, and registers them as a bean for the reload. */
 final class ImportListener implements ApplicationListener<SpringApplicationEvent>, Ordered {
     private final DeferredLog log = new DeferredLog();
-    private @Nullable Imports imports;
+    private @Nullable ImportResult result;
 
     /** Runs before Boot configures logging, so that log levels can be in etcd. */
     @Override
@@ -49,49 +51,52 @@ final class ImportListener implements ApplicationListener<SpringApplicationEvent
     public void onApplicationEvent(SpringApplicationEvent event) {
         // Ahead-of-time processing is a part of the build, which must not need an etcd.
         if (event instanceof ApplicationEnvironmentPreparedEvent prepared
-                && !Boolean.getBoolean("spring.aot.processing")
-                && EnabledCondition.isEnabled(prepared.getEnvironment())) {
-            imports = replaceMarkers(prepared.getEnvironment());
-            // The embedded cluster starts later, and without keys.
-            if (imports != null && !imports.properties().usesEmbeddedCluster()) {
-                load(imports, prepared.getEnvironment());
-            }
-        } else if (event instanceof ApplicationPreparedEvent prepared && imports != null) {
-            prepared.getApplicationContext().getBeanFactory().registerSingleton("etcdImports", imports);
-            imports = null;
+                && !Boolean.getBoolean("spring.aot.processing")) {
+            ConfigurableEnvironment environment = prepared.getEnvironment();
+            Imports imports = EnabledCondition.isEnabled(environment) ? replaceMarkers(environment) : null;
+            result = imports == null ? null : load(imports, environment);
+        } else if (event instanceof ApplicationPreparedEvent prepared && result != null) {
+            prepared.getApplicationContext().getBeanFactory().registerSingleton("etcdImports", result);
+            result = null;
             log.replayTo(getClass());
         }
     }
 
     private static @Nullable Imports replaceMarkers(ConfigurableEnvironment environment) {
         MutablePropertySources sources = environment.getPropertySources();
-        List<ImportedPrefix> found = new ArrayList<>();
+        Map<String, ImportedKeys> found = new LinkedHashMap<>();
         for (PropertySource<?> source : sources) {
             if (source instanceof ImportLocation.Marker marker) {
-                ImportedPrefix imported = ImportedPrefix.of(marker.location, environment);
-                found.add(imported);
-                if (!sources.contains(imported.name())) {
-                    sources.replace(marker.getName(), new MapPropertySource(imported.name(), Map.of()));
+                ImportedKeys keys = ImportedKeys.of(marker.location, environment);
+                found.merge(keys.name(), keys, (one, other) -> one.isOptional() ? other : one);
+                if (!sources.contains(keys.name())) {
+                    sources.replace(marker.getName(), new MapPropertySource(keys.name(), Map.of()));
                 }
             }
         }
         return found.isEmpty()
                 ? null
-                : new Imports(Binder.get(environment).bindOrCreate(EtcdProperties.PREFIX, EtcdProperties.class), found);
+                : new Imports(
+                        Binder.get(environment).bindOrCreate(EtcdProperties.PREFIX, EtcdProperties.class),
+                        List.copyOf(found.values()));
     }
 
-    private void load(Imports imports, ConfigurableEnvironment environment) {
+    private ImportResult load(Imports imports, ConfigurableEnvironment environment) {
         EtcdProperties properties = imports.properties();
+        if (properties.usesEmbeddedCluster()) {
+            return new ImportResult(
+                    imports, null, new Report(State.CURRENT, "the embedded cluster starts without keys"));
+        }
         EtcdConnectionDetails details = new PropertiesConnectionDetails(
                 properties, () -> bundle(requireNonNull(properties.ssl().bundle()), environment));
         try (EtcdConnection connection = new EtcdConnection(properties, details, EtcdClient.Builder::build)) {
-            Imports.Snapshot snapshot = imports.read(connection.client());
-            for (MapPropertySource source : imports.parse(snapshot, environment)) {
-                environment.getPropertySources().replace(source.getName(), source);
-                log.info("read " + source.getName() + " at revision "
-                        + snapshot.position().revision() + "; properties: "
-                        + source.getSource().size());
+            Snapshot snapshot = imports.read(connection.client(), null);
+            install(imports.parse(snapshot, environment), snapshot.position().revision(), environment);
+            Report report = imports.report(snapshot);
+            if (report.state() != State.CURRENT) {
+                log.warn("the application starts without a part of its optional configuration: " + report.detail());
             }
+            return new ImportResult(imports, snapshot, report);
         } catch (EtcdException e) {
             String problem = imports + " cannot be read from " + String.join(", ", properties.endpoints()) + ": "
                     + e.getMessage();
@@ -99,12 +104,34 @@ final class ImportListener implements ApplicationListener<SpringApplicationEvent
                 throw new SetupException(problem, remedy(e), e);
             }
             log.warn("the application starts without its optional configuration. " + problem);
+            return new ImportResult(imports, null, new Report(State.NEVER_READ, problem));
+        }
+    }
+
+    private void install(List<KeySources> parsed, long revision, ConfigurableEnvironment environment) {
+        for (KeySources one : parsed) {
+            SourceGroup group = one.group();
+            group.install(environment.getPropertySources());
+            log.info("read " + group.name() + " at revision " + revision + "; properties: "
+                    + group.properties().map(StoredProperty::name).distinct().count()
+                    + (one.leftOut().isEmpty() ? "" : "; left out for other profiles: " + Names.list(one.leftOut())));
+            one.warnings().forEach(log::warn);
+        }
+        Decryption decryption = Decryption.of(
+                environment, parsed.stream().map(KeySources::group).toList());
+        decryption.group().install(environment.getPropertySources());
+        if (!decryption.failures().isEmpty()) {
+            // Spring Cloud fails by default, but applications may have such values and decrypt them in their own way.
+            if (environment.getProperty("encrypt.fail-on-error", Boolean.class, false)) {
+                throw new SetupException(decryption.problem(), decryption.remedy());
+            }
+            log.warn(decryption.problem() + " The application gets them as they are. " + decryption.remedy());
         }
     }
 
     private static String remedy(EtcdException failure) {
         return failure instanceof RefusedException
-                ? "Check pinwheel.etcd.username and pinwheel.etcd.password. The user needs the right to read each imported prefix, and that of each active profile (PREFIX,PROFILE/)."
+                ? "Check pinwheel.etcd.username and pinwheel.etcd.password. " + Imports.RIGHTS
                 : "Start etcd, or correct pinwheel.etcd.endpoints and, for https, pinwheel.etcd.ssl.bundle. To start without etcd, write \"optional:\" before \"etcd:\" in spring.config.import.";
     }
 

@@ -1,34 +1,28 @@
 package dev.pinwheel.etcd.spring.internal.config;
 
-import static java.util.Objects.requireNonNull;
-
-import dev.pinwheel.etcd.WatchPosition;
 import dev.pinwheel.etcd.spring.internal.client.EtcdProperties;
 import dev.pinwheel.etcd.spring.internal.client.SetupException;
+import dev.pinwheel.etcd.spring.internal.config.ConfigStatus.State;
+import dev.pinwheel.etcd.spring.internal.config.ImportedKeys.Part;
 import dev.pinwheel.etcd.v3.EtcdClient;
-import dev.pinwheel.etcd.v3.kv.Get;
-import dev.pinwheel.etcd.v3.kv.KeyValue;
-import java.util.ArrayList;
-import java.util.Collections;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Collectors;
-import org.springframework.boot.env.OriginTrackedMapPropertySource;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.springframework.core.env.Environment;
-import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.env.PropertySource;
+import org.springframework.core.env.PropertySources;
 
 /** All imports of an application, with the properties that say where they are read. */
 public final class Imports {
+    static final String RIGHTS =
+            "The user needs the right to read each imported prefix, and that of each active profile (PREFIX,PROFILE/).";
+
     private final EtcdProperties properties;
-    private final List<ImportedPrefix> imports;
+    private final List<ImportedKeys> imports;
 
-    /** The entries below each prefix, at one revision. */
-    public record Snapshot(Map<String, List<KeyValue>> entries, WatchPosition position) {}
-
-    Imports(EtcdProperties properties, List<ImportedPrefix> imports) {
+    Imports(EtcdProperties properties, List<ImportedKeys> imports) {
         this.properties = properties;
         this.imports = List.copyOf(imports);
     }
@@ -38,48 +32,75 @@ public final class Imports {
     }
 
     boolean areOptional() {
-        return imports.stream().allMatch(ImportedPrefix::isOptional);
+        return imports.stream().allMatch(ImportedKeys::isOptional);
     }
 
-    /** Reads all prefixes at one revision, so that a transaction appears as a whole. */
-    public Snapshot read(EtcdClient etcd) {
-        Map<String, List<KeyValue>> entries = new LinkedHashMap<>();
-        WatchPosition position = null;
-        for (ImportedPrefix imported : imports) {
-            for (String prefix : imported.prefixes()) {
-                Get get = Get.prefix(prefix);
-                Get.Result result = etcd.kv().get(position == null ? get : get.atRevision(position.revision()));
-                position = Objects.requireNonNullElse(position, result.position());
-                entries.put(prefix, result.entries());
-            }
-        }
-        return new Snapshot(entries, requireNonNull(position));
+    public Snapshot read(EtcdClient etcd, @Nullable Snapshot previous) {
+        return Snapshot.read(
+                etcd,
+                imports.stream()
+                        .flatMap(keys -> keys.parts().stream())
+                        .distinct()
+                        .toList(),
+                previous);
     }
 
     /**
-     * Returns one property source for each import.
+     * Returns the property sources of each import.
      *
-     * @throws SetupException if a value cannot be read, or a required import has no keys
+     * @throws SetupException if a value cannot be read, or a required import is incomplete
      */
-    public List<MapPropertySource> parse(Snapshot snapshot, Environment environment) {
-        List<MapPropertySource> sources = new ArrayList<>();
-        for (ImportedPrefix imported : imports) {
-            Map<String, Object> values = new LinkedHashMap<>();
-            boolean hasKeys = false;
-            for (String prefix : imported.prefixes()) {
-                List<KeyValue> entries = requireNonNull(snapshot.entries().get(prefix));
-                hasKeys |= !entries.isEmpty();
-                KeyProperties.addTo(values, prefix, entries, environment);
-            }
-            if (!hasKeys && !imported.isOptional() && !properties.usesEmbeddedCluster()) {
-                throw new SetupException(
-                        "etcd at " + String.join(", ", properties.endpoints()) + " has no key that starts with \""
-                                + Objects.requireNonNullElse(properties.namespace(), "") + imported.path() + "/\".",
-                        "Write a key there, correct spring.config.import, or import optional:" + imported.name() + ".");
-            }
-            sources.add(new OriginTrackedMapPropertySource(imported.name(), Collections.unmodifiableMap(values), true));
+    public List<KeySources> parse(Snapshot snapshot, Environment environment) {
+        if (!properties.usesEmbeddedCluster()) {
+            imports.stream().filter(keys -> !keys.isOptional()).forEach(keys -> require(keys, snapshot));
         }
-        return sources;
+        return imports.stream()
+                .map(keys -> new KeySources(keys, snapshot::entriesOf, environment))
+                .toList();
+    }
+
+    private void require(ImportedKeys keys, Snapshot snapshot) {
+        String etcd = "etcd at " + String.join(", ", properties.endpoints());
+        List<Part> unread =
+                keys.denied(snapshot).filter(part -> !snapshot.hasRead(part)).toList();
+        if (!unread.isEmpty()) {
+            throw new SetupException(etcd + " does not let the user read " + list(unread.stream()) + ".", RIGHTS);
+        }
+        if (!keys.hasKeys(snapshot)) {
+            throw new SetupException(
+                    etcd + " has no key that starts with "
+                            + list(keys.parts().stream()
+                                    .filter(part -> part.isExpected()
+                                            || part.equals(keys.parts().get(0))))
+                            + ".",
+                    "Write a key there, correct spring.config.import, or import optional:" + keys.name()
+                            + (keys.looksMistaken() ? ". Addresses belong in pinwheel.etcd.endpoints." : "."));
+        }
+    }
+
+    /** Returns the status of an application that has applied the snapshot. */
+    public ConfigStatus.Report report(Snapshot snapshot) {
+        List<Part> denied =
+                imports.stream().flatMap(keys -> keys.denied(snapshot)).toList();
+        if (denied.isEmpty()) {
+            return new ConfigStatus.Report(
+                    State.CURRENT, "revision " + snapshot.position().revision());
+        }
+        return new ConfigStatus.Report(
+                denied.stream().allMatch(snapshot::hasRead) ? State.STALE : State.NEVER_READ,
+                "the user may not read " + list(denied.stream()));
+    }
+
+    private String list(Stream<Part> parts) {
+        String namespace = Objects.requireNonNullElse(properties.namespace(), "");
+        return parts.map(part -> "\"" + namespace + part.key() + "\"").collect(Collectors.joining(" or "));
+    }
+
+    /** Returns the sources that the imports have now. */
+    public List<SourceGroup> in(PropertySources sources) {
+        return imports.stream()
+                .map(keys -> SourceGroup.in(sources, keys.name()))
+                .toList();
     }
 
     /** Returns whether the properties of a source are from etcd. */
@@ -89,6 +110,6 @@ public final class Imports {
 
     @Override
     public String toString() {
-        return imports.stream().map(ImportedPrefix::name).collect(Collectors.joining(", "));
+        return imports.stream().map(ImportedKeys::name).collect(Collectors.joining(", "));
     }
 }

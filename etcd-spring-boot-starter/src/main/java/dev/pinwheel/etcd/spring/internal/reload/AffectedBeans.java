@@ -1,62 +1,101 @@
 package dev.pinwheel.etcd.spring.internal.reload;
 
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.springframework.aop.scope.ScopedObject;
 import org.springframework.beans.BeanUtils;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.boot.SpringApplication;
 import org.springframework.boot.context.properties.ConfigurationPropertiesBean;
 import org.springframework.boot.context.properties.ConfigurationPropertiesBindingPostProcessor;
 import org.springframework.boot.context.properties.ConstructorBound;
 import org.springframework.boot.context.properties.bind.BindMethod;
-import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.logging.LogLevel;
+import org.springframework.cloud.context.properties.ConfigurationPropertiesRebinder;
 import org.springframework.cloud.context.scope.refresh.RefreshScope;
 import org.springframework.context.ConfigurableApplicationContext;
-import org.springframework.core.env.Environment;
 import org.springframework.util.ClassUtils;
 
-/** The beans that a change of some properties concerns. */
+/** The beans that a change concerns. Create it while the environment has the old configuration. */
 final class AffectedBeans {
     private final ConfigurableApplicationContext context;
     private final ConfigurableListableBeanFactory factory;
-    private final Set<String> names;
+    private final Change change;
     private final List<ConfigurationPropertiesBean> beans;
+    private final List<ConfigurationPropertiesBean> copyable;
+    private final InjectedValues values;
 
-    AffectedBeans(ConfigurableApplicationContext context, Set<String> names) {
+    AffectedBeans(ConfigurableApplicationContext context, Change change) {
         this.context = context;
-        this.names = Set.copyOf(names);
+        this.change = change;
         factory = context.getBeanFactory();
         beans = ConfigurationPropertiesBean.getAll(context).values().stream()
                 .filter(bean ->
                         factory.containsBeanDefinition(bean.getName()) && !(bean.getInstance() instanceof ScopedObject))
                 .filter(bean -> namesOf(bean).findAny().isPresent())
                 .toList();
+        copyable = beans.stream().filter(this::canCopy).toList();
+        values = new InjectedValues(factory, change);
     }
 
     /**
-     * Binds and validates new instances, so that a bad value fails before a bean in use has it. Skips beans that only
-     * their factory can create.
+     * A new instance lacks what a factory method or another constructor has set. So it stands in for such a bean only
+     * if nothing else checks that bean, and if it takes the old configuration.
      */
-    void bindCopies() {
-        for (ConfigurationPropertiesBean bean : beans) {
-            Class<?> type = ClassUtils.getUserClass(bean.getInstance());
-            if (isBoundByConstructor(bean)) {
-                ConstructorBound.from(factory, bean.getName(), type);
-            } else if (factory.getBeanDefinition(bean.getName()).getFactoryMethodName() == null
-                    && Stream.of(type.getDeclaredConstructors())
-                            .allMatch(constructor -> constructor.getParameterCount() == 0)) {
-                Object copy = BeanUtils.instantiateClass(type);
-                factory.autowireBean(copy);
-                factory.getBean(ConfigurationPropertiesBindingPostProcessor.class)
-                        .postProcessBeforeInitialization(copy, bean.getName());
-            }
+    private boolean canCopy(ConfigurationPropertiesBean bean) {
+        Class<?> type = ClassUtils.getUserClass(bean.getInstance());
+        if (isBoundByConstructor(bean)
+                || (factory.getBeanDefinition(bean.getName()).getFactoryMethodName() == null
+                        && Stream.of(type.getDeclaredConstructors()).allMatch(one -> one.getParameterCount() == 0))) {
+            return true;
+        }
+        if (!isNeverRebound(bean)) {
+            return false;
+        }
+        try {
+            bindCopy(bean);
+            return true;
+        } catch (RuntimeException e) {
+            return false;
+        }
+    }
+
+    /** Tries the environment's values without the beans in use, so that a bad value fails before one of them has it. */
+    void check() {
+        Binder binder = Binder.get(context.getEnvironment());
+        if (change.namesBelow("logging.level").findAny().isPresent()) {
+            binder.bind("logging.level", Bindable.mapOf(String.class, LogLevel.class));
+        }
+        if (change.namesBelow("spring.main").findAny().isPresent()) {
+            binder.bind("spring.main", Bindable.ofInstance(new SpringApplication()));
+        }
+        copyable.forEach(this::bindCopy);
+        values.check();
+    }
+
+    private void bindCopy(ConfigurationPropertiesBean bean) {
+        Class<?> type = ClassUtils.getUserClass(bean.getInstance());
+        if (isBoundByConstructor(bean)) {
+            ConstructorBound.from(factory, bean.getName(), type);
+        } else {
+            Object copy = BeanUtils.instantiateClass(type);
+            factory.autowireBean(copy);
+            factory.getBean(ConfigurationPropertiesBindingPostProcessor.class)
+                    .postProcessBeforeInitialization(copy, bean.getName());
         }
     }
 
     /** Gives the beans the values that the environment has now. */
     void refresh() {
-        context.publishEvent(new ReloadEvent(context, names));
+        context.publishEvent(new ReloadEvent(context, change.names()));
         context.getBean(RefreshScope.class).refreshAll();
         // Otherwise a bad value would fail each later use of such a bean.
         Stream.of(factory.getBeanDefinitionNames())
@@ -65,35 +104,54 @@ final class AffectedBeans {
                 .forEach(factory::getBean);
     }
 
-    /** Returns the properties that Spring cannot bind again. */
-    List<String> boundByConstructor() {
-        return singletons()
-                .filter(AffectedBeans::isBoundByConstructor)
-                .flatMap(this::namesOf)
-                .distinct()
-                .sorted()
-                .toList();
-    }
-
-    /** Returns the properties without a value that stay in their beans. Version 5 of Spring Cloud resets them. */
-    List<String> deletedButKept() {
-        if (!String.valueOf(RefreshScope.class.getPackage().getImplementationVersion())
+    /** Returns the properties whose change has no effect before a restart, by the reason. */
+    Map<String, List<String>> unchanged() {
+        Map<String, Stream<String>> reasons = new LinkedHashMap<>();
+        reasons.put("a record or a constructor binds them", ofSingletons(AffectedBeans::isBoundByConstructor));
+        reasons.put("Spring Cloud never binds their bean again", ofSingletons(this::isNeverRebound));
+        reasons.put("a bean without @RefreshScope has read them", values.keptBySingletons().stream());
+        reasons.put(
+                "Boot reads them at the start (beans with @RefreshScope do see them)",
+                Stream.of(
+                                ofSingletons(bean -> bean.getInstance()
+                                        .getClass()
+                                        .getName()
+                                        .startsWith("org.springframework.boot.")),
+                                change.namesBelow("spring.main"),
+                                Stream.of("charset", "file", "group", "logback", "pattern", "structured", "threshold")
+                                        .flatMap(group -> change.namesBelow("logging." + group)))
+                        .flatMap(Function.identity()));
+        reasons.put(
+                "a logger keeps its level when the property is deleted",
+                change.namesBelow("logging.level").filter(change::deletes));
+        // Version 5 of Spring Cloud resets them.
+        if (String.valueOf(RefreshScope.class.getPackage().getImplementationVersion())
                 .startsWith("4.")) {
-            return List.of();
+            reasons.put(
+                    "this spring-cloud-context resets deleted ones only with @RefreshScope",
+                    ofSingletons(bean -> true).filter(change::deletes));
         }
-        Environment environment = context.getEnvironment();
-        return singletons()
-                .filter(bean -> !isBoundByConstructor(bean))
-                .flatMap(this::namesOf)
-                // A list is bound as a whole, as long as it has an element.
-                .filter(name -> !environment.containsProperty(name.replaceFirst("\\[\\d+]", "[0]")))
-                .distinct()
-                .sorted()
-                .toList();
+        Set<String> named = new HashSet<>();
+        Map<String, List<String>> result = new LinkedHashMap<>();
+        reasons.forEach((reason, names) ->
+                result.put(reason, names.filter(named::add).sorted().toList()));
+        result.values().removeIf(List::isEmpty);
+        return result;
     }
 
-    private Stream<ConfigurationPropertiesBean> singletons() {
-        return beans.stream().filter(bean -> !hasRefreshScope(bean.getName()));
+    private Stream<String> ofSingletons(Predicate<ConfigurationPropertiesBean> condition) {
+        return beans.stream()
+                .filter(bean -> factory.isSingleton(bean.getName()))
+                .filter(condition)
+                .flatMap(this::namesOf);
+    }
+
+    private boolean isNeverRebound(ConfigurationPropertiesBean bean) {
+        return context.getBeanProvider(ConfigurationPropertiesRebinder.class).stream()
+                .map(ConfigurationPropertiesRebinder::getNeverRefreshable)
+                .allMatch(never -> never.contains(bean.getName())
+                        || never.contains(
+                                ClassUtils.getUserClass(bean.getInstance()).getName()));
     }
 
     private boolean hasRefreshScope(String beanName) {
@@ -101,9 +159,7 @@ final class AffectedBeans {
     }
 
     private Stream<String> namesOf(ConfigurationPropertiesBean bean) {
-        ConfigurationPropertyName prefix =
-                ConfigurationPropertyName.of(bean.getAnnotation().prefix());
-        return names.stream().filter(name -> prefix.isAncestorOf(ConfigurationPropertyName.adapt(name, '.')));
+        return change.namesBelow(bean.getAnnotation().prefix());
     }
 
     private static boolean isBoundByConstructor(ConfigurationPropertiesBean bean) {

@@ -1,39 +1,53 @@
 package dev.pinwheel.etcd.spring.internal.reload;
 
+import dev.pinwheel.etcd.spring.internal.config.ConfigStatus;
 import dev.pinwheel.etcd.spring.internal.config.Imports;
+import dev.pinwheel.etcd.spring.internal.config.Snapshot;
 import dev.pinwheel.etcd.v3.EtcdClient;
-import dev.pinwheel.etcd.v3.kv.KeyRange;
 import dev.pinwheel.etcd.v3.watch.WatchEvent;
 import dev.pinwheel.etcd.v3.watch.WatchOptions;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Flow;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
+import org.jspecify.annotations.Nullable;
 
 /** A thread that reads the imports after each change. It tries again after every failure, until it is stopped. */
 final class ConfigWatch {
+    static final Outcome STOPPED = new Outcome.NotRead("the application is not running");
     private static final Log LOG = LogFactory.getLog(ConfigWatch.class);
     private static final long MORE_CHANGES_MILLIS = 100;
     private static final long RETRY_STEP_MILLIS = 250;
     private static final long LONGEST_WAIT_MILLIS = 5_000;
+    private static final long ASK_FOR_RIGHTS_MILLIS = 30_000;
+    private static final long LONGEST_REQUEST_SECONDS = 60;
 
     private final Imports imports;
     private final EtcdClient etcd;
-    private final Consumer<Imports.Snapshot> consumer;
+    private final Reload reload;
+    private final ConfigStatus status;
     private final Semaphore changes = new Semaphore(0);
+    private final BlockingQueue<CompletableFuture<Outcome>> requests = new LinkedBlockingQueue<>();
     private final Thread thread;
     private volatile boolean isStopped;
+    private volatile @Nullable Snapshot last;
 
     /** The failures since the last success. Only the thread uses it. */
     private long failures;
 
-    ConfigWatch(Imports imports, EtcdClient etcd, Consumer<Imports.Snapshot> consumer) {
+    ConfigWatch(Imports imports, @Nullable Snapshot last, EtcdClient etcd, Reload reload, ConfigStatus status) {
         this.imports = imports;
+        this.last = last;
         this.etcd = etcd;
-        this.consumer = consumer;
+        this.reload = reload;
+        this.status = status;
         thread = new Thread(this::run, "etcd-config-watch");
         thread.setDaemon(true);
     }
@@ -49,14 +63,31 @@ final class ConfigWatch {
         }
     }
 
-    void stop() {
+    /** Waits for a read that starts after this call. */
+    Outcome refreshAndWait() {
+        CompletableFuture<Outcome> request = new CompletableFuture<>();
+        requests.add(request);
+        changes.release();
+        if (isStopped) {
+            request.complete(STOPPED);
+        }
+        Outcome late = new Outcome.NotRead("the reload has not ended within " + LONGEST_REQUEST_SECONDS + " s");
+        return request.completeOnTimeout(late, LONGEST_REQUEST_SECONDS, TimeUnit.SECONDS)
+                .join();
+    }
+
+    /** Returns the last snapshot, for the next watch. */
+    @Nullable
+    Snapshot stop() {
         isStopped = true;
         thread.interrupt();
+        requests.forEach(request -> request.complete(STOPPED));
         try {
             thread.join(LONGEST_WAIT_MILLIS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
+        return last;
     }
 
     private void run() {
@@ -67,12 +98,11 @@ final class ConfigWatch {
             while (!isStopped) {
                 try {
                     follow();
-                } catch (RuntimeException e) {
-                    if (failures++ == 0 && !isStopped) {
-                        LOG.warn(imports + " cannot be followed for now, so the configuration stays as it is: "
-                                + e.getMessage());
+                } catch (RuntimeException | Error e) {
+                    if (!isStopped) {
+                        failed(e);
+                        awaitChange(Math.min(failures * RETRY_STEP_MILLIS, LONGEST_WAIT_MILLIS));
                     }
-                    Thread.sleep(Math.min(failures * RETRY_STEP_MILLIS, LONGEST_WAIT_MILLIS));
                 }
             }
         } catch (InterruptedException stopped) {
@@ -80,26 +110,41 @@ final class ConfigWatch {
         }
     }
 
-    /** Begins with a read, which brings the changes since the import or since the last failure. */
+    private void failed(Throwable failure) {
+        status.readFailed(reason(failure));
+        if (failures++ == 0) {
+            LOG.warn(imports + " cannot be followed for now, so the configuration stays as it is: " + reason(failure));
+        }
+    }
+
+    private static String reason(Throwable failure) {
+        return Objects.requireNonNullElse(
+                failure.getMessage(), failure.getClass().getName());
+    }
+
+    /**
+     * Begins with a read, which brings the changes since the import or since the last failure. Returns when the user's
+     * rights need other watches.
+     */
     private void follow() throws InterruptedException {
-        Imports.Snapshot first = imports.read(etcd);
+        Snapshot first = read();
+        boolean watches = imports.properties().config().watch();
         CompletableFuture<Void> end = new CompletableFuture<>();
         try {
-            if (imports.properties().config().watch()) {
+            if (watches) {
                 WatchOptions options = WatchOptions.from(first.position()).snapshotAfterGap();
-                first.entries()
-                        .keySet()
-                        .forEach(prefix -> etcd.async()
-                                .kv()
-                                .watch(KeyRange.prefix(prefix), options)
-                                .subscribe(new Signal(end)));
+                first.readable()
+                        .forEach(
+                                range -> etcd.async().kv().watch(range, options).subscribe(new Signal(end)));
             }
-            consumer.accept(first);
+            // No watch reports that the user has got a right.
+            boolean lacksRights = watches && imports.report(first).state() != ConfigStatus.State.CURRENT;
             while (!isStopped) {
-                if (changes.tryAcquire(LONGEST_WAIT_MILLIS, TimeUnit.MILLISECONDS) && !end.isDone()) {
-                    Thread.sleep(MORE_CHANGES_MILLIS);
-                    changes.drainPermits();
-                    consumer.accept(imports.read(etcd));
+                boolean hasChanged = awaitChange(failures > 0 ? LONGEST_WAIT_MILLIS : ASK_FOR_RIGHTS_MILLIS);
+                if ((hasChanged || lacksRights)
+                        && !end.isDone()
+                        && !read().readable().equals(first.readable())) {
+                    return;
                 }
                 // A watch that etcd refuses fails soon after a good read, and that is no recovery.
                 if (end.isDone()) {
@@ -112,6 +157,31 @@ final class ConfigWatch {
             }
         } finally {
             end.complete(null);
+        }
+    }
+
+    /** Waits a little longer after a change, because more often follow. */
+    private boolean awaitChange(long millis) throws InterruptedException {
+        boolean hasChanged = changes.tryAcquire(millis, TimeUnit.MILLISECONDS);
+        if (hasChanged) {
+            Thread.sleep(MORE_CHANGES_MILLIS);
+            changes.drainPermits();
+        }
+        return hasChanged;
+    }
+
+    private Snapshot read() {
+        List<CompletableFuture<Outcome>> waiting = new ArrayList<>();
+        requests.drainTo(waiting);
+        try {
+            Snapshot snapshot = imports.read(etcd, last);
+            last = snapshot;
+            Outcome outcome = reload.apply(snapshot);
+            waiting.forEach(request -> request.complete(outcome));
+            return snapshot;
+        } catch (RuntimeException | Error e) {
+            waiting.forEach(request -> request.complete(new Outcome.NotRead(reason(e))));
+            throw e;
         }
     }
 

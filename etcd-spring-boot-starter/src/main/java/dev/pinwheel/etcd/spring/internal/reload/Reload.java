@@ -1,53 +1,51 @@
 package dev.pinwheel.etcd.spring.internal.reload;
 
-import static java.util.Objects.requireNonNull;
-
-import dev.pinwheel.etcd.spi.ServerText;
 import dev.pinwheel.etcd.spring.internal.client.SetupException;
 import dev.pinwheel.etcd.spring.internal.config.BindFailures;
+import dev.pinwheel.etcd.spring.internal.config.ConfigStatus;
+import dev.pinwheel.etcd.spring.internal.config.Decryption;
 import dev.pinwheel.etcd.spring.internal.config.Imports;
-import dev.pinwheel.etcd.v3.kv.KeyValue;
+import dev.pinwheel.etcd.spring.internal.config.KeySources;
+import dev.pinwheel.etcd.spring.internal.config.Names;
+import dev.pinwheel.etcd.spring.internal.config.Snapshot;
+import dev.pinwheel.etcd.spring.internal.config.SourceGroup;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
-import java.util.Collection;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.Set;
-import java.util.TreeSet;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
+import org.jspecify.annotations.Nullable;
 import org.springframework.context.ConfigurableApplicationContext;
-import org.springframework.core.env.EnumerablePropertySource;
-import org.springframework.core.env.MapPropertySource;
-import org.springframework.core.env.MutablePropertySources;
-import org.springframework.core.env.PropertySource;
+import org.springframework.core.env.ConfigurableEnvironment;
 
 /**
- * Applies a snapshot to the environment and the beans, or refuses all of it. Not thread-safe.
+ * Applies a snapshot to the environment and the beans, or refuses all of it. One thread at a time may apply.
  *
  * <p>It publishes no {@code RefreshEvent}: Spring Cloud drops that event until the application is ready, and leaves a
  * refused value in the environment.
  */
 final class Reload {
+    static final String REMEDY = "Correct the value before the next start.";
     private static final Log LOG = LogFactory.getLog(Reload.class);
-    private static final int MOST_NAMES = 20;
 
     private final Imports imports;
     private final ConfigurableApplicationContext context;
-    private final MutablePropertySources sources;
+    private final ConfigurableEnvironment environment;
+    private final ConfigStatus status;
     private final Counter applied;
     private final Counter refused;
-    private Map<String, List<KeyValue>> lastEntries = Map.of();
+    private final Object sourcesLock = new Object();
+    private @Nullable Snapshot last;
     private boolean wasRefused;
 
-    Reload(Imports imports, ConfigurableApplicationContext context) {
+    Reload(Imports imports, ConfigurableApplicationContext context, ConfigStatus status) {
         this.imports = imports;
         this.context = context;
-        sources = context.getEnvironment().getPropertySources();
+        this.status = status;
+        environment = context.getEnvironment();
         MeterRegistry meters = context.getBeanProvider(MeterRegistry.class).getIfUnique(CompositeMeterRegistry::new);
         applied = counter("applied").register(meters);
         refused = counter("refused").register(meters);
@@ -59,94 +57,111 @@ final class Reload {
                 .tag("outcome", outcome);
     }
 
-    void apply(Imports.Snapshot snapshot) {
-        boolean isNew = !snapshot.entries().equals(lastEntries);
-        // A refused change gets another try, because a bean may have failed only for a moment.
-        if (!isNew && !wasRefused) {
-            return;
-        }
+    Outcome apply(Snapshot snapshot) {
+        boolean isNew = last == null || !snapshot.hasSameEntries(last);
+        last = snapshot;
         long revision = snapshot.position().revision();
         try {
-            Set<String> names = change(imports.parse(snapshot, context.getEnvironment()));
-            if (!names.isEmpty()) {
-                LOG.info("configuration changed at revision " + revision + ": " + list(names));
-                applied.increment();
-            } else if (wasRefused) {
+            // A refused change gets another try, because a bean may have failed only for a moment.
+            List<String> names = isNew || wasRefused ? change(snapshot) : List.of();
+            if (names.isEmpty() && wasRefused) {
                 LOG.info("configuration is valid again at revision " + revision);
             }
             wasRefused = false;
-        } catch (SetupException e) {
-            LOG.warn("configuration refused at revision " + revision + "; the application keeps all old values. "
-                    + e.getMessage());
+            status.applied(imports.report(snapshot));
+            return new Outcome.Applied(names);
+        } catch (Throwable e) { // Beans and listeners can throw anything, and the next change may correct it.
+            String reason = e instanceof SetupException
+                    ? String.valueOf(e.getMessage())
+                    : BindFailures.describe(e) + " " + REMEDY;
+            status.refused("revision " + revision + ": " + reason);
             if (isNew) {
                 refused.increment();
             }
             wasRefused = true;
+            LOG.warn("configuration refused at revision " + revision + "; the application keeps all old values. "
+                    + reason);
+            return new Outcome.Refused(reason);
         }
-        lastEntries = snapshot.entries();
     }
 
     /** Returns the names of the properties that have changed. */
-    private Set<String> change(List<MapPropertySource> next) {
-        List<PropertySource<?>> previous =
-                sources.stream().filter(Imports::isImported).toList();
-        Set<String> names = next.stream().flatMap(this::changedNames).collect(Collectors.toCollection(TreeSet::new));
-        if (names.isEmpty()) {
-            return names;
+    private List<String> change(Snapshot snapshot) {
+        List<KeySources> parsed = imports.parse(snapshot, environment);
+        List<SourceGroup> previous = new ArrayList<>(imports.in(environment.getPropertySources()));
+        List<SourceGroup> next = new ArrayList<>();
+        parsed.forEach(one -> next.add(Jasypt.wrap(one.group(), context)));
+        Decryption decryption = Decryption.of(environment, next);
+        boolean hasNewFailures = !decryption.failures().isEmpty()
+                && !Decryption.of(environment, previous)
+                        .failures()
+                        .entrySet()
+                        .containsAll(decryption.failures().entrySet());
+        if (hasNewFailures && decryption.hasKey()) {
+            throw new SetupException(decryption.problem(), decryption.remedy());
         }
-        names.addAll(Placeholders.changedBy(next, sources));
-        AffectedBeans beans = new AffectedBeans(context, names);
-        replace(next);
-        try {
-            beans.bindCopies();
-        } catch (RuntimeException e) {
-            replace(previous);
-            throw refusal(e);
+        previous.add(Decryption.current(environment));
+        next.add(decryption.group());
+        Change change = new Change(previous, next, environment);
+        if (change.names().isEmpty()) {
+            return List.of();
         }
+        AffectedBeans beans = new AffectedBeans(context, change);
+        Map<String, List<String>> unchanged = beans.unchanged();
+        List<String> hidden = change.hidden();
+
+        replace(previous, next, beans);
+
+        parsed.forEach(one -> one.warnings().forEach(LOG::warn));
+        if (hasNewFailures) {
+            LOG.warn(decryption.problem() + " The application gets them as they are. " + decryption.remedy());
+        }
+        if (!hidden.isEmpty()) {
+            LOG.warn("these changes have no effect, because another source overrides them: " + Names.list(hidden));
+        }
+        unchanged.forEach((reason, names) -> LOG.warn("these properties keep their values until a restart, because "
+                + reason + ": " + change.describe(names)));
+        applied.increment();
+        LOG.info("configuration changed at revision " + snapshot.position().revision() + ": "
+                + change.describe(change.names()));
+        return change.withoutDoubtful(change.names());
+    }
+
+    private void replace(List<SourceGroup> previous, List<SourceGroup> next, AffectedBeans beans) {
+        boolean hasTouchedBeans = false;
         try {
+            install(next);
+            beans.check();
+            hasTouchedBeans = true;
             beans.refresh();
-        } catch (RuntimeException e) {
-            replace(previous);
-            restore(beans);
-            throw refusal(e);
+        } catch (Throwable e) {
+            install(previous);
+            if (hasTouchedBeans) {
+                restore(beans);
+            }
+            throw e;
         }
-        warn(beans.boundByConstructor(), "because a record or a constructor binds them");
-        warn(beans.deletedButKept(), "because this spring-cloud-context resets deleted ones only with @RefreshScope");
-        return names;
-    }
-
-    private Stream<String> changedNames(MapPropertySource next) {
-        EnumerablePropertySource<?> previous =
-                (EnumerablePropertySource<?>) requireNonNull(sources.get(next.getName()));
-        return Stream.concat(Stream.of(previous.getPropertyNames()), Stream.of(next.getPropertyNames()))
-                .filter(name -> !Objects.deepEquals(previous.getProperty(name), next.getProperty(name)));
-    }
-
-    private void replace(List<? extends PropertySource<?>> others) {
-        others.forEach(source -> sources.replace(source.getName(), source));
     }
 
     private static void restore(AffectedBeans beans) {
         try {
             beans.refresh();
-        } catch (RuntimeException e) {
+        } catch (Throwable e) {
             LOG.error("the old configuration fails, too, so some beans may have refused values. "
                     + BindFailures.describe(e));
         }
     }
 
-    private static SetupException refusal(RuntimeException failure) {
-        return new SetupException(BindFailures.describe(failure), "Correct the value before the next start.");
-    }
-
-    private static void warn(List<String> names, String reason) {
-        if (!names.isEmpty()) {
-            LOG.warn("these properties keep their values until a restart, " + reason + ": " + list(names));
+    private void install(List<SourceGroup> groups) {
+        synchronized (sourcesLock) {
+            groups.forEach(group -> group.install(environment.getPropertySources()));
         }
     }
 
-    private static String list(Collection<String> names) {
-        return names.stream().limit(MOST_NAMES).map(ServerText::printable).collect(Collectors.joining(", "))
-                + (names.size() > MOST_NAMES ? " and " + (names.size() - MOST_NAMES) + " more" : "");
+    /** Corrects a refresh of Spring Cloud, which decrypts without the imports. Any thread may call it. */
+    void decryptAgain() {
+        synchronized (sourcesLock) {
+            Decryption.of(environment, List.of()).group().install(environment.getPropertySources());
+        }
     }
 }

@@ -4,8 +4,12 @@ import dev.pinwheel.etcd.spring.EtcdConnectionDetails;
 import dev.pinwheel.etcd.spring.internal.client.EtcdConnection;
 import dev.pinwheel.etcd.spring.internal.client.EtcdProperties;
 import dev.pinwheel.etcd.spring.internal.client.PropertiesConnectionDetails;
+import dev.pinwheel.etcd.spring.internal.config.ConfigStatus;
+import dev.pinwheel.etcd.spring.internal.config.ImportResult;
 import dev.pinwheel.etcd.spring.internal.config.Imports;
+import dev.pinwheel.etcd.spring.internal.config.Snapshot;
 import dev.pinwheel.etcd.v3.EtcdClient;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
@@ -14,17 +18,22 @@ import org.springframework.cloud.context.environment.EnvironmentChangeEvent;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.SmartLifecycle;
+import org.springframework.core.Ordered;
 
 /** Runs the {@link ConfigWatch} while the application runs. */
-final class ReloadLifecycle implements SmartLifecycle, ApplicationListener<EnvironmentChangeEvent> {
+final class ReloadLifecycle implements SmartLifecycle, ApplicationListener<EnvironmentChangeEvent>, Ordered {
     private final Optional<Imports> imports;
+    private final ConfigStatus status;
     private final ConfigurableApplicationContext context;
     private final AtomicReference<@Nullable Running> running = new AtomicReference<>();
+    private volatile @Nullable Snapshot last;
 
-    private record Running(ConfigWatch watch, Optional<EtcdConnection> ownConnection) {}
+    private record Running(ConfigWatch watch, Reload reload, Optional<EtcdConnection> ownConnection) {}
 
-    ReloadLifecycle(Optional<Imports> imports, ConfigurableApplicationContext context) {
-        this.imports = imports;
+    ReloadLifecycle(Optional<ImportResult> start, ConfigStatus status, ConfigurableApplicationContext context) {
+        imports = start.map(ImportResult::imports);
+        last = start.map(ImportResult::snapshot).orElse(null);
+        this.status = status;
         this.context = context;
     }
 
@@ -34,8 +43,9 @@ final class ReloadLifecycle implements SmartLifecycle, ApplicationListener<Envir
             Optional<EtcdConnection> own = ownConnection(all.properties());
             EtcdClient etcd =
                     own.orElseGet(() -> context.getBean(EtcdConnection.class)).client();
-            ConfigWatch watch = new ConfigWatch(all, etcd, new Reload(all, context)::apply);
-            running.set(new Running(watch, own));
+            Reload reload = new Reload(all, context, status);
+            ConfigWatch watch = new ConfigWatch(all, last, etcd, reload, status);
+            running.set(new Running(watch, reload, own));
             watch.start();
         });
     }
@@ -57,21 +67,37 @@ final class ReloadLifecycle implements SmartLifecycle, ApplicationListener<Envir
                 EtcdClient.Builder::build));
     }
 
-    /** Lets {@code /actuator/refresh} read etcd, too. */
+    /** Reads etcd, and waits until the change is applied or refused. */
+    Outcome refresh() {
+        Running now = running.get();
+        if (now == null) {
+            return imports.isEmpty() ? new Outcome.Applied(List.of()) : ConfigWatch.STOPPED;
+        }
+        return now.watch().refreshAndWait();
+    }
+
+    /** Runs before Spring Cloud binds the beans again. */
+    @Override
+    public int getOrder() {
+        return HIGHEST_PRECEDENCE;
+    }
+
+    /** Lets every refresh of Spring Cloud read etcd, too. */
     @Override
     public void onApplicationEvent(EnvironmentChangeEvent event) {
         Running now = running.get();
         if (now != null && !(event instanceof ReloadEvent)) {
+            now.reload().decryptAgain();
             now.watch().refresh();
         }
     }
 
     @Override
     public void stop() {
-        Running last = running.getAndSet(null);
-        if (last != null) {
-            last.watch().stop();
-            last.ownConnection().ifPresent(EtcdConnection::close);
+        Running ended = running.getAndSet(null);
+        if (ended != null) {
+            last = ended.watch().stop();
+            ended.ownConnection().ifPresent(EtcdConnection::close);
         }
     }
 

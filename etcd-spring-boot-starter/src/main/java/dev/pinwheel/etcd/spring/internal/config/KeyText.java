@@ -1,0 +1,51 @@
+package dev.pinwheel.etcd.spring.internal.config;
+
+import static java.nio.charset.StandardCharsets.UTF_16;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.pinwheel.etcd.spring.internal.client.SetupException;
+import dev.pinwheel.etcd.v3.kv.KeyValue;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.Charset;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Decodes values as editors and shells save them. */
+final class KeyText {
+    private static final Pattern ONE_LINE = Pattern.compile("([^\r\n]*+)[\r\n]\\s*");
+
+    private KeyText() {}
+
+    /** Removes the line end that {@code echo} and editors add. A text of several lines stays as it is. */
+    static String withoutLineEnd(String text) {
+        Matcher line = ONE_LINE.matcher(text);
+        return line.matches() ? line.group(1) : text;
+    }
+
+    static String of(KeyOrigin origin, KeyValue entry) {
+        byte[] bytes = entry.valueBytes().toByteArray();
+        char start = bytes.length < 2 ? 0 : ByteBuffer.wrap(bytes).getChar();
+        Charset charset = start == 0xFEFF || start == 0xFFFE ? UTF_16 : UTF_8;
+        String text;
+        try {
+            text = charset.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
+        } catch (CharacterCodingException e) {
+            if (!Documents.isProperties(origin.key())) {
+                throw notText(origin);
+            }
+            // The traditional encoding of properties files is ISO 8859-1, which Windows extends.
+            text = new String(bytes, Charset.forName("windows-1252"));
+        }
+        if (text.indexOf(0) >= 0) {
+            throw notText(origin);
+        }
+        return text.startsWith("\uFEFF") ? text.substring(1) : text;
+    }
+
+    private static SetupException notText(KeyOrigin origin) {
+        return new SetupException(
+                "The value of " + origin + " is not text in UTF-8.",
+                "Save it as UTF-8, or move the key out of the imported prefix.");
+    }
+}

@@ -1,0 +1,17 @@
+package dev.pinwheel.etcd.spring.internal.config;
+
+import dev.pinwheel.etcd.spi.ServerText;
+import java.util.Collection;
+import java.util.stream.Collectors;
+
+/** Puts names from etcd on one line of the log. */
+public final class Names {
+    private static final int MOST = 20;
+
+    private Names() {}
+
+    public static String list(Collection<String> names) {
+        return names.stream().limit(MOST).map(ServerText::printable).collect(Collectors.joining(", "))
+                + (names.size() > MOST ? " and " + (names.size() - MOST) + " more" : "");
+    }
+}

@@ -1,0 +1,65 @@
+package dev.pinwheel.etcd.spring.internal.config;
+
+import dev.pinwheel.etcd.spring.internal.client.SetupException;
+import java.io.StringReader;
+import org.yaml.snakeyaml.LoaderOptions;
+import org.yaml.snakeyaml.Yaml;
+import org.yaml.snakeyaml.nodes.MappingNode;
+import org.yaml.snakeyaml.nodes.Node;
+import org.yaml.snakeyaml.nodes.NodeTuple;
+import org.yaml.snakeyaml.nodes.ScalarNode;
+import org.yaml.snakeyaml.nodes.SequenceNode;
+
+/** Measures a YAML text as if its aliases were written out. Boot's loader expands them without any limit. */
+final class YamlLimits {
+    private static final int MOST_LEVELS = 100;
+    private static final int MOST_NODES = 100_000;
+    private static final int MOST_CHARACTERS = 16_000_000;
+
+    private final KeyOrigin origin;
+    private int nodes;
+    private long characters;
+
+    private YamlLimits(KeyOrigin origin) {
+        this.origin = origin;
+    }
+
+    static void check(KeyOrigin origin, String text) {
+        LoaderOptions options = new LoaderOptions();
+        options.setMaxAliasesForCollections(Integer.MAX_VALUE);
+        options.setCodePointLimit(Integer.MAX_VALUE);
+        YamlLimits limits = new YamlLimits(origin);
+        new Yaml(options).composeAll(new StringReader(text)).forEach(document -> limits.visit(document, 0, 0));
+    }
+
+    private void visit(Node node, int level, long nameLength) {
+        characters += nameLength + length(node);
+        require(level <= MOST_LEVELS, "an alias that contains itself, or more than " + MOST_LEVELS + " levels");
+        require(++nodes <= MOST_NODES, "more than " + MOST_NODES + " values");
+        require(characters <= MOST_CHARACTERS, "more than " + MOST_CHARACTERS + " characters in names and values");
+        if (node instanceof SequenceNode list) {
+            list.getValue().forEach(element -> visit(element, level + 1, nameLength + "[0]".length()));
+        } else if (node instanceof MappingNode map) {
+            for (NodeTuple entry : map.getValue()) {
+                Node name = entry.getKeyNode();
+                long before = characters;
+                if (!(name instanceof ScalarNode)) {
+                    visit(name, level + 1, 1);
+                }
+                visit(entry.getValueNode(), level + 1, nameLength + 1 + length(name) + characters - before);
+            }
+        }
+    }
+
+    private static int length(Node node) {
+        return node instanceof ScalarNode scalar ? scalar.getValue().length() : 0;
+    }
+
+    private void require(boolean holds, String excess) {
+        if (!holds) {
+            throw new SetupException(
+                    "The document in " + origin + " has " + excess + ", with its aliases written out.",
+                    "Check the aliases, or split the document.");
+        }
+    }
+}

@@ -1,0 +1,176 @@
+package dev.pinwheel.etcd.spring.internal.reload;
+
+import dev.pinwheel.etcd.spring.internal.config.Decryption;
+import dev.pinwheel.etcd.spring.internal.config.Names;
+import dev.pinwheel.etcd.spring.internal.config.SourceGroup;
+import dev.pinwheel.etcd.spring.internal.config.StoredProperty;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.context.properties.bind.BindException;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.source.ConfigurationProperty;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySource;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
+import org.springframework.boot.context.properties.source.IterableConfigurationPropertySource;
+import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.core.env.PropertySource;
+
+/** Compares the configuration with what new sources would make of it. Changes nothing. */
+final class Change {
+    private static final Pattern FROM_INDEX = Pattern.compile("(?s)\\[\\d+].*");
+
+    private final ConfigurableEnvironment before;
+    private final ConfigurableEnvironment after;
+    private final Set<String> names = new TreeSet<>();
+    private final Set<String> doubtfulNames = new HashSet<>();
+    private final Map<String, List<StoredProperty>> written;
+
+    Change(List<SourceGroup> previous, List<SourceGroup> next, ConfigurableEnvironment environment) {
+        before = SourceGroup.preview(environment, List.of());
+        after = SourceGroup.preview(environment, next);
+        Map<String, List<StoredProperty>> old = byName(previous);
+        Map<String, List<StoredProperty>> now = byName(next);
+        Stream.of(old, now)
+                .flatMap(all -> all.values().stream())
+                .flatMap(List::stream)
+                .forEach(property -> {
+                    if (!Objects.equals(old.get(property.name()), now.get(property.name()))) {
+                        names.add(property.name());
+                        if (property.origin().hasDoubtfulName()) {
+                            doubtfulNames.add(property.name());
+                        }
+                    }
+                });
+        written = names.stream()
+                .flatMap(name -> now.getOrDefault(name, List.of()).stream())
+                .filter(property ->
+                        !old.getOrDefault(property.name(), List.of()).contains(property))
+                .collect(Collectors.groupingBy(StoredProperty::name, TreeMap::new, Collectors.toList()));
+        if (!names.isEmpty()) {
+            names.addAll(changedByPlaceholders());
+        }
+    }
+
+    private static Map<String, List<StoredProperty>> byName(List<SourceGroup> groups) {
+        return groups.stream().flatMap(SourceGroup::properties).collect(Collectors.groupingBy(StoredProperty::name));
+    }
+
+    Set<String> names() {
+        return Collections.unmodifiableSet(names);
+    }
+
+    /** Returns the names without those that may be a part of a secret. */
+    List<String> withoutDoubtful(Collection<String> some) {
+        return some.stream().filter(name -> !doubtfulNames.contains(name)).toList();
+    }
+
+    /** Returns the names for the log. */
+    String describe(Collection<String> some) {
+        List<String> certain = withoutDoubtful(some);
+        int others = some.size() - certain.size();
+        return Names.list(certain)
+                + (others == 0
+                        ? ""
+                        : (certain.isEmpty() ? "" : " and ") + others + " without a value or without \"=\"");
+    }
+
+    Stream<String> namesBelow(String prefix) {
+        ConfigurationPropertyName parent = ConfigurationPropertyName.of(prefix);
+        return names.stream().filter(name -> parent.isAncestorOf(ConfigurationPropertyName.adapt(name, '.')));
+    }
+
+    /** Returns whether a text with placeholders resolves to another one. */
+    boolean affects(String text) {
+        return !resolve(text, before).equals(resolve(text, after));
+    }
+
+    /** Returns whether no source has a value for the property any more. A list is bound as a whole. */
+    boolean deletes(String name) {
+        return winner(name).isEmpty();
+    }
+
+    /** Returns the new values that the application does not get, each with the source that overrides it. */
+    List<String> hidden() {
+        Map<PropertySource<?>, Set<StoredProperty>> contents = new HashMap<>();
+        List<String> hidden = new ArrayList<>();
+        for (String name : withoutDoubtful(written.keySet())) {
+            winner(name).ifPresent(source -> {
+                Set<StoredProperty> content = contents.computeIfAbsent(
+                        source, key -> StoredProperty.in(source).collect(Collectors.toSet()));
+                if (written.getOrDefault(name, List.of()).stream().noneMatch(content::contains)) {
+                    hidden.add(name + " (" + source.getName() + ")");
+                }
+            });
+        }
+        return hidden;
+    }
+
+    /** Returns the source in which a binder finds the property, or the list that it is a part of. */
+    private Optional<PropertySource<?>> winner(String name) {
+        String root = FROM_INDEX.matcher(name).replaceFirst("");
+        List<ConfigurationPropertyName> forms = Stream.of(name, root, name.replaceFirst("\\[\\d+]", "[0]"))
+                .distinct()
+                .map(form -> ConfigurationPropertyName.adapt(form, '.'))
+                .toList();
+        return sources()
+                .filter(source -> forms.stream().anyMatch(form -> source.getConfigurationProperty(form) != null))
+                .<PropertySource<?>>map(
+                        source -> (PropertySource<?>) Objects.requireNonNull(source.getUnderlyingSource()))
+                .filter(source -> !source.getName().equals(Decryption.SOURCE))
+                .findFirst();
+    }
+
+    private Stream<ConfigurationPropertySource> sources() {
+        return StreamSupport.stream(ConfigurationPropertySources.get(after).spliterator(), false);
+    }
+
+    private List<String> changedByPlaceholders() {
+        return sources()
+                .filter(IterableConfigurationPropertySource.class::isInstance)
+                .map(IterableConfigurationPropertySource.class::cast)
+                .flatMap(
+                        source -> source.stream().filter(name -> hasPlaceholder(source.getConfigurationProperty(name))))
+                .filter(name -> !resolve(name, before).equals(resolve(name, after)))
+                .map(ConfigurationPropertyName::toString)
+                .toList();
+    }
+
+    private static boolean hasPlaceholder(@Nullable ConfigurationProperty property) {
+        return property != null && property.getValue() instanceof String text && text.contains("${");
+    }
+
+    private static Optional<String> resolve(ConfigurationPropertyName name, ConfigurableEnvironment environment) {
+        try {
+            return Optional.ofNullable(Binder.get(environment)
+                    .bind(name, Bindable.of(String.class))
+                    .orElse(null));
+        } catch (BindException circular) {
+            return Optional.empty();
+        }
+    }
+
+    private static Optional<String> resolve(String text, ConfigurableEnvironment environment) {
+        try {
+            return Optional.of(environment.resolvePlaceholders(text));
+        } catch (IllegalArgumentException circular) {
+            return Optional.empty();
+        }
+    }
+}

@@ -1,0 +1,179 @@
+package dev.pinwheel.etcd.spring.internal.reload;
+
+import dev.pinwheel.etcd.spring.internal.client.SetupException;
+import dev.pinwheel.etcd.spring.internal.config.Names;
+import java.lang.reflect.AnnotatedElement;
+import java.lang.reflect.Executable;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.lang.reflect.Parameter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.apache.commons.logging.Log;
+import org.apache.commons.logging.LogFactory;
+import org.springframework.aop.scope.ScopedProxyUtils;
+import org.springframework.beans.BeansException;
+import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.beans.factory.annotation.Value;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.beans.factory.config.DependencyDescriptor;
+import org.springframework.beans.factory.config.EmbeddedValueResolver;
+import org.springframework.beans.factory.support.RootBeanDefinition;
+import org.springframework.context.annotation.Bean;
+import org.springframework.core.MethodParameter;
+import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.format.datetime.standard.DurationFormatterUtils;
+import org.springframework.scheduling.annotation.Scheduled;
+import org.springframework.scheduling.support.CronExpression;
+import org.springframework.util.ClassUtils;
+import org.springframework.util.ReflectionUtils;
+
+/** The places with {@code @Value} or {@code @Scheduled} whose placeholders a change concerns. */
+final class InjectedValues {
+    private static final Log LOG = LogFactory.getLog(InjectedValues.class);
+    private static final Pattern PLACEHOLDER = Pattern.compile("\\$\\{([^:${}]+)");
+
+    private final ConfigurableListableBeanFactory factory;
+    private final Change change;
+    private final List<Place> places = new ArrayList<>();
+
+    /** An annotation's text in a bean, and how Spring uses that text at the start. */
+    private record Place(String bean, String text, String expected, Runnable use) {
+        String beanName() {
+            return ScopedProxyUtils.isScopedTarget(bean) ? ScopedProxyUtils.getOriginalBeanName(bean) : bean;
+        }
+
+        Stream<String> names() {
+            return PLACEHOLDER.matcher(text).results().map(match -> match.group(1));
+        }
+    }
+
+    /** Needs the old configuration in the environment, to leave out the places that fail even with that. */
+    InjectedValues(ConfigurableListableBeanFactory factory, Change change) {
+        this.factory = factory;
+        this.change = change;
+        for (String bean : factory.getBeanDefinitionNames()) {
+            // The proxy of a scoped bean has the type of its target.
+            if (!factory.containsBeanDefinition(ScopedProxyUtils.getTargetBeanName(bean))
+                    && !factory.getBeanDefinition(bean).isAbstract()) {
+                try {
+                    scan(bean);
+                } catch (IllegalStateException | BeansException | LinkageError e) {
+                    LOG.debug("the bean " + bean + " cannot be inspected", e);
+                }
+            }
+        }
+        places.removeIf(place -> !works(place));
+    }
+
+    private void scan(String bean) {
+        Class<?> found = factory.getType(bean, false);
+        Class<?> type = found == null ? Object.class : ClassUtils.getUserClass(found);
+        ReflectionUtils.doWithFields(
+                type,
+                field -> add(bean, field, () -> new DependencyDescriptor(field, true)),
+                field -> !Modifier.isStatic(field.getModifiers()));
+        ReflectionUtils.doWithMethods(
+                type,
+                method -> {
+                    addParameters(bean, method);
+                    addSchedules(bean, method);
+                },
+                method -> !method.isSynthetic() && !method.isAnnotationPresent(Bean.class));
+        if (factory.getMergedBeanDefinition(bean) instanceof RootBeanDefinition definition
+                && definition.getResolvedFactoryMethod() != null) {
+            addParameters(bean, definition.getResolvedFactoryMethod());
+        } else {
+            Stream.of(type.getDeclaredConstructors()).forEach(constructor -> addParameters(bean, constructor));
+        }
+    }
+
+    private void addParameters(String bean, Executable executable) {
+        // Spring MVC resolves the parameters of other methods at each call.
+        if (executable instanceof Method method
+                && !method.isAnnotationPresent(Value.class)
+                && !method.isAnnotationPresent(Autowired.class)
+                && !AnnotatedElementUtils.hasAnnotation(method, Bean.class)) {
+            return;
+        }
+        for (Parameter parameter : executable.getParameters()) {
+            add(
+                    bean,
+                    executable.isAnnotationPresent(Value.class) ? executable : parameter,
+                    () -> new DependencyDescriptor(MethodParameter.forParameter(parameter), true));
+        }
+    }
+
+    private void add(String bean, AnnotatedElement element, Supplier<DependencyDescriptor> target) {
+        Value value = AnnotatedElementUtils.getMergedAnnotation(element, Value.class);
+        if (value != null && change.affects(value.value())) {
+            DependencyDescriptor descriptor = target.get();
+            places.add(new Place(
+                    bean,
+                    value.value(),
+                    descriptor.getResolvableType().toString(),
+                    () -> factory.resolveDependency(descriptor, bean)));
+        }
+    }
+
+    private void addSchedules(String bean, Method method) {
+        for (Scheduled schedule : method.getAnnotationsByType(Scheduled.class)) {
+            addSchedule(
+                    bean,
+                    schedule.cron(),
+                    "cron expression",
+                    cron -> cron.equals(Scheduled.CRON_DISABLED) ? cron : CronExpression.parse(cron));
+            Stream.of(schedule.fixedDelayString(), schedule.fixedRateString(), schedule.initialDelayString())
+                    .forEach(text -> addSchedule(bean, text, "duration", DurationFormatterUtils::detectAndParse));
+        }
+    }
+
+    private void addSchedule(String bean, String text, String expected, Function<String, Object> parser) {
+        if (change.affects(text)) {
+            places.add(new Place(bean, text, expected, () -> {
+                String resolved = new EmbeddedValueResolver(factory).resolveStringValue(text);
+                if (resolved != null && !resolved.isEmpty()) {
+                    Objects.requireNonNull(parser.apply(resolved));
+                }
+            }));
+        }
+    }
+
+    /** Resolves and converts each value as the next start would. */
+    void check() {
+        for (Place place : places) {
+            if (!works(place)) {
+                throw new SetupException(
+                        Names.list(place.names().toList()) + " is missing or is not a valid " + place.expected()
+                                + " for the bean " + place.beanName() + ".",
+                        Reload.REMEDY);
+            }
+        }
+    }
+
+    /** Drops the exception, because it quotes the value. */
+    private static boolean works(Place place) {
+        try {
+            place.use().run();
+            return true;
+        } catch (RuntimeException e) {
+            return false;
+        }
+    }
+
+    /** Returns the properties that existing singletons have read once and for all. */
+    List<String> keptBySingletons() {
+        return places.stream()
+                .filter(place -> factory.containsSingleton(place.bean()))
+                .flatMap(Place::names)
+                .filter(name -> change.affects("${" + name + "}"))
+                .distinct()
+                .sorted()
+                .toList();
+    }
+}

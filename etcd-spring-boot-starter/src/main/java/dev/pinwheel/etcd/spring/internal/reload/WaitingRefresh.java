@@ -1,0 +1,56 @@
+package dev.pinwheel.etcd.spring.internal.reload;
+
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.boot.actuate.endpoint.annotation.WriteOperation;
+import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
+import org.springframework.boot.actuate.endpoint.web.annotation.EndpointWebExtension;
+import org.springframework.cloud.endpoint.RefreshEndpoint;
+import org.springframework.context.annotation.Condition;
+import org.springframework.context.annotation.ConditionContext;
+import org.springframework.core.type.AnnotatedTypeMetadata;
+
+/** Makes {@code POST /actuator/refresh} wait for etcd. Spring Cloud's endpoint alone knows only the other sources. */
+@EndpointWebExtension(endpoint = RefreshEndpoint.class)
+public class WaitingRefresh {
+    private static final int CONFLICT = 409;
+
+    private final RefreshEndpoint endpoint;
+    private final ReloadLifecycle reload;
+
+    WaitingRefresh(RefreshEndpoint endpoint, ReloadLifecycle reload) {
+        this.endpoint = endpoint;
+        this.reload = reload;
+    }
+
+    /** Reads etcd first: the endpoint's event would start that read, too, and its names would be lost. */
+    @WriteOperation
+    public WebEndpointResponse<Object> refresh() {
+        Outcome outcome = reload.refresh();
+        Set<String> names = new TreeSet<>(endpoint.refresh());
+        if (outcome instanceof Outcome.Refused refused) {
+            return new WebEndpointResponse<>(Map.of("refused", refused.reason(), "changed", names), CONFLICT);
+        }
+        if (outcome instanceof Outcome.NotRead failed) {
+            return new WebEndpointResponse<>(
+                    Map.of("error", failed.reason(), "changed", names), WebEndpointResponse.STATUS_SERVICE_UNAVAILABLE);
+        }
+        names.addAll(((Outcome.Applied) outcome).names());
+        return new WebEndpointResponse<>(names);
+    }
+
+    /** Boot allows an endpoint only one extension, and the application may have its own. */
+    static final class IsOnlyExtension implements Condition {
+        @Override
+        public boolean matches(ConditionContext context, AnnotatedTypeMetadata metadata) {
+            ConfigurableListableBeanFactory factory = Objects.requireNonNull(context.getBeanFactory());
+            return Stream.of(factory.getBeanNamesForType(Object.class, true, false))
+                    .map(name -> factory.findAnnotationOnBean(name, EndpointWebExtension.class, false))
+                    .noneMatch(other -> other != null && RefreshEndpoint.class.isAssignableFrom(other.endpoint()));
+        }
+    }
+}

@@ -1,0 +1,100 @@
+package dev.pinwheel.etcd.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.ulisesbocchio.jasyptspringboot.annotation.EnableEncryptableProperties;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.jasypt.encryption.pbe.StandardPBEStringEncryptor;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.cloud.context.refresh.ContextRefresher;
+import org.springframework.context.ApplicationContext;
+import org.springframework.core.env.Environment;
+import org.springframework.security.crypto.encrypt.Encryptors;
+import org.springframework.security.crypto.encrypt.TextEncryptor;
+
+class EncryptionTest extends ApplicationFixture {
+    private static final String KEY = "encrypt.key=for-tests";
+
+    private final TextEncryptor cloud = Encryptors.text("for-tests", "deadbeef");
+
+    @Test
+    void cipherInEtcd_isDecryptedAtStartReloadAndRefresh(@TempDir Path dir) throws IOException {
+        Path file = Files.writeString(
+                dir.resolve("application.properties"),
+                IMPORT + "\nshop.color=" + cipher("file") + "\nlocal=" + cipher("1"));
+        Map.of("app/shop/color", "plain", "app/all.yaml", "shop.limit: '" + cipher("7") + "'")
+                .forEach(etcd.kv()::put);
+        ApplicationContext context = start("spring.config.location=" + file, KEY);
+        Shop shop = context.getBean(Shop.class);
+        assertThat(shop.getColor() + shop.getLimit()).isEqualTo("plain7");
+
+        etcd.kv().put("app/shop/color", cipher("red"));
+        await().until(shop::getColor, "red"::equals);
+        context.getBean(ContextRefresher.class).refresh();
+        assertThat(shop.getColor() + shop.getLimit()).isEqualTo("red7");
+
+        etcd.kv().delete("app/shop/color");
+        await().until(shop::getColor, "file"::equals);
+        assertThat(context.getEnvironment().getProperty("local")).isEqualTo("1");
+    }
+
+    @Test
+    void wrongCipher_warnsAtStartAndIsRefusedLater(CapturedOutput output) {
+        etcd.kv().put("app/old", "{cipher}00ff");
+        Environment environment = start(IMPORT, KEY).getEnvironment();
+        assertThat(output).contains("cannot be decrypted: old");
+
+        etcd.kv().put("app/new", cipher(SECRET));
+        awaitLog(output, "configuration changed");
+        etcd.kv().put("app/new", "{cipher}00ff");
+
+        awaitLog(output, "configuration refused");
+        assertThat(environment.resolvePlaceholders("${old} ${new}")).isEqualTo("{cipher}00ff " + SECRET);
+    }
+
+    @Test
+    void cipherWithoutKey_failsTheStartOnRequest(CapturedOutput output) {
+        etcd.kv().put("app/a", cipher("1"));
+        assertStartFails(
+                output, List.of("cannot be decrypted: a", "encrypt.key"), IMPORT, "encrypt.fail-on-error=true");
+    }
+
+    @Test
+    void decryptedValueOfWrongType_staysOutOfTheAnalysis(CapturedOutput output) {
+        etcd.kv().put("app/shop/limit", cipher(SECRET));
+        assertStartFails(output, List.of("shop.limit is not a valid int"), IMPORT, KEY);
+    }
+
+    @Test
+    void jasypt_decryptsBeforeTheChangeIsChecked(CapturedOutput output) {
+        StandardPBEStringEncryptor jasypt = new StandardPBEStringEncryptor();
+        jasypt.setPassword("for-tests");
+        etcd.kv().put("app/shop/color", "ENC(" + jasypt.encrypt("blue") + ")");
+        sources.add(WithJasypt.class);
+        Shop shop = start(
+                        IMPORT,
+                        "jasypt.encryptor.password=for-tests",
+                        "jasypt.encryptor.algorithm=PBEWithMD5AndDES",
+                        "jasypt.encryptor.iv-generator-classname=org.jasypt.iv.NoIvGenerator")
+                .getBean(Shop.class);
+
+        etcd.kv().put("app/shop/limit", "ENC(" + jasypt.encrypt("7") + ")");
+
+        awaitLog(output, ": shop.limit" + System.lineSeparator());
+        assertThat(shop.getColor() + shop.getLimit()).isEqualTo("blue7");
+    }
+
+    @EnableEncryptableProperties
+    static class WithJasypt {}
+
+    private String cipher(String text) {
+        return "{cipher}" + cloud.encrypt(text);
+    }
+}

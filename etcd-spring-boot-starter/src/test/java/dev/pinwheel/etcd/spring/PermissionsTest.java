@@ -1,0 +1,106 @@
+package dev.pinwheel.etcd.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.pinwheel.etcd.Credentials;
+import dev.pinwheel.etcd.auth.PermissionType;
+import dev.pinwheel.etcd.v3.EtcdClient;
+import dev.pinwheel.etcd.v3.kv.KeyRange;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.cloud.context.refresh.ContextRefresher;
+import org.springframework.context.ApplicationContext;
+
+/** An application whose user may read {@code app/}, and nothing else. */
+class PermissionsTest extends ApplicationFixture {
+    private static final String USER = "pinwheel.etcd.username=app";
+    private static final String PASSWORD = "pinwheel.etcd.password=" + SECRET;
+
+    private final EtcdClient root = EtcdClient.builder()
+            .endpoints(cluster.endpoints())
+            .transport("jdk")
+            .credentials(new Credentials("root", SECRET))
+            .build();
+
+    @BeforeEach
+    void addUser() {
+        Map.of("app/shop/color", "blue", "app,eu/shop/limit", "7").forEach(etcd.kv()::put);
+        etcd.auth().users().add("app", SECRET);
+        etcd.auth().roles().add("app");
+        etcd.auth().roles().grant("app", PermissionType.READ, KeyRange.prefix("app/"));
+        etcd.auth().users().grant("app", "app");
+        enableAuthentication();
+        sources.add(SimpleMeterRegistry.class);
+    }
+
+    @AfterEach
+    void closeRoot() {
+        root.close();
+    }
+
+    @Test
+    void defaultProfile_isSkippedIfDenied() {
+        ApplicationContext context = start(IMPORT, USER, PASSWORD, "spring.profiles.default=eu");
+
+        assertThat(context.getBean(Shop.class).getColor()).isEqualTo("blue");
+        assertThat(states(context)).containsExactly("current");
+    }
+
+    @Test
+    void requiredImport_needsPrefixOfActiveProfile(CapturedOutput output) {
+        assertStartFails(
+                output,
+                List.of("not let the user read \"app,eu/\""),
+                IMPORT,
+                USER,
+                PASSWORD,
+                "spring.profiles.active=eu");
+    }
+
+    @Test
+    void deniedOptionalImport_leavesTheOtherWatched(CapturedOutput output) {
+        ApplicationContext context = start("spring.config.import=optional:etcd:shared/,etcd:app/", USER, PASSWORD);
+
+        root.kv().put("app/shop/color", "red");
+
+        await().until(context.getBean(Shop.class)::getColor, "red"::equals);
+        assertThat(output).contains("may not read \"shared/\"").doesNotContain("cannot be followed");
+    }
+
+    @Test
+    void rightComesAndGoes_valuesComeAndStay() {
+        ApplicationContext context = start(OPTIONAL_IMPORT, USER, PASSWORD, "spring.profiles.active=eu");
+        Shop shop = context.getBean(Shop.class);
+        assertThat(shop.getColor()).isEqualTo("blue");
+        assertThat(states(context)).containsExactly("never_read");
+        await().untilAsserted(
+                        () -> assertThat(health(context)).startsWith("UNKNOWN").contains("app,eu/"));
+
+        root.auth().roles().grant("app", PermissionType.READ, KeyRange.prefix("app,eu/"));
+        context.getBean(ContextRefresher.class).refresh();
+        await().until(() -> states(context), List.of("current")::equals);
+        root.kv().put("app,eu/shop/limit", "8");
+        await().until(() -> shop.getLimit() == 8);
+
+        root.auth().roles().revoke("app", KeyRange.prefix("app,eu/"));
+        root.kv().put("app/shop/color", "red");
+
+        await().until(shop::getColor, "red"::equals);
+        await().until(() -> states(context), List.of("stale")::equals);
+        assertThat(context.getEnvironment().getProperty("shop.limit")).isEqualTo("8");
+    }
+
+    @Test
+    void wrongPassword_isDownAndNeverRead() {
+        ApplicationContext context = start(OPTIONAL_IMPORT, USER, PASSWORD + "-not");
+
+        assertThat(health(context)).startsWith("DOWN").contains("configuration=NEVER_READ");
+        assertThat(states(context)).containsExactly("never_read");
+    }
+}

@@ -1,0 +1,159 @@
+package dev.pinwheel.etcd.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import jakarta.validation.constraints.Max;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.springframework.beans.factory.annotation.Value;
+import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.cloud.context.environment.EnvironmentChangeEvent;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.ApplicationListener;
+import org.springframework.context.annotation.Bean;
+import org.springframework.core.env.Environment;
+import org.springframework.scheduling.annotation.Scheduled;
+import org.springframework.validation.annotation.Validated;
+
+/** Changes that are wrong or have no effect, and what the log says about them. */
+class RefusalTest extends ApplicationFixture {
+    @EnableConfigurationProperties(Quotas.class)
+    static class Beans {
+        @Value("${field:1}")
+        int field;
+
+        Beans(@Value("${argument:1}") int argument) {}
+
+        @Value("#{${expression:1} + 1}")
+        void setExpression(int value) {}
+
+        @Scheduled(cron = "${cron:-}")
+        @Scheduled(fixedDelayString = "${delay:PT1H}")
+        void job() {}
+
+        @Bean
+        @ConfigurationProperties("pool")
+        Pool pool(@Value("${parameter:1}") int parameter) {
+            return new Pool();
+        }
+
+        @Bean
+        ApplicationListener<EnvironmentChangeEvent> listener(Environment environment) {
+            return event -> {
+                if (environment.containsProperty("feature")) {
+                    throw new NoClassDefFoundError(SECRET);
+                }
+            };
+        }
+    }
+
+    static class Pool {
+        int size = 1;
+
+        public void setSize(int size) {
+            if (size < 1) {
+                throw new IllegalArgumentException("too small");
+            }
+            this.size = size;
+        }
+    }
+
+    @Validated
+    @ConfigurationProperties("quotas")
+    record Quotas(Map<String, @Max(100) Integer> teams) {}
+
+    private ApplicationContext startBeans(String... more) {
+        sources.addAll(List.of(Beans.class, SimpleMeterRegistry.class));
+        return start(Stream.concat(
+                        Stream.of(OPTIONAL_IMPORT, "spring.cloud.refresh.never-refreshable=pool"), Stream.of(more))
+                .toArray(String[]::new));
+    }
+
+    @Test
+    void valueThatFailsTheNextStart_isRefusedAndReloadGoesOn(CapturedOutput output) {
+        ApplicationContext context = startBeans();
+        for (List<String> change : List.of(
+                List.of("logging/level/noisy", SECRET, "is not a valid"),
+                List.of("spring/main/lazy-initialization", SECRET, "is not a valid boolean"),
+                List.of("field", SECRET, "field is missing or is not a valid int"),
+                List.of("field", "${missing}", "field is missing"),
+                List.of("argument", SECRET, "argument is missing or"),
+                List.of("parameter", SECRET, "parameter is missing or"),
+                List.of("expression", SECRET, "expression is missing or"),
+                List.of("cron", SECRET, "not a valid cron expression"),
+                List.of("delay", SECRET, "not a valid duration"),
+                List.of("pool/size", SECRET, "pool.size in etcd key"),
+                List.of("pool/size", "0", "pool.size in etcd key"),
+                List.of("feature", "on", "NoClassDefFoundError"),
+                List.of("all.yaml", "a: &a\n  b: *a", "an alias that contains itself"))) {
+            assertThat(logOf(output, () -> etcd.kv().put("app/" + change.get(0), change.get(1))))
+                    .contains("configuration refused", change.get(2));
+            assertThat(states(context)).containsExactly("refused");
+            assertThat(context.getEnvironment().getProperty(change.get(0).replace('/', '.')))
+                    .isNull();
+            logOf(output, () -> etcd.kv().delete("app/" + change.get(0)));
+        }
+
+        etcd.kv().put("app/shop/color", "red");
+
+        await().until(context.getBean(Shop.class)::getColor, "red"::equals);
+        await().until(() -> states(context), List.of("current")::equals);
+    }
+
+    @Test
+    void validChangeWithoutEffect_getsAWarning(CapturedOutput output) {
+        Map.of("app/shop/limit", "1", "app/logging/level/noisy", "info").forEach(etcd.kv()::put);
+        startBeans("shop.color=argument", "hosts=a");
+
+        assertThat(logOf(
+                        output,
+                        () -> etcd.kv().transact(tx -> {
+                            tx.put(
+                                    "app/all.yaml",
+                                    "{field: 2, delay: 5000, pool.size: 2, shop.color: red, shop.limit: 2, hosts: [b], free: 1}");
+                            return tx.delete("app/logging/level/noisy");
+                        })))
+                .contains(
+                        "without @RefreshScope has read them: delay, field",
+                        "never binds their bean again: pool.size",
+                        "when the property is deleted: logging.level.noisy",
+                        "overrides them: hosts[0] (commandLineArgs), shop.color (commandLineArgs), shop.limit (etcd:app/)");
+        assertThat(logOf(output, () -> etcd.kv().put("app/shop/limit", "3"))).doesNotContain("WARN");
+    }
+
+    @Test
+    void names_stayOnOneLineAndShowNoPastedKey(CapturedOutput output) {
+        startBeans();
+        for (String value : List.of("many", "500", "5")) {
+            assertThat(logOf(
+                            output,
+                            () -> etcd.kv().put("app/all.yaml", "quotas.teams:\n  \"[a\\nsecond line]\": " + value)))
+                    .contains("a.second line")
+                    .doesNotContain("\nsecond line");
+        }
+
+        String pasted = "tls.key=-----BEGIN KEY-----\n%1$s\n%1$s2==\n%1$s3 and more\n".formatted(SECRET);
+        assertThat(logOf(output, () -> etcd.kv().put("app/tls.properties", pasted)))
+                .contains("tls.key and 3 without");
+        assertThat(logOf(output, () -> etcd.kv().put("app/tls.yaml", "password: {" + SECRET + "}")))
+                .contains(": 1 without");
+        assertThat(logOf(output, () -> etcd.kv().delete("app/tls.properties"))).contains("tls.key and 3 without");
+    }
+
+    /** Returns what the log gets until the change is applied or refused. */
+    private static String logOf(CapturedOutput output, Runnable change) {
+        int from = output.length();
+        change.run();
+        return await().pollInterval(Duration.ofMillis(20))
+                .until(
+                        () -> output.getAll().substring(from),
+                        log -> log.matches("(?s).*configuration (changed|refused|is valid).*\n"));
+    }
+}
