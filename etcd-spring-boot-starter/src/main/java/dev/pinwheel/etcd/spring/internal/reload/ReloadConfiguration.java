@@ -5,7 +5,9 @@ import dev.pinwheel.etcd.spring.internal.config.ImportResult;
 import java.util.Optional;
 import org.apache.commons.logging.LogFactory;
 import org.springframework.beans.factory.SmartInitializingSingleton;
+import org.springframework.boot.actuate.endpoint.web.annotation.EndpointWebExtension;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.SearchStrategy;
 import org.springframework.cloud.endpoint.RefreshEndpoint;
@@ -50,6 +52,7 @@ public class ReloadConfiguration {
     @ConditionalOnBean(
             type = {REFRESH_SCOPE, "org.springframework.cloud.endpoint.RefreshEndpoint"},
             search = SearchStrategy.CURRENT)
+    @ConditionalOnClass({RefreshEndpoint.class, EndpointWebExtension.class})
     static class WithEndpoint {
         @Bean
         @Conditional(WaitingRefresh.IsOnlyExtension.class)

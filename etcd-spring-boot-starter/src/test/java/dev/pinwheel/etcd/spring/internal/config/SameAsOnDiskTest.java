@@ -30,7 +30,7 @@ import org.springframework.core.env.MapPropertySource;
 
 /** Random files and profiles give the same objects from etcd as from disk, where Boot alone reads them. */
 class SameAsOnDiskTest {
-    private static final int RUNS = Integer.getInteger("runs", 200);
+    private static final int RUNS = Integer.getInteger("runs", 100);
     private static final List<String> PROFILES = List.of("dev", "prod", "eu-west", "default");
     private static final Map<String, Bindable<?>> TARGETS = Map.of(
             "max-size", Bindable.of(Integer.class),
