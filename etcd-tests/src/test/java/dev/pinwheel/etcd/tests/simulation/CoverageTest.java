@@ -41,7 +41,6 @@ class CoverageTest {
             Map.entry("Watcher.next()", "next(Duration) without a limit"),
             Map.entry("Watcher.iterator()", "calls next()"),
             Map.entry("Mirror.get(String)", NO_REQUEST),
-            Map.entry("Mirror.age()", NO_REQUEST),
             Map.entry("Registration.position()", NO_REQUEST));
 
     @Test

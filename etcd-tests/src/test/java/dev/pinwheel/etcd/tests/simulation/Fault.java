@@ -35,6 +35,7 @@ public enum Fault {
     FULL_DISK((world, at) -> at.member(
             world, (cluster, member) -> cluster.fillDisk(true), (cluster, member) -> cluster.fillDisk(false))),
     EXPIRE_TOKENS((world, at) -> world.cluster().expireTokens()),
+    COMPACT_EAGERLY((world, at) -> world.cluster().compactEagerly(at.duration())),
     COMPACT((world, at) -> world.cluster().compact()),
 
     SILENCE_CONNECTIONS((world, at) -> world.network().silenceConnections(at.client)),
@@ -99,6 +100,7 @@ public enum Fault {
                         SLOW_DISK,
                         ROTATE_CONNECTIONS,
                         SLOW_NETWORK,
+                        COMPACT_EAGERLY,
                         COMPACT,
                         OTHERS_PUT,
                         OTHERS_DELETE_ALL,

@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Checks locks, leaderships and kept leases. No two holders overlap if each was the oldest contender, and stops
@@ -94,6 +95,15 @@ final class HoldingRules {
                 "something that has ended was believed to exist",
                 held,
                 entry));
+        judge.require(
+                !Stream.of(journal.failuresExcused, journal.slowDisks, journal.closingOf(opening.client), held.closing)
+                                .allMatch(held.doubted::isBefore)
+                        || end.filter(entry -> entry.origin() == Origin.OTHERS && !held.doubted.isBefore(entry.time()))
+                                .isPresent(),
+                EVERYTHING_RETURNS,
+                "a lock or a lease is lost while the cluster works",
+                held,
+                end);
         if (!held.isLock() && !journal.wasClosedInTrouble(opening.client)) {
             judge.require(
                     end.filter(entry -> journal.released.isAfter(entry.time())).isPresent(),

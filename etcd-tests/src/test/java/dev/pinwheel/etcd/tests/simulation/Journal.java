@@ -108,6 +108,9 @@ final class Journal {
     /** A call of {@code registrationLost}. The key is that of the registration's view. */
     record LostRegistration(String client, String key, Moment moment) {}
 
+    /** What a mirror has said about its age. */
+    record Age(Call opening, Duration age, Moment moment) {}
+
     /** A call as a {@code CallObserver} has seen it. */
     static final class Observed {
         final String operation;

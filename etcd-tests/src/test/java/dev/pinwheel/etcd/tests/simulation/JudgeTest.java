@@ -4,11 +4,16 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.pinwheel.etcd.DeadlineExceededException;
+import dev.pinwheel.etcd.GapReason;
 import dev.pinwheel.etcd.Outcome;
+import dev.pinwheel.etcd.WatchGapException;
+import dev.pinwheel.etcd.WatchPosition;
+import dev.pinwheel.etcd.WatchPosition.ApiVersion;
 import dev.pinwheel.etcd.tests.simulation.Judge.Promise;
 import dev.pinwheel.etcd.tests.simulation.Script.Step;
 import dev.pinwheel.etcd.tests.simulation.world.WorldOptions;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -60,6 +65,55 @@ class JudgeTest {
                 "get",
                 journal -> journal.calls.get(1).failure =
                         Optional.of(new DeadlineExceededException("forged", Outcome.UNKNOWN)));
+    }
+
+    @Test
+    void failure_beforeAnyTrouble_isFound() {
+        assertFinds(
+                Promise.EVERYTHING_RETURNS,
+                "get",
+                journal -> journal.calls.get(0).failure =
+                        Optional.of(new DeadlineExceededException("forged", Outcome.NOT_APPLIED)));
+    }
+
+    @Test
+    void requests_withoutAPause_areFound() {
+        assertFinds(
+                Promise.EVERYTHING_ENDS,
+                "get",
+                journal -> journal.requests
+                        .get("a")
+                        .addAll(Collections.nCopies(
+                                500, journal.calls.get(0).start.time())));
+    }
+
+    @Test
+    void lock_lostWithoutAReason_isFound() {
+        assertFinds(
+                Promise.EVERYTHING_RETURNS,
+                "acquire",
+                journal -> journal.holdings.get(0).doubted = journal.holdings.get(0).since);
+    }
+
+    @Test
+    void gap_withoutACompaction_isFound() {
+        assertFinds(
+                Promise.WATCHES_ARE_COMPLETE,
+                "watchAndResume",
+                journal -> journal.watches.get(0).failure = Optional.of(new WatchGapException(
+                        "forged", 1, GapReason.HISTORY_CLEARED, new WatchPosition(ApiVersion.V3, "", 1))));
+    }
+
+    @Test
+    void contender_thatIsOvertaken_isFound() {
+        assertFinds(Promise.BELIEFS_ARE_TRUE, "acquire", journal -> {
+            Journal.Holding first = journal.holdings.get(0);
+            Call later = new Call("b", "acquire", View.PLAIN, journal.recovered, journal.recovered, Call.UNLIMITED);
+            later.contendsFor = first.opening.contendsFor;
+            Journal.Holding second = new Journal.Holding(later, first.id, first.ttl, () -> false);
+            second.since = first.since;
+            journal.holdings.add(second);
+        });
     }
 
     @Test

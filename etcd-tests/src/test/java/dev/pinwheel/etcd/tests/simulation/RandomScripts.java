@@ -28,13 +28,13 @@ public final class RandomScripts {
     private RandomScripts(long seed) {
         random = new SplittableRandom(seed);
         boolean hasTrouble = random.nextInt(4) != 0;
-        usages = some(usages(false), 2, 9);
+        usages = some(usages(false), 1, 8);
         faults = some(
                 Stream.of(Fault.values())
                         .filter(fault -> hasTrouble || !fault.isTrouble())
                         .toList(),
                 2,
-                8);
+                14);
         mishaps = hasTrouble ? some(Mishap.all(), 2, 8) : List.of();
     }
 
@@ -47,7 +47,7 @@ public final class RandomScripts {
             CLIENTS.forEach(
                     name -> steps.add(new Step(new At(0), name, new Script.Use(Usage.named("sync"), View.PLAIN, 0))));
         }
-        int count = random.nextInt(20, 60);
+        int count = random.nextInt(15, 45);
         int load = random.nextInt(count * 8); // One history in eight has a step with this number.
         for (int i = 0; i < count; i++) {
             // Most steps follow the one before so closely that they meet its requests.
@@ -56,21 +56,31 @@ public final class RandomScripts {
             if (i == load) {
                 use(one(usages(true)));
             } else if (random.nextInt(3) == 0) {
-                add(new Script.Disturb(one(faults), random.nextInt(1000)));
+                disturb();
             } else {
-                use(one(usages));
+                Usage usage = one(usages);
+                for (int copies = random.nextInt(10) == 0 ? 4 : 1; copies > 0; copies--) {
+                    use(usage);
+                    millis += random.nextInt(3);
+                }
             }
         }
         return List.copyOf(steps);
     }
 
-    /** Often aims a mishap at one of the first requests of the usage. */
+    /** A fault that waits for a request comes in the middle of a call. */
+    private void disturb() {
+        Script.Trigger trigger = random.nextInt(3) == 0 ? new Script.AtRequest(random.nextInt(40)) : new At(millis);
+        steps.add(new Step(trigger, client, new Script.Disturb(one(faults), random.nextInt(1000))));
+    }
+
+    /** Often aims mishaps at the requests of the usage. Each lock adds some of them. */
     private void use(Usage usage) {
-        if (!mishaps.isEmpty() && random.nextBoolean()) {
-            add(new Script.Hit(one(mishaps), random.nextInt(random.nextBoolean() ? 2 : 6)));
-        }
         View view = one(usage.views());
         int guards = random.nextInt(3) == 0 ? view.guards() : 0;
+        while (!mishaps.isEmpty() && random.nextBoolean()) {
+            add(new Script.Hit(one(mishaps), 3 * guards + random.nextInt(random.nextBoolean() ? 2 : 6)));
+        }
         add(new Script.Use(
                 usage, new View(view.futures(), view.namespaced(), guards, view.writes()), random.nextInt(1000)));
     }

@@ -15,6 +15,7 @@ import dev.pinwheel.etcd.tests.simulation.Past.Change;
 import dev.pinwheel.etcd.v3.kv.KeyValue;
 import dev.pinwheel.etcd.v3.kv.Put;
 import dev.pinwheel.etcd.v3.watch.WatchEvent;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -24,6 +25,9 @@ import java.util.stream.Stream;
 
 /** Compares what watches, mirrors and observations have shown with the past. */
 final class WatchRules {
+
+    /** A mirror confirms itself every 5 s, and may have to wait as long for a report. */
+    private static final Duration OLDEST = Duration.ofSeconds(11);
 
     private final Judge judge;
 
@@ -36,12 +40,23 @@ final class WatchRules {
     }
 
     private void checkAll() {
+        judge.journal.notes(Journal.Age.class).forEach(this::check);
         judge.journal.watches.stream()
                 .filter(watch -> judge.knowsPastOf(watch.opening))
                 .forEach(watch -> new Replay(watch).check());
         judge.journal.copies.stream()
                 .filter(copy -> judge.knowsPastOf(copy.opening()))
                 .forEach(this::check);
+    }
+
+    private void check(Journal.Age told) {
+        judge.require(
+                !judge.knowsPastOf(told.opening())
+                        || told.moment().isBefore(judge.journal.releasing)
+                        || told.age().compareTo(OLDEST.plus(judge.journal.slack)) < 0,
+                EVERYTHING_RETURNS,
+                "a mirror cannot confirm that it is current",
+                told);
     }
 
     private void check(Copy copy) {

@@ -16,7 +16,7 @@ import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 
-/** Watches and mirrors. Each writes a key as soon as it is open, and some of their callbacks throw. */
+/** Watches and mirrors. Most write a key as soon as it is open, and some of their callbacks throw. */
 final class WatchUsages {
 
     private WatchUsages() {}
@@ -143,6 +143,7 @@ final class WatchUsages {
                     }));
             actor.rest(actor.holdingTime());
             read.add(finalSight(actor, actor.call("entries", 1, mirror::entries)));
+            actor.journal.note(new Journal.Age(opening, actor.call("age", 1, mirror::age), actor.run.now()));
             heard.add(finalSight(actor, heard.get(heard.size() - 1).value()));
         }
     }
@@ -164,6 +165,9 @@ final class WatchUsages {
     }
 
     private static Optional<WatchPosition> write(Actor actor) {
+        if (actor.random.nextInt(4) == 0) {
+            return Optional.empty();
+        }
         try {
             return Optional.of(KeyUsages.put(actor, KeyUsages.newPut(actor, actor.dataKey()))
                     .position());

@@ -175,6 +175,17 @@ public final class Cluster {
         execute(new Compaction(history.revision()));
     }
 
+    /** Compacts after every other write for some time, as a cluster does that keeps almost no history. */
+    public void compactEagerly(Duration time) {
+        scheduler.trace().add("the cluster compacts eagerly for " + time);
+        Duration until = scheduler.now().plus(time);
+        raft.afterChange(() -> {
+            if (scheduler.now().compareTo(until) < 0 && dice.oneIn(2)) {
+                scheduler.after(dice.latency(), this::compact);
+            }
+        });
+    }
+
     void heal() {
         isDiskFull = false;
         syncTime = Duration.ZERO;

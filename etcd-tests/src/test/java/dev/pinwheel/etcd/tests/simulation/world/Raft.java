@@ -19,6 +19,7 @@ final class Raft {
     private final List<Proposal> undecided = new ArrayList<>();
     private final Set<Member> missingLeader = new HashSet<>();
     private Optional<Member> leader = Optional.empty();
+    private Runnable afterChange = () -> {};
     private long term = 1;
     private int restores;
     private boolean isElectionDue;
@@ -82,8 +83,16 @@ final class Raft {
     Commit commit(Cause cause, StoreRequest<?> operation) {
         Commit commit = history.append(cause, operation);
         leases.follow(commit);
+        if (!commit.changes().isEmpty()) {
+            afterChange.run();
+        }
         members.stream().filter(this::reachesLeader).forEach(this::replicate);
         return commit;
+    }
+
+    /** Sets what runs after each commit that has changed a key. */
+    void afterChange(Runnable action) {
+        afterChange = action;
     }
 
     /** Ends the term. The next one begins after a short election. */
