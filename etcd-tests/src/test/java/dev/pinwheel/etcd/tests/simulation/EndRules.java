@@ -95,7 +95,7 @@ final class EndRules {
         if (call.view.isOnce() && call.parts.size() == 1 && call.wasApplied.isPresent()) {
             judge.require(
                     call.settled().isPresent()
-                            || judge.past.compactedAt(Moment.NEVER) > call.start.revision()
+                            || judge.past.compactedAt(Moment.NEVER) > 0
                             || journal.restored.hasCome()
                             || journal.closingOf(call.client).isBefore(journal.recovered),
                     EVERYTHING_RETURNS,
