@@ -42,7 +42,9 @@ final class HoldingRules {
     private void checkAll() {
         journal.holdings.forEach(this::check);
         journal.calls.stream().filter(call -> call.contendsFor.isPresent()).forEach(this::checkContender);
-        List<Holding> locks = journal.holdings.stream().filter(Holding::isLock).toList();
+        List<Holding> locks = journal.holdings.stream()
+                .filter(held -> held.isLock() && judge.knowsPastOf(held.opening))
+                .toList();
         locks.forEach(first -> locks.forEach(second -> checkOrder(first, second)));
         for (KeyValue key : judge.past.at(journal.released.revision()).values()) {
             judge.require(

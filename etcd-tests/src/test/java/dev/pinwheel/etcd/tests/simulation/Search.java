@@ -50,8 +50,10 @@ final class Search {
     }
 
     private String report(Script script, String rule, String replay) {
-        Script shortest = script.shrink(fewer -> violations(fewer, result -> {}).stream()
-                .anyMatch(found -> found.rule().equals(rule)));
+        Script shortest = Boolean.getBoolean("simulation.whole")
+                ? script
+                : script.shrink(fewer -> violations(fewer, result -> {}).stream()
+                        .anyMatch(found -> found.rule().equals(rule)));
         StringBuilder trace = new StringBuilder();
         List<Judge.Violation> violations = violations(shortest, result -> {
             if (Boolean.getBoolean("simulation.trace")) {

@@ -7,6 +7,7 @@ import dev.pinwheel.etcd.internal.engine.CallOptions;
 import dev.pinwheel.etcd.internal.engine.Steps;
 import dev.pinwheel.etcd.internal.runtime.Futures;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -36,6 +37,7 @@ final class LeaseGrants {
     private static CompletableFuture<Boolean> start(List<Steps<Duration>> grants, CallOptions options) {
         CompletableFuture<Boolean> all = new CompletableFuture<>();
         AtomicInteger missing = new AtomicInteger(grants.size());
+        List<CompletableFuture<Duration>> started = new ArrayList<>();
         for (int i = 0; i < grants.size() && !all.isDone(); i++) {
             CompletableFuture<Duration> grant = grants.get(i).start(options);
             Futures.whenDone(grant, (granted, failure) -> {
@@ -43,8 +45,10 @@ final class LeaseGrants {
                     Futures.complete(all, true, failure);
                 }
             });
-            Futures.whenDone(all, (granted, failure) -> grant.cancel(true));
+            started.add(grant);
         }
+        // With a stage for each grant, each cancellation would run the next stage, deeper and deeper in the stack.
+        Futures.whenDone(all, (granted, failure) -> started.forEach(grant -> grant.cancel(true)));
         return all;
     }
 
