@@ -85,6 +85,9 @@ final class WatchRules {
         private final List<Change> changes;
         private int next;
 
+        /** Until its first delivery, a watch from now on may have started earlier than {@link #start} says. */
+        private boolean isStartOpen;
+
         /** The revision up to which the application has everything. */
         private long complete;
 
@@ -99,6 +102,7 @@ final class WatchRules {
 
         void check() {
             skipTo(start());
+            isStartOpen = watch.options.start().isEmpty();
             boolean needsSnapshot = watch.options.hasSnapshotAtStart();
             for (Delivery delivery : watch.deliveries) {
                 WatchEvent event = delivery.event().orElse(null);
@@ -109,6 +113,7 @@ final class WatchRules {
                         && !(require(!needsSnapshot, "the first snapshot is missing", event) && checkChange(event))) {
                     return;
                 }
+                isStartOpen = false;
                 if (!needsSnapshot && !checkPosition(delivery)) {
                     return;
                 }
@@ -165,10 +170,7 @@ final class WatchRules {
                     snapshot);
             require(revision >= complete, "a snapshot goes back in time", snapshot);
             require(
-                    isFirst
-                            || (snapshot.afterGap()
-                                    && watch.options.hasSnapshotAfterGap()
-                                    && past.compactedAt(moment) > complete),
+                    isFirst || (snapshot.afterGap() && watch.options.hasSnapshotAfterGap() && hasGap(moment)),
                     "a snapshot comes without a gap",
                     snapshot);
             skipTo(revision);
@@ -216,7 +218,7 @@ final class WatchRules {
         private void checkFailure(Throwable failure) {
             if (failure instanceof WatchGapException gap) {
                 require(
-                        past.compactedAt(watch.closing) > complete && !watch.options.hasSnapshotAfterGap(),
+                        hasGap(watch.closing) && !watch.options.hasSnapshotAfterGap(),
                         "a watch ends without a real gap",
                         gap);
                 require(gap.from() <= nextRevision(), "a gap does not name all that is missing", gap);
@@ -231,6 +233,10 @@ final class WatchRules {
                         watch,
                         failure);
             }
+        }
+
+        private boolean hasGap(Moment moment) {
+            return past.compactedAt(moment) > (isStartOpen ? watch.opening.start.revision() : complete);
         }
 
         private void skipTo(long revision) {
