@@ -21,6 +21,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class PagesTest {
     private static final Path ROOT = Path.of("..");
     private static final Path DRIVERS = ROOT.resolve("etcd-benchmarks/v3/drivers.md");
+    private static final int LONGEST_LINE = 160;
     /** Matches {@code [text](file#anchor)}, and the definition {@code [label]: file#anchor}. */
     private static final Pattern LOCAL_LINK =
             Pattern.compile("(?m)(?:]\\(|^\\[[^]\\n]+]: )(?![a-z]+:)([^)#\\s]*)#?([^)\\s]*)(?:\\)|$)");
@@ -45,6 +46,14 @@ class PagesTest {
                 assertThat(anchors(link.file())).as("%s in %s", link, page).contains(link.anchor());
             }
         }
+    }
+
+    @ParameterizedTest
+    @MethodSource("pages")
+    void everyLine_isShortEnoughToReview(Path page) throws IOException {
+        assertThat(Files.readAllLines(page).stream().filter(line -> line.length() > LONGEST_LINE))
+                .as("lines of %s with more than %d characters", page, LONGEST_LINE)
+                .isEmpty();
     }
 
     @Test
