@@ -131,11 +131,21 @@ public final class Call {
             return;
         }
         boolean mayMove = request.kind().isRepeatable() && failover.untried() > 1;
+        long seenBefore =
+                engine.settings().isMonotonic() ? engine.shared().highest().index() : 0;
         Attempt next = new Attempt(options, target, request, mayMove, mayMove ? failover.otherEndpoints() : 0) {
             @Override
             void ended(AttemptResult result) {
                 try {
-                    attemptEnded(failover, this, checkRevision(target, result));
+                    AttemptResult checked = checkRevision(target, result);
+                    if (checked instanceof FailedAttempt
+                            && result instanceof Response old
+                            && engine.protocol().revision(old) >= seenBefore) {
+                        attempt(failover); // The member does not lag: the response of another call has overtaken this
+                        // one.
+                    } else {
+                        attemptEnded(failover, this, checked);
+                    }
                 } catch (Throwable thrown) {
                     Call.this.broken(thrown);
                 }

@@ -62,6 +62,10 @@ final class HighestRevision {
         }
     }
 
+    long index() {
+        return requireNonNull(seen.get()).highest();
+    }
+
     /** Records the index of a response. A read fails if an earlier response had a higher index. */
     AttemptResult check(Request request, URI target, Response answer) {
         long index = engine.protocol().revision(answer);

@@ -14,7 +14,9 @@ import java.util.stream.Collectors;
 final class RequestRules {
 
     private static final int FOR_THE_CLIENT = 40;
-    private static final int FOR_A_CALL = 20;
+
+    /** In an outage a call repeats its round, which has up to six addresses. */
+    private static final int FOR_A_CALL = 60;
 
     private RequestRules() {}
 
