@@ -4,6 +4,7 @@ import dev.pinwheel.etcd.EtcdException;
 import dev.pinwheel.etcd.Outcome;
 import dev.pinwheel.etcd.v3.kv.Txn;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -46,6 +47,9 @@ final class Call {
 
     /** Whether a second copy of the write can be applied once the key is missing again: rule K3 allows that. */
     boolean onlyNeedsAbsence;
+
+    /** The earlier runs of a {@code transact} to which that rule applies. */
+    final List<Txn> earlierRuns = new ArrayList<>();
 
     boolean wasCancelled;
 

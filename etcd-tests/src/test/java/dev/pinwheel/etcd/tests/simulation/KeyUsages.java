@@ -303,6 +303,9 @@ final class KeyUsages {
                     two.map(Condition::unchanged).orElse(Condition.missing(keys.get(1))));
             Put again = Put.of(keys.get(0), value).keepLease();
             Put blind = Put.of(keys.get(2), value);
+            if (call.onlyNeedsAbsence && !actor.view.isOnce()) {
+                call.earlierRuns.addAll(call.parts);
+            }
             call.onlyNeedsAbsence = one.isEmpty();
             call.parts = List.of(
                     switch (shape) {

@@ -59,12 +59,19 @@ record Model(boolean succeeded, boolean writes, List<List<KeyValue>> found, List
                 deleted.forEach(entry -> effects.add(new Effect(entry.key(), Optional.empty())));
             } else {
                 Model inner = of((Txn) operation, past, revision);
-                writes |= inner.writes;
+                writes |= mayWrite(operation); // Without the result, no client can know which inner branch was taken.
                 found.addAll(inner.found);
                 effects.addAll(inner.effects);
             }
         }
         return new Model(succeeded, writes, found, effects);
+    }
+
+    private static boolean mayWrite(Operation operation) {
+        return operation instanceof Txn txn
+                ? Stream.concat(txn.thenBranch().stream(), txn.otherwiseBranch().stream())
+                        .anyMatch(Model::mayWrite)
+                : !(operation instanceof Get);
     }
 
     private static boolean holds(Condition condition, Past past, long revision) {

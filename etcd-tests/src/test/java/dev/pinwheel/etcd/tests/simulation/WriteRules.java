@@ -44,6 +44,7 @@ final class WriteRules {
         for (Call call : judge.journal.calls) {
             if (judge.knowsPastOf(call)) {
                 call.parts.forEach(part -> check(call, part));
+                call.earlierRuns.forEach(run -> excuse(call, run));
             }
         }
         matchDeletions();
@@ -95,6 +96,18 @@ final class WriteRules {
                     own);
         } else {
             checkWithoutPut(call, part, candidates);
+        }
+    }
+
+    /** Rule K3: if the key that it created is deleted, the client cannot see that such a run was applied. */
+    private void excuse(Call call, Txn run) {
+        Past past = judge.pastOf(call);
+        for (Entry entry : past.entries()) {
+            Model model = Model.of(run, past, entry.revision() - 1);
+            if (entry.client().equals(call.client) && model.explains(entry)) {
+                model.effects()
+                        .forEach(effect -> explained.add(entry.revision() + call.view.namespace() + effect.key()));
+            }
         }
     }
 
