@@ -48,9 +48,7 @@ final class HoldingRules {
         locks.forEach(first -> locks.forEach(second -> checkOrder(first, second)));
         for (KeyValue key : judge.past.at(journal.released.revision()).values()) {
             judge.require(
-                    !Keys.isQueued(key)
-                            || journal.wasClosedInTrouble(writerOf(key))
-                            || (journal.restored.hasCome() && key.createRevision() <= journal.restored.revision()),
+                    !Keys.isQueued(key) || journal.wasClosedInTrouble(writerOf(key)) || isRevived(key),
                     NOTHING_REMAINS,
                     "the key of a contender remains",
                     key);
@@ -185,11 +183,24 @@ final class HoldingRules {
                 .findFirst();
     }
 
+    /** A restore or a late grant can bring back a lease that its client has given up. It then expires by itself. */
+    private boolean isRevived(KeyValue key) {
+        return (journal.restored.hasCome()
+                        && !journal.restored.isBefore(creationOf(key).sentAt()))
+                || judge.past
+                        .endOfLease(key.leaseId())
+                        .filter(end -> end.revision() < key.createRevision())
+                        .isPresent();
+    }
+
     private String writerOf(KeyValue key) {
+        return creationOf(key).client();
+    }
+
+    private Entry creationOf(KeyValue key) {
         return judge.past.entries().stream()
                 .filter(entry -> entry.revision() == key.createRevision())
                 .findFirst()
-                .orElseThrow()
-                .client();
+                .orElseThrow();
     }
 }
