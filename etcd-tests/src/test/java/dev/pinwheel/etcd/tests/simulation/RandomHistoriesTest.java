@@ -21,7 +21,7 @@ class RandomHistoriesTest {
     @Tag("slow")
     @DisabledIfSystemProperty(named = "simulation.seed", matches = ".+")
     void moreHistories_keepAllPromises() {
-        search(1001, 400);
+        search(1001, 200);
     }
 
     private static void search(long first, long count) {

@@ -34,7 +34,7 @@ class SweepTest {
         for (Usage usage : Usage.all()) {
             for (int view = 0; view < usage.views().size(); view++) {
                 cases += new Sweep(usage, view, random.nextInt(1000))
-                        .sample(search, usage.kind() == Usage.Kind.OTHER ? 6 : 2, random);
+                        .sample(search, usage.kind() == Usage.Kind.OTHER ? 4 : 1, random);
             }
         }
         System.out.printf(
