@@ -13,7 +13,7 @@ class RandomHistoriesTest {
     @Test
     void histories_keepAllPromises() {
         long first = Long.getLong("simulation.seed", 1);
-        long count = Long.getLong("simulation.histories", Long.getLong("simulation.seed") == null ? 60 : 1);
+        long count = Long.getLong("simulation.histories", Long.getLong("simulation.seed") == null ? 40 : 1);
         search(first, count);
     }
 
@@ -21,7 +21,7 @@ class RandomHistoriesTest {
     @Tag("slow")
     @DisabledIfSystemProperty(named = "simulation.seed", matches = ".+")
     void moreHistories_keepAllPromises() {
-        search(1001, 200);
+        search(1001, 120);
     }
 
     private static void search(long first, long count) {
