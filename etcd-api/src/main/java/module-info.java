@@ -6,7 +6,7 @@ import dev.pinwheel.etcd.spi.TransportFactory;
  *
  * <p>To use it, declare a transport such as {@code etcd-transport-jdk}, which depends on this module and on the engine.
  */
-@SuppressWarnings("module") // The engine, which alone sees the provider, is compiled later.
+@SuppressWarnings("module") // The modules that see the provider are compiled later.
 module dev.pinwheel.etcd.api {
     requires static transitive org.jspecify;
 
@@ -15,7 +15,8 @@ module dev.pinwheel.etcd.api {
     exports dev.pinwheel.etcd.pem to
             dev.pinwheel.etcd.core;
     exports dev.pinwheel.etcd.provider to
-            dev.pinwheel.etcd.core;
+            dev.pinwheel.etcd.core,
+            dev.pinwheel.etcd.recipes;
     exports dev.pinwheel.etcd.spi;
     exports dev.pinwheel.etcd.spi.support;
     exports dev.pinwheel.etcd.v2;

@@ -2,6 +2,7 @@ package dev.pinwheel.etcd.internal.v3.kv;
 
 import dev.pinwheel.etcd.LockLostException;
 import dev.pinwheel.etcd.Outcome;
+import dev.pinwheel.etcd.provider.RecipeSupport;
 import dev.pinwheel.etcd.v3.lock.Lock;
 
 /** A lock that guards writes: etcd applies them only while the lock's key is that of the holder (L4). Thread-safe. */
@@ -11,6 +12,8 @@ public interface Guard {
     static Guard of(Lock lock) {
         if (lock instanceof Guard guard) {
             return guard;
+        } else if (lock instanceof RecipeSupport.Wrapper wrapper) {
+            return of(wrapper.wrapped());
         }
         throw new IllegalArgumentException(
                 lock + " cannot guard writes; pass what locks() or elections() of an EtcdClient returned");

@@ -131,6 +131,11 @@ public final class KeptLeases implements KeyLeases {
         return revocations.untilForgotten(request);
     }
 
+    /** Returns whether {@link #close} has begun. */
+    public boolean isClosed() {
+        return isClosed;
+    }
+
     /** Returns how many leases the client keeps alive. */
     public int count() {
         return kept.size();

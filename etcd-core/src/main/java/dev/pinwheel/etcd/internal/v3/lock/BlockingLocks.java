@@ -6,17 +6,23 @@ import dev.pinwheel.etcd.Outcome;
 import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.observe.ObservedCall;
 import dev.pinwheel.etcd.internal.v3.lease.Ttl;
+import dev.pinwheel.etcd.provider.RecipeSupport;
 import dev.pinwheel.etcd.v3.lock.Lock;
 import dev.pinwheel.etcd.v3.lock.Locks;
 import java.time.Duration;
 import java.util.Optional;
 
 /** The blocking API for locks. Thread-safe. */
-public record BlockingLocks(Queues queues, Duration ttl) implements Locks {
+public record BlockingLocks(Queues queues, Duration ttl) implements Locks, RecipeSupport.OfLocks {
 
     /** Uses these calls for each step. */
     public BlockingLocks(LockServices services, Calls calls, String namespace) {
         this(Queues.of(services, calls, namespace), Ttl.USUAL);
+    }
+
+    @Override
+    public RecipeSupport recipeSupport() {
+        return new RecipeServices(queues);
     }
 
     @Override

@@ -22,8 +22,10 @@ import java.util.stream.Stream;
  *
  * <p>Data below the name of an election does not disturb it; see {@link Candidates}. Below the name of a lock it is a
  * mistake, which is reported: contenders of other programs would wait for it for ever.
+ *
+ * @param heldKey the key of a holder that has come through the queue of a recipe
  */
-record LockQueue(Kind kind, String name) {
+record LockQueue(Kind kind, String name, Optional<String> heldKey) {
     /** What a queue is for. Messages call it so. */
     enum Kind {
         LOCK("lock"),
@@ -52,16 +54,21 @@ record LockQueue(Kind kind, String name) {
     }
 
     static LockQueue lock(String name) {
-        return new LockQueue(Kind.LOCK, name);
+        return new LockQueue(Kind.LOCK, name, Optional.empty());
     }
 
     static LockQueue election(String name) {
-        return new LockQueue(Kind.ELECTION, name);
+        return new LockQueue(Kind.ELECTION, name, Optional.empty());
+    }
+
+    /** Returns the queue of a recipe, which serves only to guard writes and to leave. */
+    static LockQueue heldAt(String name, String key) {
+        return new LockQueue(Kind.LOCK, name, Optional.of(key));
     }
 
     /** Returns the key of a contender. */
     String keyOf(long leaseId) {
-        return prefix() + Long.toHexString(leaseId);
+        return heldKey.orElseGet(() -> prefix() + Long.toHexString(leaseId));
     }
 
     /** Returns a range with the keys of all contenders: their ids begin with a digit other than 0. */

@@ -3,14 +3,18 @@ package dev.pinwheel.etcd.internal.v3.lock;
 import dev.pinwheel.etcd.internal.observe.ClientEvents;
 import dev.pinwheel.etcd.internal.runtime.Futures;
 import dev.pinwheel.etcd.internal.runtime.OrderedSet;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 
 /** Counts the locks and leaderships of a client, and reports each loss once. Thread-safe. */
 public final class OpenLocks {
     private final ClientEvents events;
     private final Set<Holding> held = new OrderedSet<>();
     private final Set<CompletableFuture<?>> waiting = new OrderedSet<>();
+    private final Map<Class<?>, Object> ofRecipes = new ConcurrentHashMap<>();
 
     /** Has no locks yet. */
     public OpenLocks(ClientEvents events) {
@@ -32,6 +36,11 @@ public final class OpenLocks {
     void waitsUntil(CompletableFuture<?> acquisition) {
         waiting.add(acquisition);
         Futures.whenDone(acquisition, (place, failure) -> waiting.remove(acquisition));
+    }
+
+    /** Returns what the recipes know of the locks of this client, such as the threads that own them. */
+    <T> T ofRecipes(Class<T> type, Supplier<T> first) {
+        return type.cast(ofRecipes.computeIfAbsent(type, unused -> first.get()));
     }
 
     void add(Holding holding) {

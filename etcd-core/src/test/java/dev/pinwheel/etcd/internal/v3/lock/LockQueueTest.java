@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pinwheel.etcd.Bytes;
-import dev.pinwheel.etcd.internal.v3.lock.LockQueue.Kind;
 import dev.pinwheel.etcd.v3.kv.Get;
 import dev.pinwheel.etcd.v3.kv.Header;
 import dev.pinwheel.etcd.v3.kv.KeyValue;
@@ -22,7 +21,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** What the responses of a queue mean. The contender has the lease 0xff, and has entered at revision 7. */
 class LockQueueTest {
-    private static final LockQueue QUEUE = new LockQueue(Kind.LOCK, "a");
+    private static final LockQueue QUEUE = LockQueue.lock("a");
     private static final long REVISION = 9;
     private static final KeyValue OWN = entry("a/ff", 7, 0xff);
     private static final KeyValue HOLDER = entry("a/1", 3, 1);
@@ -77,7 +76,7 @@ class LockQueueTest {
 
     @Test
     void candidate_isFirstAtOnceOnlyIfItIsAlone() {
-        LockQueue election = new LockQueue(Kind.ELECTION, "a");
+        LockQueue election = LockQueue.election("a");
         Get.Result more = new Get.Result(header(), List.of(OWN), 2, true, REVISION);
         assertThat(Stream.of(found(OWN), more, found(DATA))
                         .map(others -> election.entered(new Txn.Result(header(), false, List.of(found(OWN), others)))))
@@ -89,7 +88,7 @@ class LockQueueTest {
     void keys_haveTheFormatOfGosConcurrencyPackage() {
         assertThat(QUEUE.keyOf(0x0abcL)).isEqualTo("a/abc");
         assertThat(QUEUE.isContender(HOLDER)).isTrue();
-        assertThatThrownBy(() -> new LockQueue(Kind.LOCK, "")).hasMessageContaining("the name of the lock is empty");
+        assertThatThrownBy(() -> LockQueue.lock("")).hasMessageContaining("the name of the lock is empty");
     }
 
     private static Header header() {

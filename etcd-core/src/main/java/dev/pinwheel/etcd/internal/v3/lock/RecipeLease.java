@@ -1,0 +1,78 @@
+package dev.pinwheel.etcd.internal.v3.lock;
+
+import dev.pinwheel.etcd.CallCancelledException;
+import dev.pinwheel.etcd.EtcdException;
+import dev.pinwheel.etcd.internal.v3.lease.Handover;
+import dev.pinwheel.etcd.internal.v3.lease.KeptLease;
+import dev.pinwheel.etcd.internal.v3.lease.Outcomes;
+import dev.pinwheel.etcd.provider.RecipeSupport;
+import dev.pinwheel.etcd.v3.lock.Lock;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/** The lease of one contender or worker of {@code etcd-recipes}. Thread-safe. */
+record RecipeLease(Queues queues, KeptLease lease) implements RecipeSupport.OwnLease {
+
+    @Override
+    public long id() {
+        return lease.id();
+    }
+
+    @Override
+    public boolean isAlive() {
+        return lease.isAlive();
+    }
+
+    @Override
+    public CompletableFuture<?> loss() {
+        return lease.loss();
+    }
+
+    @Override
+    public void doubt() {
+        // Each release revokes its lease.
+    }
+
+    @Override
+    public Lock hold(String name, String key, long token, long revision) {
+        CompletableFuture<Void> deletion = queues.deletion(key, token, revision);
+        Holding holding = Holding.of(LockQueue.heldAt(name, key), lease, token, deletion, queues.leases());
+        return Handover.of(
+                () -> new HeldLock(queues, holding, new Throwable("acquired here")), () -> queues.discard(holding));
+    }
+
+    @Override
+    public RecipeSupport.Claim claim(String name, String key, long token) {
+        return new ClaimedKey(queues, lease, name, key, token);
+    }
+
+    @Override
+    public void revoke(Optional<Duration> deadline) {
+        end(deadline);
+    }
+
+    @Override
+    public void discard() {
+        queues.leases().discard(lease);
+    }
+
+    @Override
+    public EtcdException abandon(EtcdException failure, Optional<Duration> deadline) {
+        if (failure instanceof CallCancelledException) {
+            discard(); // The caller wants to go on.
+            return failure;
+        } else if (queues.calls().isOutage(failure)) {
+            discard(); // The revocation would not be answered either.
+            return Outcomes.unknown(failure);
+        }
+        return end(deadline) ? failure : Outcomes.unknown(failure);
+    }
+
+    private boolean end(Optional<Duration> deadline) {
+        CompletableFuture<Boolean> isGone =
+                queues.leases().end(lease, deadline.map(queues.calls()::within).orElse(queues.calls()));
+        queues.calls().engine().runtime().awaitEnd(isGone);
+        return isGone.join();
+    }
+}

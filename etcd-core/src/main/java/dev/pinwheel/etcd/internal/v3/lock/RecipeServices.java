@@ -1,0 +1,154 @@
+package dev.pinwheel.etcd.internal.v3.lock;
+
+import dev.pinwheel.etcd.EtcdException;
+import dev.pinwheel.etcd.RefusedException.Reason;
+import dev.pinwheel.etcd.internal.engine.BackgroundWork;
+import dev.pinwheel.etcd.internal.engine.Calls;
+import dev.pinwheel.etcd.internal.runtime.ClientRuntime;
+import dev.pinwheel.etcd.internal.runtime.Deadline;
+import dev.pinwheel.etcd.internal.runtime.Futures;
+import dev.pinwheel.etcd.internal.runtime.Timer;
+import dev.pinwheel.etcd.internal.stream.Source;
+import dev.pinwheel.etcd.internal.v3.Refusals;
+import dev.pinwheel.etcd.internal.v3.lease.Retries;
+import dev.pinwheel.etcd.provider.RecipeSupport;
+import dev.pinwheel.etcd.v3.kv.KeyRange;
+import dev.pinwheel.etcd.v3.watch.WatchEvent;
+import dev.pinwheel.etcd.v3.watch.WatchOptions;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
+
+/** What one view of a client does for {@code etcd-recipes}. Thread-safe. */
+record RecipeServices(Queues queues) implements RecipeSupport {
+    /** A watch that etcd refuses must not make its contender look all the time. */
+    private static final Duration AFTER_ENDED_WATCH = Duration.ofMillis(500);
+
+    @Override
+    public String namespace() {
+        return queues.namespace();
+    }
+
+    @Override
+    public <T> T perClient(Class<T> type, Supplier<T> first) {
+        return queues.services().open().ofRecipes(type, first);
+    }
+
+    @Override
+    public long nanoTime() {
+        return runtime().nanoTime();
+    }
+
+    @Override
+    public RandomGenerator random() {
+        return queues.services().lease().random();
+    }
+
+    @Override
+    public Thread newThread(String name, Runnable work) {
+        Thread thread = runtime().threads(name).newThread(work);
+        thread.setName(name);
+        return thread;
+    }
+
+    @Override
+    public boolean await(CompletableFuture<?> future, long nanos) throws InterruptedException {
+        return runtime().await(future, nanos);
+    }
+
+    @Override
+    public void awaitEnd(CompletableFuture<?> future) {
+        runtime().awaitEnd(future);
+    }
+
+    @Override
+    public Optional<Duration> deadlineWithin(Duration left) {
+        Optional<Duration> usual = queues.calls().newDeadline().map(Deadline::allowed);
+        return new WaitLimit(Deadline.in(runtime(), left))
+                .forRequest(queues.calls())
+                .filter(time -> usual.isEmpty() || time.compareTo(usual.get()) < 0);
+    }
+
+    @Override
+    public boolean canPass(EtcdException failure) {
+        return queues.calls().isOutage(failure) || Refusals.is(failure, Reason.OUT_OF_SPACE);
+    }
+
+    @Override
+    public Pauses pauses(String work, boolean isLogged) {
+        Retries retries = new Retries(work, queues.calls(), random());
+        if (!isLogged) {
+            retries.logNothing();
+        }
+        return new Pauses() {
+            @Override
+            public CompletableFuture<Void> after(Throwable failure) {
+                CompletableFuture<Void> over = new CompletableFuture<>();
+                completeAfter(retries.pauseAfter(failure), over);
+                return over;
+            }
+
+            @Override
+            public void succeeded() {
+                retries.succeeded();
+            }
+        };
+    }
+
+    @Override
+    public CompletableFuture<Void> deletionIn(KeyRange range, long revision) {
+        CompletableFuture<Void> deleted = new CompletableFuture<>();
+        Source.Listener<WatchEvent> listener = new Source.Listener<>() {
+            @Override
+            public void event(WatchEvent deletion) {
+                deleted.complete(null);
+            }
+
+            @Override
+            public void ended(Supplier<RuntimeException> reason) {
+                completeAfter(AFTER_ENDED_WATCH, deleted);
+            }
+        };
+        var watched = queues.operations().watched(range, queues.calls().onEngine());
+        Source watch = queues.services()
+                .lease()
+                .watches()
+                .open(watched, WatchOptions.after(revision).withoutPuts(), listener);
+        watch.request(1);
+        Futures.whenDone(deleted, (done, cancelled) -> watch.cancel());
+        return deleted;
+    }
+
+    private void completeAfter(Duration time, CompletableFuture<Void> future) {
+        Timer.Task pause = queues.leases().after(time, () -> future.complete(null));
+        Futures.whenDone(future, (done, cancelled) -> pause.cancel());
+    }
+
+    @Override
+    public OwnLease lease(Duration ttl, Optional<Duration> deadline) {
+        Calls calls = deadline.map(queues.calls()::within).orElse(queues.calls());
+        return queues.calls()
+                .await(BackgroundWork.acquiring(
+                        "the grant of a lease",
+                        () -> queues.leases().grant(calls, ttl),
+                        lease -> new RecipeLease(queues, lease),
+                        RecipeLease::discard,
+                        lease -> lease));
+    }
+
+    @Override
+    public boolean isClosed() {
+        return queues.leases().isClosed();
+    }
+
+    @Override
+    public void callbackFailed(Throwable failure) {
+        queues.calls().engine().events().callbackFailed(failure);
+    }
+
+    private ClientRuntime runtime() {
+        return queues.calls().engine().runtime();
+    }
+}
