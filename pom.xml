@@ -38,6 +38,7 @@
     <module>etcd-transport-jdk</module>
     <module>etcd-micrometer</module>
     <module>etcd-migrate</module>
+    <module>etcd-recipes</module>
     <module>etcd-v2-names</module>
     <module>etcd-spring-boot-starter</module>
     <module>etcd-examples</module>
@@ -121,6 +122,11 @@
       <dependency>
         <groupId>dev.pinwheel.etcd</groupId>
         <artifactId>etcd-migrate</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.pinwheel.etcd</groupId>
+        <artifactId>etcd-recipes</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -62,6 +62,11 @@
       </dependency>
       <dependency>
         <groupId>dev.pinwheel.etcd</groupId>
+        <artifactId>etcd-recipes</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.pinwheel.etcd</groupId>
         <artifactId>etcd-spring-boot-starter</artifactId>
         <version>${project.version}</version>
       </dependency>

@@ -58,6 +58,11 @@
       <artifactId>etcd-migrate</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>dev.pinwheel.etcd</groupId>
+      <artifactId>etcd-recipes</artifactId>
+      <scope>test</scope>
+    </dependency>
     <!-- For its rules and its servers. -->
     <dependency>
       <groupId>dev.pinwheel.etcd</groupId>

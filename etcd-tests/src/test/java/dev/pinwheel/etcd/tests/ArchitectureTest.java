@@ -58,6 +58,7 @@ class ArchitectureTest {
             + "|java.util.concurrent.(locks.LockSupport.(un)?park|locks.Condition|ThreadLocalRandom|Executors"
             + "|ThreadPoolExecutor.<init>|CompletableFuture.(delayedExecutor|orTimeout|completeOnTimeout))"
             + "|java.util.UUID.randomUUID");
+    private static final String RECIPES = ROOT + ".recipes..";
     private static final String EMBEDDED = ROOT + ".embedded..";
     private static final String ADAPTERS = ROOT + ".transport..";
     private static final String TCK = ROOT + ".tck..";
@@ -81,6 +82,7 @@ class ArchitectureTest {
                         independent("v2", List.of(V2, CORE_V2), List.of(V3, CORE_V3)),
                         independent("v3", List.of(V3, CORE_V3), List.of(V2, CORE_V2)),
                         independent("migration", List.of(ROOT + ".migrate.."), List.of(CORE, EMBEDDED, ADAPTERS)),
+                        independent("recipes", List.of(RECIPES), List.of(CORE, EMBEDDED, ADAPTERS)),
                         independent("failover", List.of(FAILOVER), List.of(RUNTIME, OBSERVE, ENGINE, HEALTH)),
                         independent("observe", List.of(OBSERVE), List.of(ENGINE, HEALTH)),
                         independent("engine", List.of(ENGINE), List.of(HEALTH)),
@@ -152,14 +154,15 @@ class ArchitectureTest {
                                 .accessField(System.class, "err")
                                 .as("libraries print nothing"),
                         noClasses()
-                                .that(resideInAnyPackage(CORE).and(not(resideInAnyPackage(RUNTIME))))
+                                .that(resideInAnyPackage(CORE, RECIPES).and(not(resideInAnyPackage(RUNTIME))))
                                 .should()
                                 .callCodeUnitWhere(DescribedPredicate.describe(
                                         "uses the platform's clock, threads or random numbers",
                                         call -> OF_THE_RUNTIME
                                                 .matcher(call.getTarget().getFullName())
                                                 .lookingAt()))
-                                .as("the core has its clock, threads, waiting and random numbers from its runtime"),
+                                .as(
+                                        "the core and the recipes have their clock, threads, waiting and random numbers from the runtime"),
                         slices().matching(ROOT + ".internal.(*)..").should().beFreeOfCycles())
                 .map(rule -> DynamicTest.dynamicTest(rule.getDescription(), () -> rule.check(CLASSES)));
     }

@@ -1,0 +1,17 @@
+package dev.pinwheel.etcd.recipes;
+
+/**
+ * This process as one of several that share shards. After it has lost its lease, it interrupts its jobs, and joins
+ * again when they have ended. Thread-safe.
+ *
+ * <p>Close it before its client. A closing client interrupts the jobs, too, but does not wait for them.
+ */
+public interface Worker extends AutoCloseable {
+
+    /**
+     * Interrupts the jobs, waits until they have ended, and lets the other workers take over. If one of the jobs calls
+     * it, it does not wait. Closing twice does no harm.
+     */
+    @Override
+    void close();
+}

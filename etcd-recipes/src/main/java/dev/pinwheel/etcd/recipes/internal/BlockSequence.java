@@ -1,0 +1,107 @@
+package dev.pinwheel.etcd.recipes.internal;
+
+import dev.pinwheel.etcd.Bytes;
+import dev.pinwheel.etcd.CallCancelledException;
+import dev.pinwheel.etcd.EtcdException;
+import dev.pinwheel.etcd.RefusedException;
+import dev.pinwheel.etcd.provider.RecipeSupport;
+import dev.pinwheel.etcd.recipes.Sequence;
+import dev.pinwheel.etcd.v3.kv.KeyValue;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Hands out numbers from blocks. The key {@code NAME} has the first number that is not reserved. A block whose write
+ * has failed is never used, so an unknown outcome is only a gap. Thread-safe.
+ */
+final class BlockSequence implements Sequence {
+    private final Context context;
+    private final String name;
+    private final int blockSize;
+
+    // This object's monitor guards the fields below.
+    private long next;
+    private long end;
+
+    /** One thread reserves a block. The others share its failure, so that an outage takes one deadline for all. */
+    private CompletableFuture<Optional<EtcdException>> reservation =
+            CompletableFuture.completedFuture(Optional.empty());
+
+    BlockSequence(Context context, String name, int blockSize) {
+        this.context = context;
+        this.name = name;
+        this.blockSize = blockSize;
+    }
+
+    @Override
+    public long next() {
+        while (true) {
+            CompletableFuture<Optional<EtcdException>> current;
+            boolean isOwn;
+            synchronized (this) {
+                if (next < end) {
+                    return next++;
+                }
+                isOwn = reservation.isDone();
+                if (isOwn) {
+                    reservation = new CompletableFuture<>();
+                }
+                current = reservation;
+            }
+            if (isOwn) {
+                return reserve(current);
+            }
+            context.await(current, RecipeSupport.FOR_EVER, this);
+            current.join().ifPresent(failure -> {
+                throw failure;
+            });
+        }
+    }
+
+    /** Reserves a block, and returns its first number. */
+    private long reserve(CompletableFuture<Optional<EtcdException>> own) {
+        try {
+            long first = context.etcd().kv().transact(transaction -> {
+                long free = transaction.get(name).map(this::firstFree).orElse(1L);
+                transaction.put(name, Long.toString(free + blockSize));
+                return free;
+            });
+            synchronized (this) {
+                next = first + 1;
+                end = first + blockSize;
+            }
+            return first;
+        } catch (EtcdException failure) {
+            if (!(failure instanceof CallCancelledException)) {
+                own.complete(Optional.of(failure));
+            }
+            throw failure;
+        } finally {
+            own.complete(Optional.empty());
+        }
+    }
+
+    private long firstFree(KeyValue entry) {
+        long free = parse(StoredKeys.text(entry.valueBytes()));
+        if (free < 1 || free > Long.MAX_VALUE - blockSize || entry.leaseId() != 0) {
+            throw new RefusedException(
+                    RefusedException.Reason.ALREADY_EXISTS,
+                    "the key of the " + this + " must have no lease, and a number from 1 to "
+                            + (Long.MAX_VALUE - blockSize) + "; choose another name, or write the next free number");
+        }
+        return free;
+    }
+
+    private static long parse(String value) {
+        try {
+            return Long.parseLong(value);
+        } catch (NumberFormatException noNumber) {
+            return 0; // Its message has the value, which may be a secret.
+        }
+    }
+
+    @Override
+    public String toString() {
+        return "sequence " + Bytes.utf8(name);
+    }
+}

@@ -1,0 +1,61 @@
+package dev.pinwheel.etcd.recipes.internal;
+
+import dev.pinwheel.etcd.v3.lock.Lock;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The threads of one client that own a reentrant lock or wait for it. A name without threads costs nothing.
+ * Thread-safe.
+ */
+final class LocalQueues {
+    private final Map<String, Deque<Place>> queues = new HashMap<>();
+
+    /** The place of a thread in a queue. Only that thread uses the lock and the count. */
+    static final class Place {
+        final Thread thread = Thread.currentThread();
+        final CompletableFuture<Void> first = new CompletableFuture<>();
+
+        @Nullable
+        Lock lock;
+
+        long count;
+    }
+
+    /** Puts this thread at the end of a queue. It has to {@link #leave} it in any case. */
+    Place enter(String name) {
+        Place place = new Place();
+        Place first;
+        synchronized (this) {
+            Deque<Place> queue = queues.computeIfAbsent(name, unused -> new ArrayDeque<>());
+            queue.add(place);
+            first = queue.element();
+        }
+        first.first.complete(null);
+        return place;
+    }
+
+    void leave(String name, Place place) {
+        Place first;
+        synchronized (this) {
+            Deque<Place> queue = queues.computeIfPresent(
+                    name, (unused, known) -> known.remove(place) && known.isEmpty() ? null : known);
+            first = queue == null ? null : queue.element();
+        }
+        if (first != null) {
+            first.first.complete(null);
+        }
+    }
+
+    /** Returns the place of this thread, if it owns the lock. */
+    synchronized Optional<Place> owned(String name) {
+        return Optional.ofNullable(queues.get(name))
+                .map(Deque::element)
+                .filter(place -> place.thread.equals(Thread.currentThread()) && place.count > 0);
+    }
+}

@@ -1,0 +1,233 @@
+package dev.pinwheel.etcd.recipes.internal;
+
+import dev.pinwheel.etcd.EtcdException;
+import dev.pinwheel.etcd.WatchPosition;
+import dev.pinwheel.etcd.provider.RecipeSupport;
+import dev.pinwheel.etcd.provider.RecipeSupport.OwnLease;
+import dev.pinwheel.etcd.recipes.Shard;
+import dev.pinwheel.etcd.v3.kv.KeyValue;
+import dev.pinwheel.etcd.v3.kv.Txn;
+import dev.pinwheel.etcd.v3.watch.Mirror;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A worker with one lease, from joining until it leaves. It does what the {@link ShardPlan} of its mirror says. A job
+ * starts only for a key that the mirror shows, so writes without a response, and late ones, need no special care.
+ */
+final class Membership {
+    /** etcd allows 128 operations in a transaction by default. */
+    private static final int BATCH = 100;
+
+    /** The mirror's listener runs on the executor for callbacks, which may be busy. */
+    private static final long LONGEST_WAIT = TimeUnit.SECONDS.toNanos(1);
+
+    private final Context context;
+    private final RecipeSupport support;
+    private final ShardKeys keys;
+    private final Shard.Job job;
+    private final OwnLease lease;
+    private final Mirror mirror;
+    private final Map<Integer, OwnedShard> shards = new ConcurrentSkipListMap<>();
+    private volatile CompletableFuture<Void> change = new CompletableFuture<>();
+    private volatile boolean isLeaving;
+
+    // Only the worker's thread uses the fields below.
+    private @Nullable WatchPosition written;
+    private List<KeyValue> entries = List.of();
+    private ShardPlan plan;
+
+    private Membership(Context context, ShardKeys keys, Shard.Job job, OwnLease lease, Mirror mirror) {
+        this.context = context;
+        this.support = context.support();
+        this.keys = keys;
+        this.job = job;
+        this.lease = lease;
+        this.mirror = mirror;
+        this.plan = keys.plan(entries);
+    }
+
+    /** Joins once. After a failure, no key remains. */
+    static Membership join(Context context, ShardKeys keys, Shard.Job job) {
+        Mirror mirror = context.etcd().kv().mirror(keys.all());
+        try {
+            keys.requireNoForeignKey(mirror.entries());
+            OwnLease lease = context.support().lease(context.ttl(), Optional.empty());
+            Membership membership = new Membership(context, keys, job, lease, mirror);
+            membership.enter();
+            return membership;
+        } catch (Throwable failure) {
+            mirror.close();
+            throw failure;
+        }
+    }
+
+    private void enter() {
+        try {
+            Txn.Result result = context.etcd().kv().commit(keys.join(lease.id()));
+            keys.requireJoined(result);
+            written = result.position();
+            mirror.onChange(changed -> wake());
+        } catch (EtcdException failure) {
+            throw lease.abandon(failure, Optional.empty());
+        } catch (Throwable failure) {
+            lease.discard();
+            throw failure;
+        }
+        var unused = lease.loss().thenRun(() -> {
+            shards.values().forEach(OwnedShard::lose);
+            wake();
+        });
+    }
+
+    /** Works until the worker is closed, or has lost its lease or its key. Then ends its jobs, and leaves. */
+    void serve(RecipeSupport.Pauses pauses) {
+        try {
+            while (goesOn()) {
+                try {
+                    step(pauses);
+                } catch (EtcdException failure) {
+                    if (!support.canPass(failure)) {
+                        throw failure;
+                    }
+                    pause(pauses.after(failure));
+                }
+            }
+        } finally {
+            leave();
+        }
+    }
+
+    /** Interrupts the jobs at once, even if the worker's thread waits for a response. */
+    void stop() {
+        isLeaving = true;
+        shards.values().forEach(OwnedShard::stop);
+        wake();
+    }
+
+    boolean runsJobOnCurrentThread() {
+        return shards.values().stream().anyMatch(OwnedShard::isCurrentThread);
+    }
+
+    private void step(RecipeSupport.Pauses pauses) {
+        WatchPosition own = written;
+        written = null; // After a restore from a backup, the mirror may never get there.
+        if (own != null) {
+            mirror.await(own); // Otherwise the plan would ask for the same writes again.
+        }
+        change = new CompletableFuture<>();
+        readPlan();
+        if (!plan.workers().contains(lease.id())) {
+            isLeaving = true;
+        }
+        if (!goesOn()) {
+            return;
+        }
+        Txn[] writes = followPlan().stream().limit(BATCH).toArray(Txn[]::new);
+        if (writes.length == 0) {
+            pauses.succeeded();
+            context.await(change, LONGEST_WAIT, keys);
+            return;
+        }
+        Txn.Result result = context.etcd().kv().commit(Txn.when().then(writes));
+        written = result.position();
+        if (result.results().stream().noneMatch(write -> ((Txn.Result) write).succeeded())) {
+            context.await(change, LONGEST_WAIT, keys); // The mirror is behind, or a foreign key is in the way.
+        }
+    }
+
+    /** Reads the mirror, and tells the jobs whose keys are gone. */
+    @SuppressWarnings("ReferenceEquality") // Each change makes another list, and comparing entries takes long.
+    private void readPlan() {
+        List<KeyValue> latest = mirror.entries();
+        if (latest != entries) {
+            entries = latest;
+            plan = keys.plan(latest);
+        }
+        for (OwnedShard shard : List.copyOf(shards.values())) {
+            ShardPlan.Owner owner = plan.owners().get(shard.number());
+            if (!new ShardPlan.Owner(lease.id(), shard.token).equals(owner)) {
+                shard.lose();
+                if (shard.ended.isDone()) {
+                    shards.remove(shard.number());
+                }
+            }
+        }
+    }
+
+    /** Stops and starts jobs, and returns the writes that are due. */
+    private List<Txn> followPlan() {
+        SortedMap<Integer, Long> tokens = plan.tokensOf(lease.id());
+        int room = plan.shareOf(lease.id());
+        for (OwnedShard shard : shards.values()) {
+            if (!shard.isStopping() && --room < 0) {
+                shard.stop();
+            }
+        }
+        List<Txn> writes = new ArrayList<>();
+        for (Map.Entry<Integer, Long> own : tokens.entrySet()) {
+            OwnedShard shard = shards.get(own.getKey());
+            if (shard == null) {
+                shard = add(own.getKey(), own.getValue(), --room >= 0);
+            }
+            if (shard.ended.isDone() && shard.token == own.getValue()) {
+                writes.add(keys.release(shard.number(), shard.token));
+            }
+        }
+        plan.claimsOf(lease.id()).forEach(number -> writes.add(keys.claim(number, lease.id())));
+        return writes;
+    }
+
+    private OwnedShard add(int number, long token, boolean hasRoom) {
+        RecipeSupport.Claim claim = lease.claim(keys.name(), keys.owner(number), token);
+        OwnedShard shard = new OwnedShard(support, claim, keys.name(), number, token, job);
+        shards.put(number, shard);
+        if (hasRoom && goesOn()) {
+            var unused = shard.ended.thenRun(this::wake);
+            shard.start();
+        } else {
+            shard.end();
+        }
+        return shard;
+    }
+
+    /** Waits before a repetition. A job must learn of its deleted key meanwhile. */
+    private void pause(CompletableFuture<Void> over) {
+        var unused = over.thenRun(this::wake);
+        try {
+            while (true) {
+                change = new CompletableFuture<>();
+                if (over.isDone() || !goesOn()) {
+                    return;
+                }
+                readPlan();
+                context.await(change, LONGEST_WAIT, keys);
+            }
+        } finally {
+            over.cancel(false);
+        }
+    }
+
+    /** The lease stays alive while the jobs end, so no other worker starts theirs too early. */
+    void leave() {
+        shards.values().forEach(lease.isAlive() ? OwnedShard::stop : OwnedShard::lose);
+        shards.values().forEach(shard -> support.awaitEnd(shard.ended));
+        mirror.close();
+        lease.revoke(Optional.empty());
+    }
+
+    private boolean goesOn() {
+        return !isLeaving && lease.isAlive();
+    }
+
+    private void wake() {
+        change.complete(null);
+    }
+}

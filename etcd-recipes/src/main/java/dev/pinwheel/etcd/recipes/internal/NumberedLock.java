@@ -1,0 +1,49 @@
+package dev.pinwheel.etcd.recipes.internal;
+
+import dev.pinwheel.etcd.provider.RecipeSupport;
+import dev.pinwheel.etcd.v3.lock.Lock;
+
+/** A lock of the client with the number of a permit or a shard. Thread-safe. */
+abstract class NumberedLock implements Lock, RecipeSupport.Wrapper {
+    private final Lock lock;
+    private final int number;
+
+    NumberedLock(Lock lock, int number) {
+        this.lock = lock;
+        this.number = number;
+    }
+
+    public int number() {
+        return number;
+    }
+
+    @Override
+    public Lock wrapped() {
+        return lock;
+    }
+
+    @Override
+    public long fencingToken() {
+        return lock.fencingToken();
+    }
+
+    @Override
+    public boolean isHeld() {
+        return lock.isHeld();
+    }
+
+    @Override
+    public void onLost(Runnable action) {
+        lock.onLost(action);
+    }
+
+    @Override
+    public void close() {
+        lock.close();
+    }
+
+    @Override
+    public String toString() {
+        return lock.toString();
+    }
+}

@@ -1,0 +1,123 @@
+package dev.pinwheel.etcd.recipes.internal;
+
+import dev.pinwheel.etcd.CallCancelledException;
+import dev.pinwheel.etcd.LockLostException;
+import dev.pinwheel.etcd.provider.RecipeSupport;
+import dev.pinwheel.etcd.recipes.Shard;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+/** A shard with the thread of its job. Once the job is stopped, its token is never used again. Thread-safe. */
+final class OwnedShard extends NumberedLock implements Shard {
+    private static final long PAUSE = TimeUnit.SECONDS.toNanos(1);
+    private static final int MOST_CAUSES = 16;
+
+    final long token;
+
+    /** Completes when no job runs any more, and the key can be deleted. */
+    final CompletableFuture<Void> ended = new CompletableFuture<>();
+
+    private final RecipeSupport support;
+    private final RecipeSupport.Claim claim;
+    private final Job job;
+    private final Thread thread;
+    private final CompletableFuture<Void> stopping = new CompletableFuture<>();
+
+    OwnedShard(RecipeSupport support, RecipeSupport.Claim claim, String name, int number, long token, Job job) {
+        super(claim, number);
+        this.support = support;
+        this.claim = claim;
+        this.token = token;
+        this.job = job;
+        this.thread = support.newThread("etcd-shard-" + name + "-" + number, this::run);
+    }
+
+    void start() {
+        var unused = claim.loss().thenRun(() -> {
+            stopping.complete(null);
+            thread.interrupt(); // Also if the job is saving its state.
+        });
+        try {
+            thread.start();
+        } catch (Throwable noThread) {
+            end();
+            throw noThread;
+        }
+    }
+
+    /** Ends a shard whose job has not started. */
+    void end() {
+        stopping.complete(null);
+        claim.close();
+        ended.complete(null);
+    }
+
+    /** Interrupts the job, which holds the shard until it returns. */
+    void stop() {
+        if (stopping.complete(null)) {
+            thread.interrupt();
+        }
+    }
+
+    void lose() {
+        claim.lose();
+        stop();
+    }
+
+    boolean isStopping() {
+        return stopping.isDone();
+    }
+
+    boolean isCurrentThread() {
+        return thread.equals(Thread.currentThread());
+    }
+
+    @Override
+    public void close() {
+        claim.close();
+        if (!isCurrentThread()) {
+            stop();
+        }
+    }
+
+    private void run() {
+        try {
+            while (!isStopping() && isHeld()) {
+                runOnce();
+                pause();
+            }
+        } finally {
+            end();
+        }
+    }
+
+    private void runOnce() {
+        try {
+            job.run(this);
+        } catch (Throwable thrown) {
+            if ((!isStopping() && isHeld()) || !followsFromStop(thrown)) {
+                support.callbackFailed(thrown);
+            }
+        }
+    }
+
+    private void pause() {
+        Thread.interrupted(); // The job may have left the flag set. A stop also completes the future.
+        try {
+            support.await(stopping, PAUSE);
+        } catch (InterruptedException interrupted) {
+            // The loop sees whether that was a stop.
+        }
+    }
+
+    /** Jobs often wrap what an interrupt has thrown. Causes can form a cycle. */
+    private static boolean followsFromStop(Throwable thrown) {
+        return Stream.iterate(thrown, Objects::nonNull, Throwable::getCause)
+                .limit(MOST_CAUSES)
+                .anyMatch(cause -> cause instanceof InterruptedException
+                        || cause instanceof CallCancelledException
+                        || cause instanceof LockLostException);
+    }
+}

@@ -1,0 +1,94 @@
+package dev.pinwheel.etcd.recipes.internal;
+
+import dev.pinwheel.etcd.Bytes;
+import dev.pinwheel.etcd.v3.kv.Condition;
+import dev.pinwheel.etcd.v3.kv.Get;
+import dev.pinwheel.etcd.v3.kv.KeyRange;
+import dev.pinwheel.etcd.v3.kv.KeyValue;
+import dev.pinwheel.etcd.v3.kv.Txn;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.random.RandomGenerator;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+
+/**
+ * One side of a read-write lock, with the keys {@code NAME/read/LEASE} and {@code NAME/write/LEASE}. A contender holds
+ * the lock when no blocker is older than its key. Go compares the revisions of modifications, so no key is written
+ * twice.
+ *
+ * @param prefix of the keys of this side
+ */
+record ReadWriteRules(String name, String prefix, List<KeyRange> blockers) implements QueueRules {
+    /** Go names its keys after the time. The holder of a plain lock counts as a writer. */
+    private static final Pattern CONTENDER = Pattern.compile("(read/|write/)?[0-9a-f]+");
+
+    static ReadWriteRules readers(String name) {
+        return new ReadWriteRules(
+                name,
+                name + "/read/",
+                List.of(KeyRange.between(name + "/", name + "/read/"), KeyRange.between(name + "/read0", name + "0")));
+    }
+
+    static ReadWriteRules writers(String name) {
+        return new ReadWriteRules(name, name + "/write/", List.of(KeyRange.prefix(name + "/")));
+    }
+
+    @Override
+    public Txn peek() {
+        return Txn.when().then(newestBlockers(Long.MAX_VALUE));
+    }
+
+    @Override
+    public boolean isTaken(Txn.Result peeked) {
+        return blocker(peeked).isPresent();
+    }
+
+    @Override
+    public Send enter(long lease, RandomGenerator random) {
+        String key = StoredKeys.of(prefix, lease);
+        return new Send(
+                peek().then(StoredKeys.put(key, lease)),
+                result -> decide(key, result.header().revision(), result));
+    }
+
+    private Step decide(String key, long entered, Txn.Result result) {
+        long revision = result.header().revision();
+        Optional<KeyValue> blocker = blocker(result);
+        if (blocker.isEmpty()) {
+            return new Held(key, entered, revision);
+        }
+        Send look = new Send(
+                Txn.when(Condition.createRevision(key).is(entered)).then(newestBlockers(entered)),
+                looked -> looked.succeeded() ? decide(key, entered, looked) : new Gone());
+        return new Wait(KeyRange.key(blocker.get().keyBytes()), key, revision, look);
+    }
+
+    private Get[] newestBlockers(long before) {
+        return blockers.stream()
+                .map(range -> StoredKeys.newest(range, before, 1))
+                .toArray(Get[]::new);
+    }
+
+    private Optional<KeyValue> blocker(Txn.Result result) {
+        return IntStream.range(0, blockers.size())
+                .boxed()
+                .flatMap(index -> result.get(index).first().stream())
+                .map(this::requireContender)
+                .max(Comparator.comparingLong(KeyValue::createRevision));
+    }
+
+    private KeyValue requireContender(KeyValue entry) {
+        if (entry.leaseId() == 0
+                || !CONTENDER.matcher(StoredKeys.after(name + "/", entry)).matches()) {
+            throw StoredKeys.foreign(this, entry);
+        }
+        return entry;
+    }
+
+    @Override
+    public String toString() {
+        return "read-write lock " + Bytes.utf8(name);
+    }
+}

@@ -1,0 +1,125 @@
+package dev.pinwheel.etcd.recipes.internal;
+
+import dev.pinwheel.etcd.Bytes;
+import dev.pinwheel.etcd.v3.kv.Condition;
+import dev.pinwheel.etcd.v3.kv.Delete;
+import dev.pinwheel.etcd.v3.kv.Get;
+import dev.pinwheel.etcd.v3.kv.KeyRange;
+import dev.pinwheel.etcd.v3.kv.KeyValue;
+import dev.pinwheel.etcd.v3.kv.Txn;
+import java.util.BitSet;
+import java.util.List;
+import java.util.random.RandomGenerator;
+
+/**
+ * A semaphore, with the keys {@code NAME/held/NUMBER} and {@code NAME/waiting/LEASE}. A waiter with k older ones leaves
+ * them the first k free numbers, and takes the next.
+ */
+record SemaphoreRules(String name, int permits) implements QueueRules {
+
+    int numberOf(Held held) {
+        return Integer.parseInt(held.key().substring(held().length()));
+    }
+
+    @Override
+    public Txn peek() {
+        return Txn.when().then(Get.prefix(held()), waitersBefore(Long.MAX_VALUE));
+    }
+
+    @Override
+    public boolean isTaken(Txn.Result peeked) {
+        return free(peeked).length <= olderWaiters(peeked).size();
+    }
+
+    /** Guesses a number, so that a contender without rivals needs one write. */
+    @Override
+    public Send enter(long lease, RandomGenerator random) {
+        String guess = held() + random.nextInt(permits);
+        Txn enter = Txn.when(Condition.missing(KeyRange.prefix(waiting())), Condition.missing(guess))
+                .then(StoredKeys.put(guess, lease))
+                .otherwise(Get.prefix(held()), waitersBefore(Long.MAX_VALUE), StoredKeys.put(place(lease), lease));
+        return new Send(enter, result -> {
+            long revision = result.header().revision();
+            return result.succeeded() ? new Held(guess, revision, revision) : decide(lease, revision, result);
+        });
+    }
+
+    private Step decide(long lease, long entered, Txn.Result result) {
+        int[] free = free(result);
+        List<KeyValue> older = olderWaiters(result);
+        if (older.size() < free.length) {
+            return take(lease, entered, held() + free[older.size()]);
+        }
+        // Only the first waiter watches the permits, so a release wakes one process.
+        KeyRange blockers = older.isEmpty()
+                ? KeyRange.prefix(held())
+                : KeyRange.key(older.get(0).keyBytes());
+        return new Wait(blockers, place(lease), result.header().revision(), look(lease, entered));
+    }
+
+    private Send take(long lease, long entered, String permit) {
+        Txn take = Txn.when(Condition.createRevision(place(lease)).is(entered), Condition.missing(permit))
+                .then(StoredKeys.put(permit, lease), Delete.key(place(lease)));
+        return new Send(take, result -> {
+            long revision = result.header().revision();
+            return result.succeeded() ? new Held(permit, revision, revision) : look(lease, entered);
+        });
+    }
+
+    private Send look(long lease, long entered) {
+        Txn look = Txn.when(Condition.createRevision(place(lease)).is(entered))
+                .then(Get.prefix(held()), waitersBefore(entered))
+                .otherwise(Get.prefix(held()));
+        return new Send(look, result -> result.succeeded() ? decide(lease, entered, result) : taken(lease, result));
+    }
+
+    /** Finds the permit that a transaction without a response has taken. */
+    private static Step taken(long lease, Txn.Result result) {
+        return result.get(0).entries().stream()
+                .filter(entry -> entry.leaseId() == lease)
+                .<Step>map(own -> new Held(
+                        own.key(), own.createRevision(), result.header().revision()))
+                .findFirst()
+                .orElseGet(Gone::new);
+    }
+
+    private Get waitersBefore(long revision) {
+        return StoredKeys.newest(KeyRange.prefix(waiting()), revision, permits);
+    }
+
+    private int[] free(Txn.Result result) {
+        BitSet free = new BitSet();
+        free.set(0, permits);
+        for (KeyValue holder : result.get(0).entries()) {
+            free.clear(StoredKeys.numberOf(held(), holder).orElseThrow(() -> StoredKeys.foreign(this, holder)));
+        }
+        return free.stream().toArray();
+    }
+
+    private List<KeyValue> olderWaiters(Txn.Result result) {
+        List<KeyValue> waiters = result.get(1).entries();
+        for (KeyValue waiter : waiters) {
+            if (!StoredKeys.isOfItsLease(waiting(), waiter)) {
+                throw StoredKeys.foreign(this, waiter);
+            }
+        }
+        return waiters;
+    }
+
+    private String held() {
+        return name + "/held/";
+    }
+
+    private String waiting() {
+        return name + "/waiting/";
+    }
+
+    private String place(long lease) {
+        return StoredKeys.of(waiting(), lease);
+    }
+
+    @Override
+    public String toString() {
+        return "semaphore " + Bytes.utf8(name);
+    }
+}

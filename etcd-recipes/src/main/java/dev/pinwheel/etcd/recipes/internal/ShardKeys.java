@@ -1,0 +1,104 @@
+package dev.pinwheel.etcd.recipes.internal;
+
+import dev.pinwheel.etcd.Bytes;
+import dev.pinwheel.etcd.RefusedException;
+import dev.pinwheel.etcd.v3.kv.Condition;
+import dev.pinwheel.etcd.v3.kv.Delete;
+import dev.pinwheel.etcd.v3.kv.Get;
+import dev.pinwheel.etcd.v3.kv.KeyRange;
+import dev.pinwheel.etcd.v3.kv.KeyValue;
+import dev.pinwheel.etcd.v3.kv.Put;
+import dev.pinwheel.etcd.v3.kv.Txn;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The keys of a group of workers: {@code NAME/workers/LEASE} with the count, and {@code NAME/owners/NUMBER}. All keys
+ * of a worker have its lease.
+ */
+record ShardKeys(String name, int count) {
+
+    KeyRange all() {
+        return KeyRange.prefix(name + "/");
+    }
+
+    String owner(int shard) {
+        return owners() + shard;
+    }
+
+    /** Joins, unless the workers have another count. A comparison of values fails if there is no key. */
+    Txn join(long lease) {
+        KeyRange workers = KeyRange.prefix(workers());
+        Put own =
+                Put.of(StoredKeys.of(workers(), lease), Integer.toString(count)).withLease(lease);
+        return Txn.when(Condition.value(workers).is(Integer.toString(count)))
+                .then(own)
+                .otherwise(Txn.when(Condition.missing(workers)).then(own).otherwise(Get.range(workers)));
+    }
+
+    /** Throws if the response to {@link #join} says that it was refused. */
+    void requireJoined(Txn.Result result) {
+        if (!result.succeeded() && result.results().get(0) instanceof Txn.Result first && !first.succeeded()) {
+            List<KeyValue> workers = first.get(0).entries();
+            requireNoForeignKey(workers);
+            String other = workers.stream()
+                    .filter(worker -> !worker.valueBytes().equals(Bytes.utf8(Integer.toString(count))))
+                    .map(worker -> worker.valueBytes().toString())
+                    .findFirst()
+                    .orElse("another one");
+            throw new RefusedException(
+                    RefusedException.Reason.ALREADY_EXISTS,
+                    "count is " + count + ", but the workers of the " + this + " have " + other
+                            + "; give their count, or stop them all first");
+        }
+    }
+
+    void requireNoForeignKey(List<KeyValue> entries) {
+        for (KeyValue entry : entries) {
+            if (!StoredKeys.isOfItsLease(workers(), entry)
+                    && StoredKeys.numberOf(owners(), entry).isEmpty()) {
+                throw StoredKeys.foreign(this, entry);
+            }
+        }
+    }
+
+    Txn claim(int shard, long lease) {
+        return Txn.when(Condition.missing(owner(shard))).then(StoredKeys.put(owner(shard), lease));
+    }
+
+    Txn release(int shard, long token) {
+        return Txn.when(Condition.createRevision(owner(shard)).is(token)).then(Delete.key(owner(shard)));
+    }
+
+    /** Returns what the entries of one revision mean. */
+    ShardPlan plan(List<KeyValue> entries) {
+        String prefix = owners();
+        Map<Integer, ShardPlan.Owner> owners = new HashMap<>();
+        for (KeyValue entry : entries) {
+            StoredKeys.numberOf(prefix, entry)
+                    .ifPresent(
+                            shard -> owners.put(shard, new ShardPlan.Owner(entry.leaseId(), entry.createRevision())));
+        }
+        List<Long> workers = entries.stream()
+                .filter(entry -> StoredKeys.isOfItsLease(workers(), entry))
+                .sorted(Comparator.comparingLong(KeyValue::createRevision))
+                .map(KeyValue::leaseId)
+                .toList();
+        return new ShardPlan(count, workers, owners);
+    }
+
+    private String workers() {
+        return name + "/workers/";
+    }
+
+    private String owners() {
+        return name + "/owners/";
+    }
+
+    @Override
+    public String toString() {
+        return "shards " + Bytes.utf8(name);
+    }
+}

@@ -1,0 +1,72 @@
+package dev.pinwheel.etcd.recipes.internal;
+
+import dev.pinwheel.etcd.Bytes;
+import dev.pinwheel.etcd.RefusedException;
+import dev.pinwheel.etcd.v3.kv.Get;
+import dev.pinwheel.etcd.v3.kv.KeyRange;
+import dev.pinwheel.etcd.v3.kv.KeyValue;
+import dev.pinwheel.etcd.v3.kv.Put;
+import java.nio.charset.StandardCharsets;
+import java.util.Objects;
+import java.util.OptionalInt;
+import java.util.regex.Pattern;
+
+/** What the keys of all recipes have in common. */
+final class StoredKeys {
+    /** Tells people who has a key. No recipe reads it. */
+    private static final String PROCESS =
+            ProcessHandle.current().pid() + "@" + Objects.requireNonNullElse(System.getenv("HOSTNAME"), "unknown");
+
+    private static final Pattern NUMBER = Pattern.compile("0|[1-9][0-9]{0,8}");
+
+    private StoredKeys() {}
+
+    static Put put(String key, long lease) {
+        return Put.of(key, PROCESS).withLease(lease);
+    }
+
+    /** Returns the key that is named after a lease. */
+    static String of(String prefix, long lease) {
+        return prefix + Long.toHexString(lease);
+    }
+
+    /** Returns whether an entry is named after its lease. */
+    static boolean isOfItsLease(String prefix, KeyValue entry) {
+        return entry.leaseId() != 0 && entry.keyBytes().equals(Bytes.utf8(of(prefix, entry.leaseId())));
+    }
+
+    /** Returns the number of a permit or a shard; empty if the entry is none. */
+    static OptionalInt numberOf(String prefix, KeyValue entry) {
+        String rest = after(prefix, entry);
+        return entry.leaseId() != 0 && NUMBER.matcher(rest).matches()
+                ? OptionalInt.of(Integer.parseInt(rest))
+                : OptionalInt.empty();
+    }
+
+    /** Returns what follows the prefix in a key; nothing if the key lacks the prefix. */
+    static String after(String prefix, KeyValue entry) {
+        String key = text(entry.keyBytes());
+        return key.startsWith(prefix) ? key.substring(prefix.length()) : "";
+    }
+
+    /** Decodes what another program may have written, which need not be text. */
+    static String text(Bytes bytes) {
+        return new String(bytes.toByteArray(), StandardCharsets.UTF_8);
+    }
+
+    /** Reads the newest keys of a range that were created before a revision. */
+    static Get newest(KeyRange range, long before, int limit) {
+        return Get.range(range)
+                .createdBetween(0, before - 1)
+                .sortBy(Get.SortKey.CREATE_REVISION, Get.SortOrder.DESCENDING)
+                .limit(limit);
+    }
+
+    /** Returns the exception for a key that may stay for ever. */
+    static RefusedException foreign(Object recipe, KeyValue entry) {
+        return new RefusedException(
+                RefusedException.Reason.ALREADY_EXISTS,
+                "the key " + entry.keyBytes() + " is below the name of the " + recipe
+                        + ", but does not belong to it; choose another name, or delete the key");
+    }
+}

@@ -1,0 +1,9 @@
+/**
+ * The implementation of the recipes. {@code ReadWriteRules}, {@code SemaphoreRules} and {@code ShardPlan} decide, and
+ * have the stored format. {@code Contender} and {@code Membership} act. All time, waiting, threads and random numbers
+ * come from the client.
+ */
+@NullMarked
+package dev.pinwheel.etcd.recipes.internal;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,5 @@
+/** Coordination between processes. Start with {@link dev.pinwheel.etcd.recipes.Recipes}. */
+@NullMarked
+package dev.pinwheel.etcd.recipes;
+
+import org.jspecify.annotations.NullMarked;

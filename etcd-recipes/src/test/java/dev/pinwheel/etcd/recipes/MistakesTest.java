@@ -1,0 +1,83 @@
+package dev.pinwheel.etcd.recipes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.pinwheel.etcd.EtcdException;
+import dev.pinwheel.etcd.RefusedException;
+import dev.pinwheel.etcd.v3.kv.KeyValue;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class MistakesTest extends WithCluster {
+
+    @Test
+    void wrongArguments_failAtOnce_withTheRemedy() {
+        Map<String, Supplier<?>> mistakes = Map.of(
+                "the name of the lock is empty; give", () -> recipes.reentrantLock(""),
+                "the name of the read-write lock is empty; give", () -> recipes.readWriteLock(""),
+                "the name of the semaphore is empty; give", () -> recipes.semaphore("", 1),
+                "the name of the shards is empty; give", () -> recipes.shards("", 1, shard -> {}),
+                "the name of the sequence is empty; give", () -> recipes.sequence("", 1),
+                "permits is 0; give 1 to 1024", () -> recipes.semaphore("a", 0),
+                "count is 1025; give 1 to 1024", () -> recipes.shards("a", 1025, shard -> {}),
+                "blockSize is 0; give", () -> recipes.sequence("a", 0),
+                "ttl is PT0S; give", () -> recipes.withTtl(Duration.ZERO),
+                "atMost is PT-1S; give", () -> recipes.semaphore("a", 1).tryAcquire(Duration.ofSeconds(-1)));
+
+        mistakes.forEach((message, call) ->
+                assertThatIllegalArgumentException().isThrownBy(call::get).withMessageStartingWith(message));
+    }
+
+    @Test
+    void dataBelowTheName_isRefused_andNothingRemains() {
+        etcd.kv().put("a/held/notes", "data");
+        List<Supplier<?>> calls = List.of(
+                recipes.readWriteLock("a")::acquireRead,
+                recipes.readWriteLock("a")::acquireWrite,
+                () -> recipes.semaphore("a", 1).tryAcquire(Duration.ZERO),
+                () -> recipes.shards("a", 1, shard -> {}));
+
+        assertThat(calls)
+                .allSatisfy(call -> assertThatThrownBy(call::get)
+                        .isInstanceOf(RefusedException.class)
+                        .hasMessageContainingAll("\"a/held/notes\"", "choose another name"));
+        assertThat(entries("a/")).hasSize(1);
+    }
+
+    @Test
+    void nameOfAnotherRecipe_isRefused() {
+        try (Permit permit = recipes.semaphore("a", 1).acquire()) {
+            assertThatThrownBy(recipes.readWriteLock("a")::acquireWrite)
+                    .isInstanceOf(RefusedException.class)
+                    .hasMessageContaining("a/held/" + permit.number());
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"secret", "0", "9223372036854775800"})
+    void sequence_withoutAUsableNumber_isRefused(String value) {
+        etcd.kv().put("a", value);
+
+        assertThatThrownBy(recipes.sequence("a", 10)::next)
+                .isInstanceOf(RefusedException.class)
+                .hasMessageContaining("choose another name")
+                .hasMessageNotContaining("secret");
+        assertThat(entries("a")).extracting(KeyValue::value).containsExactly(value);
+    }
+
+    @Test
+    void wrongEndpoint_failsInsteadOfWaiting() {
+        cluster.close();
+        Recipes impatient = Recipes.of(etcd.withDeadline(Duration.ofMillis(200)));
+
+        assertThatThrownBy(impatient.semaphore("a", 1)::acquire).isInstanceOf(EtcdException.class);
+        assertThatThrownBy(() -> impatient.shards("a", 1, shard -> {})).isInstanceOf(EtcdException.class);
+    }
+}

@@ -1,0 +1,109 @@
+package dev.pinwheel.etcd.recipes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.pinwheel.etcd.LockLostException;
+import dev.pinwheel.etcd.RefusedException;
+import java.util.List;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.LinkedBlockingQueue;
+import org.junit.jupiter.api.Test;
+
+@SuppressWarnings("try") // Workers work without being called.
+class ShardsTest extends WithCluster {
+    private final BlockingQueue<Shard> started = new LinkedBlockingQueue<>();
+
+    private void idle(Shard shard) throws InterruptedException {
+        started.add(shard);
+        untilInterrupted();
+    }
+
+    @Test
+    void shard_thatMoves_letsItsJobSaveFirst() throws Exception {
+        List<String> found = new CopyOnWriteArrayList<>();
+        Worker first = recipes.shards("a", 4, shard -> {
+            try {
+                idle(shard);
+            } finally {
+                etcd.kv().guardedBy(shard).put("state/" + shard.number(), "saved " + shard.number());
+            }
+        });
+        eventually(() -> started.size() == 4);
+
+        try (Worker second = others.shards("a", 4, shard -> {
+            found.add(other.kv().get("state/" + shard.number()).orElseThrow().value());
+            untilInterrupted();
+        })) {
+            eventually(() -> found.size() == 2);
+            assertThat(found).containsExactlyInAnyOrder("saved 2", "saved 3");
+            first.close();
+            eventually(() -> found.size() == 4);
+        }
+
+        assertThat(entries("a/")).isEmpty();
+        assertThat(started).hasSize(4).noneMatch(Shard::isHeld);
+        assertThat(failedCallbacks).isEmpty();
+        assertThat(lostLocks).isEmpty();
+    }
+
+    @Test
+    void worker_thatLosesItsLease_stopsItsJobsAndJoinsAgain() throws Exception {
+        try (Worker worker = recipes.shards("a", 1, this::idle)) {
+            Shard old = started.take();
+            long token = old.fencingToken();
+
+            other.leases().revoke(entries("a/").get(0).leaseId());
+
+            assertThat(started.take().fencingToken()).isGreaterThan(token);
+            assertThatThrownBy(() -> etcd.kv().guardedBy(old).put("x", "1")).isInstanceOf(LockLostException.class);
+            eventually(() -> lostLocks.equals(List.of("a")));
+        }
+    }
+
+    @Test
+    void job_thatThrows_isReportedAndStartsAgain() throws Exception {
+        IllegalStateException failure = new IllegalStateException("on purpose");
+        try (Worker worker = recipes.shards("a", 1, shard -> {
+            started.add(shard);
+            throw failure;
+        })) {
+            assertThat(started.take()).isSameAs(started.take());
+            eventually(() -> failedCallbacks.contains(failure));
+        }
+    }
+
+    @Test
+    void job_canCloseItsWorker() {
+        CompletableFuture<Worker> worker = new CompletableFuture<>();
+        worker.complete(recipes.shards("a", 2, shard -> worker.join().close()));
+
+        awaitKeys("a/", 0);
+    }
+
+    @Test
+    void closingClient_interruptsTheJobs_andEndsTheThreads() throws Exception {
+        Worker worker = recipes.shards("closing", 1, this::idle);
+        Shard shard = started.take();
+
+        etcd.close();
+
+        assertThat(shard.isHeld()).isFalse();
+        eventually(() -> Thread.getAllStackTraces().keySet().stream()
+                .noneMatch(thread -> thread.getName().matches("etcd-(shard|worker)-closing.*")));
+        worker.close();
+        assertThat(entries("closing/")).isEmpty();
+    }
+
+    @Test
+    void otherCount_isRefused() {
+        try (Worker worker = recipes.shards("a", 4, this::idle)) {
+            assertThatThrownBy(() -> others.shards("a", 5, this::idle))
+                    .isInstanceOf(RefusedException.class)
+                    .hasMessageContainingAll("count is 5", "have \"4\"", "stop them all first");
+            assertThat(other.leases().list()).hasSize(1);
+        }
+    }
+}
