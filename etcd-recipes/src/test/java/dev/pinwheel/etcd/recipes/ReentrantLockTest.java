@@ -13,9 +13,9 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 
+@SuppressWarnings("LockNotBeforeTry") // The tests are about when it is unlocked.
 class ReentrantLockTest extends WithCluster {
     private final EtcdReentrantLock lock = recipes.reentrantLock("app/a");
 
@@ -70,9 +70,9 @@ class ReentrantLockTest extends WithCluster {
     @Test
     void lock_afterAnInterrupt_waitsOnAndKeepsTheFlag() throws Exception {
         Lock holder = other.locks().acquire("app/a");
-        AtomicReference<Thread> thread = new AtomicReference<>();
+        CompletableFuture<Thread> thread = new CompletableFuture<>();
         Future<Boolean> waiter = threads.submit(() -> {
-            thread.set(Thread.currentThread());
+            thread.complete(Thread.currentThread());
             lock.lock();
             lock.unlock();
             return Thread.interrupted();

@@ -38,6 +38,7 @@ class CodeBlocksTest {
                 "EtcdClient etcd; String[] endpoints; String endpoint; URI member; Path file, stored, dir;"
                         + " interface Balancer { void use(List<KeyValue> entries); } Balancer balancer;"
                         + " interface Printer { void print(String page, long token); } Printer printer;",
+                "recipes",
                 "v3",
                 "v3.admin",
                 "v3.admin.Members",

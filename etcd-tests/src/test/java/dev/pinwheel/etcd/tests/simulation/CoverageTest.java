@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
+import dev.pinwheel.etcd.recipes.Recipes;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
@@ -66,6 +67,7 @@ class CoverageTest {
         }
         Set<String> unused = new TreeSet<>();
         collect(EtcdClient.class, new HashSet<>(), unused);
+        collect(Recipes.class, new HashSet<>(), unused);
         unused.removeAll(used);
 
         assertEquals(

@@ -1,0 +1,72 @@
+package dev.pinwheel.etcd.tests.recipes;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+
+/**
+ * Judges the writes of {@link Workload}s, in the order in which etcd has applied them. If two holds overlap, the one
+ * with the lower token writes after the other. Thread-safe.
+ */
+public final class Ledger {
+    public static final String PREFIX = "ledger/";
+
+    static final String ALONE = "alone";
+    static final String SHARED = "shared";
+    static final int PERMITS = 3;
+
+    private static final Pattern RESOURCE = Pattern.compile("reentrant|readWrite|permit[0-2]|shard[0-7]");
+
+    private final Map<String, Long> highest = new HashMap<>();
+    private final Map<String, Long> highestAlone = new HashMap<>();
+    private final Map<String, Set<String>> holds = new TreeMap<>();
+    private final Set<String> numbers = new HashSet<>();
+    private final List<String> violations = new ArrayList<>();
+
+    /** Takes the next write. */
+    public synchronized void add(String key, String value) {
+        String resource = key.substring(PREFIX.length());
+        String[] parts = value.split(" ", -1);
+        boolean isAlone = parts[0].equals(ALONE);
+        long token = Long.parseLong(parts[1]);
+        long rival = (isAlone ? highest : highestAlone).getOrDefault(resource, 0L);
+        if (token < rival) {
+            violations.add(resource + ": " + value + " was written after the token " + rival);
+        }
+        if (!numbers.add(parts[2]) || !RESOURCE.matcher(resource).matches()) {
+            violations.add(resource + ": " + value + " has a number that it must not have");
+        }
+        highest.merge(resource, token, Math::max);
+        if (isAlone) {
+            highestAlone.merge(resource, token, Math::max);
+        }
+        String kind = isAlone ? resource.replaceAll("\\d", "") : "read";
+        holds.computeIfAbsent(kind, unused -> new HashSet<>()).add(resource + " " + token);
+    }
+
+    public synchronized int holds() {
+        return holds.values().stream().mapToInt(Set::size).sum();
+    }
+
+    /** Returns the kinds of holds that have written. */
+    public synchronized Set<String> kinds() {
+        return Set.copyOf(holds.keySet());
+    }
+
+    public synchronized List<String> violations() {
+        return List.copyOf(violations);
+    }
+
+    @Override
+    public synchronized String toString() {
+        return holds() + " holds "
+                + holds.entrySet().stream()
+                        .map(kind -> kind.getKey() + " " + kind.getValue().size())
+                        .toList() + ", " + numbers.size() + " numbers, " + violations.size() + " violations";
+    }
+}

@@ -1,0 +1,155 @@
+package dev.pinwheel.etcd.tests.recipes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.pinwheel.etcd.EtcdException;
+import dev.pinwheel.etcd.tests.RealEtcd;
+import dev.pinwheel.etcd.tests.v3.V3Clients;
+import dev.pinwheel.etcd.v3.EtcdClient;
+import dev.pinwheel.etcd.v3.kv.Get;
+import dev.pinwheel.etcd.v3.kv.KeyRange;
+import dev.pinwheel.etcd.v3.kv.KeyValue;
+import dev.pinwheel.etcd.v3.watch.WatchEvent;
+import dev.pinwheel.etcd.v3.watch.WatchOptions;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Three processes use all recipes on three real members, while one after the other is stopped or killed. */
+@Tag("real-etcd")
+class ProcessesUnderFaultsTest {
+    private static final int HOLDS_BETWEEN_FAULTS = 1000;
+
+    @AutoClose
+    private final RealEtcd cluster = RealEtcd.startVersion(V3Clients.VERSION, 3);
+
+    @AutoClose
+    private final EtcdClient etcd =
+            V3Clients.builder().endpoints(cluster.endpoints()).build();
+
+    private final Ledger ledger = new Ledger();
+    private final List<Process> processes = new ArrayList<>();
+    private int faults;
+
+    @AfterEach
+    void killProcesses() {
+        processes.forEach(Process::destroyForcibly);
+    }
+
+    @Test
+    @Tag("slow")
+    void someHolds_haveNoViolation() throws Exception {
+        assertNoViolation(2 * HOLDS_BETWEEN_FAULTS + 100);
+    }
+
+    @Test
+    @Tag("full")
+    @Timeout(value = 1, unit = TimeUnit.HOURS)
+    void manyHolds_haveNoViolation() throws Exception {
+        assertNoViolation(50_000);
+    }
+
+    @Test
+    @Tag("slow")
+    void withoutTheGuard_theLedgerFindsAViolation() throws Exception {
+        run(false, 100, () -> !ledger.violations().isEmpty() || faults == 20);
+
+        assertThat(ledger.violations()).anyMatch(violation -> violation.contains("after the token"));
+    }
+
+    private void assertNoViolation(int holds) throws Exception {
+        run(true, HOLDS_BETWEEN_FAULTS, () -> ledger.holds() >= holds);
+
+        assertThat(ledger.violations()).isEmpty();
+        assertThat(ledger.kinds()).containsExactlyInAnyOrder("reentrant", "read", "readWrite", "permit", "shard");
+    }
+
+    private void run(boolean isGuarded, int holdsBetweenFaults, BooleanSupplier isDone) throws Exception {
+        WatchOptions all =
+                WatchOptions.after(etcd.kv().put("start", "").header().revision());
+        CompletableFuture<Void> reading = etcd.async().kv().watch(KeyRange.prefix(Ledger.PREFIX), all, event -> {
+            KeyValue entry = ((WatchEvent.Put) event).entry();
+            ledger.add(entry.key(), entry.value());
+        });
+        for (int i = 0; i < 3; i++) {
+            processes.add(start(isGuarded));
+        }
+        while (true) {
+            int next = ledger.holds() + holdsBetweenFaults;
+            eventually(() -> ledger.holds() >= next || isDone.getAsBoolean());
+            if (isDone.getAsBoolean()) {
+                break;
+            }
+            disturb(faults++, isGuarded);
+        }
+        assertThat(reading).isNotDone();
+        System.out.println("ProcessesUnderFaultsTest: " + ledger + ", " + faults + " faults");
+    }
+
+    /** Kills a process and starts a new one, or stops it until etcd has ended its leases. */
+    private void disturb(int number, boolean isGuarded) throws Exception {
+        int index = number % processes.size();
+        Process process = processes.get(index);
+        if (number % 4 == 1) {
+            process.destroyForcibly().waitFor();
+            processes.set(index, start(isGuarded));
+            return;
+        }
+        signal(process, "STOP");
+        int before = ledger.holds();
+        eventually(() -> ledger.holds() > before + 20 && !hasKeys(process));
+        signal(process, "CONT");
+    }
+
+    private boolean hasKeys(Process process) {
+        return Stream.of("shards/", "semaphore/", "readWrite/")
+                .flatMap(prefix -> etcd.kv().get(Get.prefix(prefix)).entries().stream())
+                .anyMatch(entry -> entry.value().startsWith(process.pid() + "@"));
+    }
+
+    private Process start(boolean isGuarded) throws IOException {
+        List<String> command = new ArrayList<>(List.of(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-XX:TieredStopAtLevel=1",
+                "-XX:+UseSerialGC",
+                "-Detcd.v3.transport=" + V3Clients.TRANSPORT,
+                "-cp",
+                System.getProperty("java.class.path"),
+                Workload.class.getName(),
+                Boolean.toString(isGuarded)));
+        command.addAll(List.of(cluster.endpoints()));
+        File log = new File("target/recipe-processes.log");
+        Process process = new ProcessBuilder(command)
+                .redirectError(ProcessBuilder.Redirect.appendTo(log))
+                .start();
+        assertThat(process.inputReader().readLine()).as("see %s", log).isEqualTo("ready");
+        return process;
+    }
+
+    private static void signal(Process process, String signal) throws Exception {
+        assertThat(new ProcessBuilder("kill", "-" + signal, Long.toString(process.pid()))
+                        .start()
+                        .waitFor())
+                .isZero();
+    }
+
+    private static void eventually(Callable<Boolean> condition) {
+        await().atMost(Duration.ofMinutes(3))
+                .ignoreExceptionsInstanceOf(EtcdException.class)
+                .until(condition);
+    }
+}

@@ -1,0 +1,134 @@
+package dev.pinwheel.etcd.tests.recipes;
+
+import dev.pinwheel.etcd.EtcdException;
+import dev.pinwheel.etcd.recipes.EtcdReentrantLock;
+import dev.pinwheel.etcd.recipes.Permit;
+import dev.pinwheel.etcd.recipes.Recipes;
+import dev.pinwheel.etcd.recipes.Sequence;
+import dev.pinwheel.etcd.recipes.Worker;
+import dev.pinwheel.etcd.tests.v3.V3Clients;
+import dev.pinwheel.etcd.v3.EtcdClient;
+import dev.pinwheel.etcd.v3.kv.Kv;
+import dev.pinwheel.etcd.v3.lock.Lock;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+
+/**
+ * One process that uses all recipes as fast as it can. It writes to a ledger at the beginning and at the end of each
+ * hold, and never asks whether it still holds anything: only the guard keeps a stopped process from doing harm.
+ */
+public final class Workload {
+    private static final Duration WORK = Duration.ofMillis(1);
+    private static final Duration BETWEEN_WRITES_OF_A_JOB = Duration.ofSeconds(1);
+    private static final int THREADS_OF_A_RECIPE = 2;
+
+    private final EtcdClient etcd;
+    private final Recipes recipes;
+    private final Sequence numbers;
+    private final boolean isGuarded;
+    private final Consumer<Duration> sleep;
+    private volatile boolean isStopped;
+
+    /** The sleep has to end at an interrupt, and leave its flag set. */
+    public Workload(EtcdClient etcd, boolean isGuarded, Consumer<Duration> sleep) {
+        this.etcd = etcd;
+        this.recipes = Recipes.of(etcd).withTtl(Duration.ofSeconds(3));
+        this.numbers = recipes.sequence("numbers", 50);
+        this.isGuarded = isGuarded;
+        this.sleep = sleep;
+    }
+
+    /** Starts the threads, and returns the worker for shards. */
+    public Worker start(Consumer<Runnable> spawn) {
+        for (int i = 0; i < THREADS_OF_A_RECIPE; i++) {
+            spawn.accept(() -> repeat(this::reentrant));
+            spawn.accept(() -> repeat(this::permit));
+        }
+        spawn.accept(() -> repeat(this::read));
+        spawn.accept(() -> repeat(this::write));
+        return recipes.shards("shards", 8, shard -> {
+            while (!Thread.currentThread().isInterrupted()) {
+                note("shard" + shard.number(), shard, shard.fencingToken(), Ledger.ALONE);
+                sleep.accept(BETWEEN_WRITES_OF_A_JOB);
+            }
+        });
+    }
+
+    /** Lets each thread end after its current hold. */
+    public void stop() {
+        isStopped = true;
+    }
+
+    private void repeat(Runnable hold) {
+        while (!isStopped) {
+            try {
+                hold.run();
+            } catch (EtcdException failure) {
+                sleep.accept(Duration.ofMillis(50));
+            }
+        }
+    }
+
+    @SuppressWarnings("LockNotBeforeTry") // Nothing stands between the inner pair.
+    private void reentrant() {
+        EtcdReentrantLock lock = recipes.reentrantLock("reentrant");
+        lock.lock();
+        try {
+            lock.lock();
+            lock.unlock();
+            use("reentrant", lock.held(), Ledger.ALONE);
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private void permit() {
+        try (Permit permit = recipes.semaphore("semaphore", Ledger.PERMITS).acquire()) {
+            use("permit" + permit.number(), permit, Ledger.ALONE);
+        }
+    }
+
+    private void read() {
+        try (Lock lock = recipes.readWriteLock("readWrite").acquireRead()) {
+            use("readWrite", lock, Ledger.SHARED);
+        }
+    }
+
+    private void write() {
+        try (Lock lock = recipes.readWriteLock("readWrite").acquireWrite()) {
+            use("readWrite", lock, Ledger.ALONE);
+        }
+    }
+
+    private void use(String resource, Lock lock, String mode) {
+        long token = lock.fencingToken();
+        note(resource, lock, token, mode);
+        sleep.accept(WORK);
+        note(resource, lock, token, mode);
+    }
+
+    private void note(String resource, Lock lock, long token, String mode) {
+        Kv kv = isGuarded ? etcd.kv().guardedBy(lock) : etcd.kv();
+        kv.put(Ledger.PREFIX + resource, mode + " " + token + " " + numbers.next());
+    }
+
+    /**
+     * Runs until the process is killed, or its input ends.
+     *
+     * @param arguments whether writes are guarded, and the endpoints
+     */
+    public static void main(String... arguments) throws IOException {
+        EtcdClient etcd = V3Clients.builder()
+                .endpoints(Arrays.copyOfRange(arguments, 1, arguments.length))
+                .build();
+        etcd.kv().get("warm-up");
+        new Workload(etcd, Boolean.parseBoolean(arguments[0]), time -> LockSupport.parkNanos(time.toNanos()))
+                .start(task -> new Thread(task).start());
+        System.out.println("ready");
+        System.in.readAllBytes();
+        Runtime.getRuntime().halt(0);
+    }
+}
