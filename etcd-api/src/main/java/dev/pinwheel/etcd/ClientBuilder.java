@@ -181,8 +181,8 @@ public interface ClientBuilder<B extends ClientBuilder<B, C>, C extends ClusterC
     B maxConcurrentCalls(int calls);
 
     /**
-     * Rejects responses that are older than what this client has already read: the client then asks the next endpoint.
-     * Off by default.
+     * Rejects responses that are older than what this client had read when it sent the request: the client then asks
+     * the next endpoint. Off by default.
      *
      * <p>This does not show what other clients have written since. For that, read with a quorum. After a restore from a
      * backup, the client accepts the older state as soon as a read with a quorum shows it.

@@ -137,15 +137,7 @@ public final class Call {
             @Override
             void ended(AttemptResult result) {
                 try {
-                    AttemptResult checked = checkRevision(target, result);
-                    if (checked instanceof FailedAttempt
-                            && result instanceof Response old
-                            && engine.protocol().revision(old) >= seenBefore) {
-                        attempt(failover); // The member does not lag: the response of another call has overtaken this
-                        // one.
-                    } else {
-                        attemptEnded(failover, this, checked);
-                    }
+                    attemptEnded(failover, this, checkRevision(target, result, seenBefore));
                 } catch (Throwable thrown) {
                     Call.this.broken(thrown);
                 }
@@ -168,10 +160,10 @@ public final class Call {
         goOn(recovery().afterFailure(failed, false));
     }
 
-    private AttemptResult checkRevision(URI target, AttemptResult result) {
+    private AttemptResult checkRevision(URI target, AttemptResult result, long seenBefore) {
         boolean isChecked = engine.settings().isMonotonic() && !options.isInternal();
         return isChecked && result instanceof Response response
-                ? engine.shared().highest().check(request, target, response)
+                ? engine.shared().highest().check(request, target, response, seenBefore)
                 : result;
     }
 

@@ -66,8 +66,13 @@ final class HighestRevision {
         return requireNonNull(seen.get()).highest();
     }
 
-    /** Records the index of a response. A read fails if an earlier response had a higher index. */
-    AttemptResult check(Request request, URI target, Response answer) {
+    /**
+     * Records the index of a response. A read fails if the client had seen a higher index when it sent the read. The
+     * responses of concurrent calls do not count: they arrive in any order, and would overtake a large read each time.
+     *
+     * @param seenBefore the {@link #index} when the request was sent
+     */
+    AttemptResult check(Request request, URI target, Response answer, long seenBefore) {
         long index = engine.protocol().revision(answer);
         if (index <= 0) {
             return answer; // etcd sends 0 when it refuses a request before it has asked its store.
@@ -78,7 +83,7 @@ final class HighestRevision {
         String cluster = engine.protocol().clusterId(answer);
         long time = engine.runtime().nanoTime();
         Seen now = requireNonNull(seen.updateAndGet(before -> before.with(cluster, index, time)));
-        if (index >= now.highest() || request.kind().isWrite()) {
+        if (index >= Math.min(seenBefore, now.highest()) || request.kind().isWrite()) {
             return answer;
         }
         probe(request, target);

@@ -6,6 +6,7 @@ import static dev.pinwheel.etcd.internal.client.ScriptedTransport.etcd;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
+import static org.awaitility.Awaitility.await;
 
 import dev.pinwheel.etcd.ClusterException;
 import dev.pinwheel.etcd.EndpointFailure;
@@ -13,6 +14,10 @@ import dev.pinwheel.etcd.internal.client.ScriptedTransport.Reaction;
 import dev.pinwheel.etcd.spi.Headers;
 import dev.pinwheel.etcd.v2.EtcdV2Client;
 import dev.pinwheel.etcd.v2.keys.KeysException;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 class MonotonicReadsTest {
@@ -26,6 +31,41 @@ class MonotonicReadsTest {
             assertThat(client.keys().get("/foo").index()).isEqualTo(9);
         }
         assertThat(transport.hosts()).containsExactly("a", "a", "b");
+    }
+
+    @Test // F16
+    void slowRead_thatWritesOvertake_isNotRepeated() {
+        AtomicLong index = new AtomicLong(9);
+        BlockingQueue<CompletableFuture<Void>> reads = new LinkedBlockingQueue<>();
+        transport.onAny(request -> {
+            if (!request.method().equals("GET")) {
+                return new Reaction.Answer(
+                        200,
+                        headers(index.incrementAndGet(), "cafe"),
+                        bar("set").body());
+            }
+            CompletableFuture<Void> release = new CompletableFuture<>();
+            Reaction slow =
+                    new Reaction.Held(headers(index.get(), "cafe"), bar("get").body(), release, true);
+            reads.add(release);
+            return slow;
+        });
+        try (EtcdV2Client client = monotonic("a")) {
+            client.keys().set("/foo", "bar");
+            var read = client.async().keys().get("/foo");
+
+            await().until(() -> {
+                CompletableFuture<Void> release = reads.poll();
+                if (release != null) {
+                    client.keys().set("/foo", "bar");
+                    release.complete(null);
+                }
+                return read.isDone();
+            });
+
+            assertThat(read.join().index()).isEqualTo(10);
+            assertThat(transport.sent()).hasSize(3);
+        }
     }
 
     @Test // F16
@@ -121,10 +161,11 @@ class MonotonicReadsTest {
     }
 
     private static Reaction at(long index, String cluster) {
-        return new Reaction.Answer(
-                200,
-                Headers.of("X-Etcd-Index", Long.toString(index), "X-Etcd-Cluster-Id", cluster),
-                bar("get").body());
+        return new Reaction.Answer(200, headers(index, cluster), bar("get").body());
+    }
+
+    private static Headers headers(long index, String cluster) {
+        return Headers.of("X-Etcd-Index", Long.toString(index), "X-Etcd-Cluster-Id", cluster);
     }
 
     private static Reaction missingAt(long index) {
