@@ -1,6 +1,8 @@
 package dev.pinwheel.etcd.internal.failover;
 
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.random.RandomGenerator;
@@ -34,6 +36,9 @@ public record EndpointState(
         long livenessDue,
         long quorumDue) {
     static final Duration LIVENESS_INTERVAL = Duration.ofSeconds(1);
+
+    /** Limits the probes of an endpoint that works, however soon its calls count as waiting. */
+    private static final Duration SHORTEST_PAUSE = Duration.ofMillis(250);
 
     /** A pause of this process can make one probe fail, but not the next. */
     private static final int FAILURES_OF_A_STOPPED_MEMBER = 2;
@@ -126,10 +131,10 @@ public record EndpointState(
 
     /**
      * One more call waits for the endpoint. The member may have stopped just after its last probe, so the next one
-     * follows that after {@link ProbeSettings#livenessAfter}, and not after the usual pause.
+     * follows that after {@link ProbeSettings#livenessAfter}, at least 250 ms, and not after the usual pause.
      */
     public Step callWaits(Set<Use> uses, long now) {
-        Duration pause = settings.livenessAfter();
+        Duration pause = Collections.max(List.of(settings.livenessAfter(), SHORTEST_PAUSE));
         boolean isSooner = pause.compareTo(Duration.ofNanos(livenessDue - probedAt)) < 0;
         return isSooner && phase != Phase.PROBING && unanswered == 0 && suspectedBy.isEmpty()
                 ? with(Phase.IDLE, 0, probedAt + pause.toNanos(), quorumDue).used(uses, now)

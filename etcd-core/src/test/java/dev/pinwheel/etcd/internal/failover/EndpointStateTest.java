@@ -122,6 +122,24 @@ class EndpointStateTest {
     }
 
     @Test
+    void callsThatSoonCountAsWaiting_causeFourProbesASecond() {
+        Set<Use> uses = Set.of(WAITING_CALLS);
+        EndpointState state = first(settings(1, 0));
+        for (long time = 0; time < 1_000; time++) {
+            Step step = state.callWaits(uses, at(time));
+            state = step.next();
+            if (step.action() instanceof Action.Send) {
+                state = state.probed(LIVENESS, HEALTHY, at(time))
+                        .next()
+                        .settled(uses, at(time))
+                        .next();
+            }
+        }
+
+        assertThat(state.probes()).isEqualTo(4);
+    }
+
+    @Test
     void lateLivenessProbe_isNoFailure() {
         EndpointState once = probing(LIVENESS).probed(LIVENESS, LATE, at(250)).next();
         assertThat(once.unanswered()).isZero();
