@@ -57,7 +57,13 @@ public final class ThreadPool implements Executor, AutoCloseable {
         if (isWaking.get() || !isWaking.compareAndSet(false, true)) {
             return; // The thread that was woken sees the task.
         }
-        Worker next = nextWorker();
+        Worker next;
+        try {
+            next = nextWorker();
+        } catch (OutOfMemoryError heapIsFull) {
+            notStarted(heapIsFull);
+            return;
+        }
         if (next == null) {
             noneWoken(); // All are busy, and look for tasks afterwards.
         } else {
@@ -70,6 +76,27 @@ public final class ThreadPool implements Executor, AutoCloseable {
         isWaking.set(false);
         if (!tasks.isEmpty() && isAnyIdle()) {
             wakeNext();
+        }
+    }
+
+    /** If the client has no other thread, its tasks run on this one: better here than never. */
+    private void notStarted(OutOfMemoryError cause) {
+        boolean isAlone = hasNoThread();
+        noneWoken();
+        if (!hasWarned.getAndSet(true)) {
+            Futures.log(cause);
+        }
+        for (Runnable task = isAlone ? tasks.poll() : null; task != null; task = tasks.poll()) {
+            run(task);
+        }
+    }
+
+    private boolean hasNoThread() {
+        lock.lock();
+        try {
+            return count == 0;
+        } finally {
+            lock.unlock();
         }
     }
 
@@ -89,8 +116,8 @@ public final class ThreadPool implements Executor, AutoCloseable {
             if (next != null) {
                 next.isIdle = false;
             } else if (count < most) {
-                count++;
                 next = new Worker();
+                count++;
             }
             return next;
         } finally {
@@ -132,19 +159,8 @@ public final class ThreadPool implements Executor, AutoCloseable {
             try {
                 thread.start();
             } catch (OutOfMemoryError tooManyThreads) {
-                if (!hasWarned.getAndSet(true)) {
-                    Futures.log(tooManyThreads);
-                }
-                notStarted();
-            }
-        }
-
-        /** If the client has no other thread, its tasks run on this one: better here than never. */
-        private void notStarted() {
-            boolean isLast = leave();
-            noneWoken();
-            for (Runnable task = isLast ? tasks.poll() : null; task != null; task = tasks.poll()) {
-                ThreadPool.this.run(task);
+                leave();
+                notStarted(tooManyThreads);
             }
         }
 
@@ -205,12 +221,10 @@ public final class ThreadPool implements Executor, AutoCloseable {
             }
         }
 
-        /** Returns whether no other thread is left. */
-        private boolean leave() {
+        private void leave() {
             lock.lock();
             try {
                 count--;
-                return count == 0;
             } finally {
                 lock.unlock();
             }

@@ -72,11 +72,19 @@ public final class ClusterSync {
         if (first != null) {
             return first.copy();
         }
-        Futures.whenDone(calls.startInBackground(protocol.members().then(this::use)), (endpoints, failure) -> {
+        Futures.whenDone(start(), (endpoints, failure) -> {
             running.set(null);
             Futures.complete(mine, endpoints, failure);
         });
         return mine.copy();
+    }
+
+    private CompletableFuture<List<URI>> start() {
+        try {
+            return calls.startInBackground(protocol.members().then(this::use));
+        } catch (RuntimeException | Error thrown) { // Otherwise all later syncs would join this one.
+            return CompletableFuture.failedFuture(thrown);
+        }
     }
 
     private Steps<List<URI>> use(List<MemberAddress> members) {

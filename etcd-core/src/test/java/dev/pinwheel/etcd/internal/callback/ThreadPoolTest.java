@@ -2,6 +2,7 @@ package dev.pinwheel.etcd.internal.callback;
 
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.awaitility.Awaitility.await;
 
 import dev.pinwheel.etcd.internal.runtime.SystemRuntime;
@@ -11,6 +12,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
@@ -165,6 +167,27 @@ class ThreadPoolTest {
         few.execute(() -> {});
         await().until(() -> last.getCount() == 0);
         few.close();
+    }
+
+    @Test
+    void threadCannotBeCreatedOnce_poolGoesOn() {
+        AtomicInteger created = new AtomicInteger();
+        ThreadFactory failsOnce = task -> {
+            if (created.getAndIncrement() == 0) {
+                throw new OutOfMemoryError("Java heap space");
+            }
+            return newThread(task);
+        };
+        try (ThreadPool one = new ThreadPool(1, failsOnce, new SystemRuntime())) {
+            Queue<Thread> ran = new ConcurrentLinkedQueue<>();
+
+            assertThatCode(() -> one.execute(() -> ran.add(Thread.currentThread())))
+                    .doesNotThrowAnyException();
+            one.execute(() -> ran.add(Thread.currentThread()));
+
+            await().until(() -> ran.size() == 2);
+            assertThat(ran).containsExactly(Thread.currentThread(), started.element());
+        }
     }
 
     @Test
