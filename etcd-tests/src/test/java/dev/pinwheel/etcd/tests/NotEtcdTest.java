@@ -13,6 +13,7 @@ import dev.pinwheel.etcd.tck.server.RawServer;
 import dev.pinwheel.etcd.tck.server.Scripts;
 import dev.pinwheel.etcd.v2.EtcdV2Client;
 import java.time.Duration;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -70,13 +71,17 @@ class NotEtcdTest {
     @Test
     void deadline_closesConnection() { // F12
         try (RawServer server = RawServer.plain(Scripts.silent());
-                EtcdV2Client etcd = client(server)) {
+                // The probe that follows a call without a response would open another connection.
+                EtcdV2Client etcd =
+                        builder(server).livenessProbeAfter(Duration.ZERO).build()) {
             EtcdV2Client hurried = etcd.withDeadline(Duration.ofMillis(300));
+            AtomicInteger calls = new AtomicInteger();
 
             // On a slow machine, the first deadline may pass before the request is sent.
             await().until(() -> {
-                assertThatThrownBy(() -> hurried.keys().get("/foo")).isInstanceOf(DeadlineExceededException.class);
-                return server.hasSeen("/v2/keys/foo");
+                String key = "/foo" + calls.incrementAndGet();
+                assertThatThrownBy(() -> hurried.keys().get(key)).isInstanceOf(DeadlineExceededException.class);
+                return server.hasSeen("/v2/keys" + key);
             });
 
             await().until(() -> server.openConnections() == 0);
@@ -95,10 +100,11 @@ class NotEtcdTest {
     }
 
     private static EtcdV2Client client(RawServer server) {
-        return Transports.client()
-                .endpoints(server.uri("").toString())
-                .responseTimeout(Duration.ofSeconds(20))
-                .build();
+        return builder(server).build();
+    }
+
+    private static EtcdV2Client.Builder builder(RawServer server) {
+        return Transports.client().endpoints(server.uri("").toString()).responseTimeout(Duration.ofSeconds(20));
     }
 
     /** Starts a server that sends the same bytes after each request, and closes the connection. */
