@@ -19,10 +19,12 @@ public interface Lease extends AutoCloseable {
     Duration ttl();
 
     /**
-     * Returns whether the lease is certain to exist still.
+     * Returns whether the lease still exists, as far as the client can know.
      *
-     * <p>Becomes false in time even if the connection is lost: before the server can end the lease. Once false, it
-     * stays false.
+     * <p>Becomes false before the lease can expire, even if the connection is lost. Once false, it stays false.
+     *
+     * <p>It can still be true after the end of the lease in three cases: another client has revoked it, an etcd leader
+     * that was paused has revoked it, or this machine was suspended.
      */
     boolean isAlive();
 

@@ -20,10 +20,13 @@ public interface Lock extends AutoCloseable {
     long fencingToken();
 
     /**
-     * Returns whether the lock is certain to be held still.
+     * Returns whether the lock is still held, as far as the client can know.
      *
-     * <p>Becomes false in time even if the connection is lost: before another process can acquire the lock. Once false,
-     * it stays false.
+     * <p>Becomes false before the lock's lease can expire, even if the connection is lost. Once false, it stays false.
+     *
+     * <p>It can still be true while another process holds the lock in three cases: someone has deleted the key or
+     * revoked its lease, an etcd leader that was paused has revoked the lease, or this machine was suspended. Only
+     * fencing is safe then.
      */
     boolean isHeld();
 
