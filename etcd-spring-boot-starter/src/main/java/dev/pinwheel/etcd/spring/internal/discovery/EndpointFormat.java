@@ -1,0 +1,96 @@
+package dev.pinwheel.etcd.spring.internal.discovery;
+
+import dev.pinwheel.etcd.v3.kv.KeyValue;
+import dev.pinwheel.etcd.v3.kv.Put;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.json.JsonParser;
+import org.springframework.boot.json.JsonWriter;
+
+/**
+ * The stored format, which is that of Go's {@code clientv3/naming/endpoints} with the target {@code PREFIX + NAME}. The
+ * key is {@code PREFIX + NAME/ID}, and the value {@code {"Op":0,"Addr":"host:port","Metadata":{…}}}.
+ */
+record EndpointFormat(String prefix, JsonParser json) {
+    private static final Pattern HOST = Pattern.compile("\\[[\\w:.%]+]|[\\w.-]+");
+    private static final Pattern ADDRESS = Pattern.compile("(.+):(\\d{1,5})");
+
+    /** Returns whether a URL can have this host. */
+    static boolean isHost(String host) {
+        try {
+            return HOST.matcher(host).matches() && new URI("//" + host).getAuthority() != null;
+        } catch (URISyntaxException e) {
+            return false;
+        }
+    }
+
+    Put write(Instance instance) {
+        Map<String, Object> value = new LinkedHashMap<>();
+        value.put("Op", 0);
+        value.put("Addr", instance.address());
+        value.put("Metadata", new TreeMap<>(instance.metadata()));
+        return Put.of(prefix + instance.service() + "/" + instance.id(), toJson(value));
+    }
+
+    /**
+     * Reads an entry below the prefix. Like Go, it ignores {@code Op} and the case of the fields' names.
+     *
+     * @throws IllegalArgumentException with a reason that does not quote the value
+     */
+    Instance read(KeyValue entry) {
+        String key;
+        Map<String, String> metadata;
+        Map<String, Object> fields = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+        try {
+            key = entry.key().substring(prefix.length());
+            fields.putAll(json.parseMap(entry.value()));
+            metadata = metadata(fields.get("Metadata"));
+        } catch (RuntimeException e) {
+            throw new IllegalArgumentException("it is not a JSON object in UTF-8", e);
+        }
+        int slash = key.indexOf('/');
+        if (slash < 1) {
+            throw new IllegalArgumentException("its key is not " + prefix + "NAME/ID");
+        }
+        Matcher address = ADDRESS.matcher(String.valueOf(fields.get("Addr")));
+        if (!address.matches() || !isHost(address.group(1)) || !Instance.isPort(Integer.parseInt(address.group(2)))) {
+            throw new IllegalArgumentException("its \"Addr\" is not host:port");
+        }
+        return new Instance(
+                key.substring(0, slash),
+                key.substring(slash + 1),
+                address.group(1),
+                Integer.parseInt(address.group(2)),
+                metadata);
+    }
+
+    /** Go allows any JSON, and Spring only texts by name. */
+    private static Map<String, String> metadata(@Nullable Object stored) {
+        Map<String, String> metadata = new HashMap<>();
+        if (stored instanceof Map<?, ?> entries) {
+            entries.forEach((name, value) -> {
+                if (value != null) {
+                    metadata.put(name.toString(), text(value));
+                }
+            });
+        } else if (stored != null) {
+            metadata.put("metadata", text(stored));
+        }
+        return metadata;
+    }
+
+    private static String text(Object value) {
+        return value instanceof String text ? text : toJson(value);
+    }
+
+    private static String toJson(Object value) {
+        return JsonWriter.standard().writeToString(value);
+    }
+}

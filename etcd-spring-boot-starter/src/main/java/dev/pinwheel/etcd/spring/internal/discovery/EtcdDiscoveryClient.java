@@ -1,0 +1,39 @@
+package dev.pinwheel.etcd.spring.internal.discovery;
+
+import java.util.List;
+import org.springframework.cloud.client.ServiceInstance;
+import org.springframework.cloud.client.discovery.DiscoveryClient;
+
+/** Answers from memory. Only a lookup before the first read of etcd waits, at most for the client's deadline. */
+final class EtcdDiscoveryClient implements DiscoveryClient {
+    /** Spring Cloud asks other registries first, so a name that they know keeps its instances. */
+    static final int ORDER = DEFAULT_ORDER + 1;
+
+    private final ServiceDirectory directory;
+
+    EtcdDiscoveryClient(ServiceDirectory directory) {
+        this.directory = directory;
+    }
+
+    @Override
+    public String description() {
+        return "etcd";
+    }
+
+    @Override
+    public List<ServiceInstance> getInstances(String serviceId) {
+        directory.firstRead().join();
+        return directory.instances(serviceId);
+    }
+
+    @Override
+    public List<String> getServices() {
+        directory.firstRead().join();
+        return directory.names();
+    }
+
+    @Override
+    public int getOrder() {
+        return ORDER;
+    }
+}

@@ -1,0 +1,105 @@
+package dev.pinwheel.etcd.spring.internal.discovery;
+
+import java.net.InetAddress;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import org.apache.commons.logging.LogFactory;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.cloud.commons.util.InetUtils;
+import org.springframework.cloud.commons.util.InetUtilsProperties;
+import org.springframework.core.env.Environment;
+import org.springframework.util.StringUtils;
+
+/** Finds out how others reach this application. */
+final class LocalInstance {
+    private final DiscoveryProperties properties;
+    private final Environment environment;
+    private final String name;
+    private final String host;
+    private final boolean isSecure;
+
+    /** Checks all that is known before the web server starts. */
+    LocalInstance(DiscoveryProperties properties, Environment environment) {
+        this.properties = properties;
+        this.environment = environment;
+        Binder binder = Binder.get(environment);
+        name = given(properties.name()).orElseGet(() -> environment.getProperty("spring.application.name", ""));
+        DiscoveryProperties.require(
+                !name.isBlank() && !name.contains("/"),
+                "name",
+                name,
+                "a name without a slash; by default it is spring.application.name");
+        String plainHost = given(properties.host()).orElseGet(() -> ownAddress(binder));
+        host = plainHost.contains(":") && !plainHost.startsWith("[") ? "[" + plainHost + "]" : plainHost;
+        DiscoveryProperties.require(
+                EndpointFormat.isHost(host),
+                "host",
+                plainHost,
+                "a host name or an IP address, without scheme and port");
+        isSecure = Objects.requireNonNullElseGet(properties.secure(), () -> serverHasTls(binder));
+    }
+
+    /** Returns the instance with the ports that its servers have now. Is empty if it has none. */
+    Optional<Instance> find() {
+        return Optional.ofNullable(properties.port())
+                .or(() -> port("local.server.port"))
+                .map(port -> new Instance(name, host + ":" + port, host, port, metadata()));
+    }
+
+    private Map<String, String> metadata() {
+        Map<String, String> metadata = new HashMap<>();
+        if (isSecure) {
+            metadata.put(Instance.SECURE, "true");
+        }
+        Optional<Integer> management = port("local.management.port");
+        if (management.isPresent() && !management.equals(port("local.server.port"))) {
+            metadata.put("management.port", management.get().toString());
+        }
+        metadata.putAll(properties.metadata());
+        return metadata;
+    }
+
+    private Optional<Integer> port(String property) {
+        return Optional.ofNullable(environment.getProperty(property, Integer.class))
+                .filter(Instance::isPort);
+    }
+
+    private static Optional<String> given(@Nullable String value) {
+        return Optional.ofNullable(value).filter(StringUtils::hasText);
+    }
+
+    /** Returns an address, because other pods on Kubernetes cannot resolve the name of a pod. */
+    private static String ownAddress(Binder binder) {
+        InetAddress address = binder.bind("server.address", InetAddress.class).orElse(null);
+        if (address == null || address.isAnyLocalAddress()) {
+            address = addressOfNetwork(binder);
+        }
+        // The zone of an IPv6 address names an interface of this machine.
+        return address.getHostAddress().replaceFirst("%.*", "");
+    }
+
+    private static InetAddress addressOfNetwork(Binder binder) {
+        try (InetUtils network =
+                new InetUtils(binder.bindOrCreate(InetUtilsProperties.PREFIX, InetUtilsProperties.class))) {
+            InetAddress address =
+                    Objects.requireNonNullElse(network.findFirstNonLoopbackAddress(), InetAddress.getLoopbackAddress());
+            if (address.isLoopbackAddress()) {
+                LogFactory.getLog(LocalInstance.class)
+                        .warn("only this machine can reach the address " + address.getHostAddress()
+                                + ", and no other was found; set " + DiscoveryProperties.PREFIX + ".host");
+            }
+            return address;
+        }
+    }
+
+    /** As in Boot, any property below {@code server.ssl} switches TLS on. */
+    private static boolean serverHasTls(Binder binder) {
+        return binder.bind("server.ssl.enabled", Boolean.class)
+                .orElseGet(() -> binder.bind("server.ssl", Bindable.mapOf(String.class, Object.class))
+                        .isBound());
+    }
+}

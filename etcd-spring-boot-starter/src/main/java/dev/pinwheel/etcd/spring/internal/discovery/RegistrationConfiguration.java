@@ -1,0 +1,23 @@
+package dev.pinwheel.etcd.spring.internal.discovery;
+
+import dev.pinwheel.etcd.v3.EtcdClient;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+
+/** The registration of this instance, unless the application has its own. */
+@Configuration(proxyBeanMethods = false)
+@ConditionalOnClass(name = LookupConfiguration.DISCOVERY_CLIENT)
+@ConditionalOnBooleanProperty(
+        name = {DiscoveryProperties.PREFIX + ".register", "spring.cloud.service-registry.auto-registration.enabled"},
+        matchIfMissing = true)
+@ConditionalOnMissingBean(type = "org.springframework.cloud.client.serviceregistry.AutoServiceRegistration")
+public class RegistrationConfiguration {
+    @Bean
+    Registrar etcdRegistrar(EtcdClient etcd, DiscoveryProperties properties, ApplicationContext context) {
+        return new Registrar(etcd, properties, new LocalInstance(properties, context.getEnvironment()), context);
+    }
+}

@@ -1,0 +1,101 @@
+package dev.pinwheel.etcd.spring.internal.discovery;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+
+import dev.pinwheel.etcd.Bytes;
+import dev.pinwheel.etcd.v3.kv.KeyValue;
+import dev.pinwheel.etcd.v3.kv.Put;
+import java.net.URI;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.boot.json.BasicJsonParser;
+import org.springframework.boot.json.JsonParserFactory;
+import org.springframework.cloud.client.loadbalancer.LoadBalancerUriTools;
+
+/** The texts in this test are a stored format: add cases, and change none. */
+class EndpointFormatTest {
+    private static final String KEY = "services/shop/10.0.0.7:8443";
+    private static final String VALUE =
+            "{\"Op\":0,\"Addr\":\"10.0.0.7:8443\",\"Metadata\":{\"secure\":\"true\",\"zone\":\"eu\"}}";
+    private static final Instance SHOP =
+            new Instance("shop", "10.0.0.7:8443", "10.0.0.7", 8443, Map.of("zone", "eu", "secure", "true"));
+
+    private final EndpointFormat format = new EndpointFormat("services/", JsonParserFactory.getJsonParser());
+
+    @Test
+    void write_keepsTheStoredFormat() {
+        Put put = format.write(SHOP);
+
+        assertThat(put.keyBytes().utf8()).isEqualTo(KEY);
+        assertThat(put.valueBytes().utf8()).isEqualTo(VALUE);
+    }
+
+    @Test
+    void read_storedFormat_alsoWithoutJackson() {
+        KeyValue entry = KeyValue.of(KEY, VALUE);
+
+        assertThat(format.read(entry)).isEqualTo(SHOP);
+        assertThat(format.read(entry).getUri()).hasToString("https://10.0.0.7:8443");
+        assertThat(new EndpointFormat("services/", new BasicJsonParser()).read(entry))
+                .isEqualTo(SHOP);
+    }
+
+    @Test
+    void read_whatGoAllows_givesTexts() {
+        assertThat(read("{\"Op\":0,\"Addr\":\"a:1\",\"Metadata\":null}").metadata())
+                .isEmpty();
+        assertThat(read("{\"addr\":\"my_host:1\",\"metadata\":\"\\u003cb\"}"))
+                .isEqualTo(new Instance("go", "x/y", "my_host", 1, Map.of("metadata", "<b")));
+        assertThat(read("{\"Addr\":\"a:1\",\"Metadata\":{\"weight\":2,\"no\":null,\"tags\":[\"a\",true]}}")
+                        .metadata())
+                .isEqualTo(Map.of("weight", "2", "tags", "[\"a\",true]"));
+    }
+
+    @Test
+    void read_ipv6_givesUrlsThatTheLoadBalancerCanUse() {
+        Instance instance = read("{\"Addr\":\"[fd00::7]:80\"}");
+
+        assertThat(instance.getUri()).hasToString("http://[fd00::7]:80");
+        for (String path : new String[] {"/a", "/a%20b"}) {
+            assertThat(LoadBalancerUriTools.reconstructURI(instance, URI.create("http://go" + path)))
+                    .hasToString("http://[fd00::7]:80" + path);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "",
+                "null",
+                "a:1",
+                "{\"Addr\":",
+                "{}",
+                "{\"Addr\":\"a\"}",
+                "{\"Addr\":\":80\"}",
+                "{\"Addr\":\"a:0\"}",
+                "{\"Addr\":\"a:65536\"}",
+                "{\"Addr\":\"::1:80\"}",
+                "{\"Addr\":\"[x]:80\"}",
+                "{\"Addr\":\"user@a:80\"}",
+                "{\"Addr\":\"http://a:80\"}"
+            })
+    void read_unusableValue_fails(String value) {
+        assertThatIllegalArgumentException().isThrownBy(() -> read(value));
+    }
+
+    @Test
+    void read_unusableKeyOrBytes_fails() {
+        Bytes binary = Bytes.of(new byte[] {-1});
+
+        assertThatIllegalArgumentException().isThrownBy(() -> format.read(KeyValue.of("services/shop", VALUE)));
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> format.read(new KeyValue(Bytes.utf8(KEY), binary, 1, 1, 1, 0)));
+    }
+
+    private Instance read(String value) {
+        return format.read(KeyValue.of("services/go/x/y", value));
+    }
+}
