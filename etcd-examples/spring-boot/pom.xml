@@ -15,7 +15,7 @@
   <properties>
     <pinwheel.version>0.3.0-SNAPSHOT</pinwheel.version>
     <!-- 4.3.3 for Spring Boot 3.5, and 5.0.5 for 4.0 and 4.1. -->
-    <spring-cloud-context.version>5.1.0</spring-cloud-context.version>
+    <spring-cloud.version>5.1.0</spring-cloud.version>
   </properties>
 
   <dependencies>
@@ -24,11 +24,11 @@
       <artifactId>etcd-spring-boot-starter</artifactId>
       <version>${pinwheel.version}</version>
     </dependency>
-    <!-- Applies changes of the configuration while the application runs. -->
+    <!-- Calls services by name. It brings spring-cloud-context, which applies changes of the configuration. -->
     <dependency>
       <groupId>org.springframework.cloud</groupId>
-      <artifactId>spring-cloud-context</artifactId>
-      <version>${spring-cloud-context.version}</version>
+      <artifactId>spring-cloud-starter-loadbalancer</artifactId>
+      <version>${spring-cloud.version}</version>
     </dependency>
     <dependency>
       <groupId>org.springframework.boot</groupId>

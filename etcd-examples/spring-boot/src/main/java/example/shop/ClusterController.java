@@ -1,10 +1,11 @@
 package example.shop;
 
 import dev.pinwheel.etcd.v3.EtcdClient;
-import dev.pinwheel.etcd.v3.kv.Get;
 import dev.pinwheel.etcd.v3.kv.KeyValue;
 import java.util.List;
 import java.util.Optional;
+import org.springframework.cloud.client.ServiceInstance;
+import org.springframework.cloud.client.discovery.DiscoveryClient;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.RestController;
 
@@ -12,18 +13,20 @@ import org.springframework.web.bind.annotation.RestController;
 @RestController
 class ClusterController {
     private final EtcdClient etcd;
+    private final DiscoveryClient discovery;
 
     record Cluster(List<String> instances, Optional<String> leader, Optional<String> lastReport) {}
 
-    ClusterController(EtcdClient etcd) {
+    ClusterController(EtcdClient etcd, DiscoveryClient discovery) {
         this.etcd = etcd;
+        this.discovery = discovery;
     }
 
     @GetMapping("/cluster")
     Cluster cluster() {
         return new Cluster(
-                etcd.kv().scan(Get.prefix(InstanceRegistration.PREFIX)).stream()
-                        .map(KeyValue::value)
+                discovery.getInstances("shop").stream()
+                        .map(ServiceInstance::getInstanceId)
                         .toList(),
                 etcd.elections().leader(ReportJob.ELECTION),
                 etcd.kv().get(ReportJob.LAST_REPORT).map(KeyValue::value));

@@ -46,6 +46,21 @@ class InstancesTest {
     }
 
     @Test
+    void instanceShutsDown_callsByNameGoToTheOther() {
+        try (ConfigurableApplicationContext first = start("--shop.greeting=first");
+                ConfigurableApplicationContext second = start("--shop.greeting=second", "--management.server.port=0")) {
+            await().until(() -> get(first, "/relay").startsWith("first"));
+            await().until(() -> get(first, "/relay").startsWith("second"));
+
+            second.close();
+
+            for (int i = 0; i < 4; i++) {
+                assertThat(get(first, "/relay")).startsWith("first");
+            }
+        }
+    }
+
+    @Test
     void memberStops_actuatorShowsIt() {
         try (ConfigurableApplicationContext shop = start()) {
             shop.getBean(EtcdClient.class).kv().put("config/shop/app.yaml", "shop.limit: 3\ndb.password: s3cret\n");
@@ -68,17 +83,20 @@ class InstancesTest {
         }
     }
 
-    private ConfigurableApplicationContext start() {
-        return SpringApplication.run(
-                ShopApplication.class,
-                "--server.port=0",
-                "--report.interval=100ms",
-                "--management.endpoint.env.show-values=always",
-                "--pinwheel.etcd.endpoints=" + StringUtils.collectionToCommaDelimitedString(cluster.endpoints()));
+    private ConfigurableApplicationContext start(String... arguments) {
+        String[] common = {
+            "--server.port=0",
+            "--server.address=127.0.0.1",
+            "--instance.host=127.0.0.1",
+            "--report.interval=100ms",
+            "--management.endpoint.env.show-values=always",
+            "--pinwheel.etcd.endpoints=" + StringUtils.collectionToCommaDelimitedString(cluster.endpoints())
+        };
+        return SpringApplication.run(ShopApplication.class, StringUtils.concatenateStringArrays(common, arguments));
     }
 
     private static String address(ConfigurableApplicationContext shop) {
-        return "localhost:" + shop.getEnvironment().getProperty("local.server.port");
+        return "127.0.0.1:" + shop.getEnvironment().getProperty("local.server.port");
     }
 
     private static String get(ConfigurableApplicationContext shop, String path) {
