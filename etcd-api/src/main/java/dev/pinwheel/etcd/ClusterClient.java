@@ -68,6 +68,48 @@ public interface ClusterClient extends AutoCloseable {
      */
     EndpointHealth health(URI endpoint);
 
+    /**
+     * Waits until a quorum of the members answers, for example while the cluster starts together with the application.
+     *
+     * <pre>{@code
+     * etcd.awaitAvailable(Duration.ofMinutes(2));
+     * }</pre>
+     *
+     * <p>The client logs in, and tries all endpoints again and again, with pauses of up to a second. It ignores alarms:
+     * {@link #health()} shows those.
+     *
+     * @throws DeadlineExceededException if the time passes first; the message has the last failure
+     * @throws RefusedException at once, if etcd refuses the password
+     * @throws CallCancelledException if the thread is interrupted, or the client is closed during a request
+     * @throws IllegalArgumentException if the time is not positive
+     * @throws IllegalStateException if the client is closed
+     */
+    default void awaitAvailable(Duration atMost) {
+        throw new UnsupportedOperationException(
+                getClass().getName() + " does not implement awaitAvailable(); if it wraps a client, pass the call on");
+    }
+
+    /**
+     * Adds a listener to the running client, as {@link ClientBuilder#listener} does to a new one. It receives the
+     * events of all views from now on. During an outage it first gets {@link ClientListener#unavailable}; no other
+     * event is repeated.
+     *
+     * @throws IllegalStateException if the client is closed
+     */
+    default void addListener(ClientListener listener) {
+        throw new UnsupportedOperationException(
+                getClass().getName() + " does not implement addListener(); if it wraps a client, pass the call on");
+    }
+
+    /**
+     * Removes a listener, however often it was added, and drops the events that wait for it. Does not wait for a call
+     * of it that has begun. Does nothing if the client does not have the listener.
+     */
+    default void removeListener(ClientListener listener) {
+        throw new UnsupportedOperationException(
+                getClass().getName() + " does not implement removeListener(); if it wraps a client, pass the call on");
+    }
+
     /** Returns the state of the client now. Sends no request, and also works after {@link #close()}. */
     default ClientStats clientStats() {
         throw new UnsupportedOperationException(

@@ -1,10 +1,14 @@
 package dev.pinwheel.etcd.internal.client;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.pinwheel.etcd.AutoSync;
+import dev.pinwheel.etcd.ClientListener;
 import dev.pinwheel.etcd.ClusterClient;
 import dev.pinwheel.etcd.ClusterHealth;
 import dev.pinwheel.etcd.EndpointHealth;
 import dev.pinwheel.etcd.internal.cluster.Cluster;
+import dev.pinwheel.etcd.internal.cluster.QuorumWait;
 import dev.pinwheel.etcd.internal.engine.Calls;
 import java.net.URI;
 import java.time.Duration;
@@ -64,6 +68,22 @@ abstract class SharedClient implements ClusterClient {
     @Override
     public EndpointHealth health(URI endpoint) {
         return calls.await(cluster.health(endpoint));
+    }
+
+    @Override
+    public void awaitAvailable(Duration atMost) {
+        new QuorumWait(calls, atMost).await();
+    }
+
+    @Override
+    public void addListener(ClientListener listener) {
+        calls.engine().requireOpen();
+        calls.engine().events().add(requireNonNull(listener, "listener"));
+    }
+
+    @Override
+    public void removeListener(ClientListener listener) {
+        calls.engine().events().remove(requireNonNull(listener, "listener"));
     }
 
     @Override

@@ -18,8 +18,10 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -37,12 +39,17 @@ public final class ClientEvents {
     private static final int MOST_ATTEMPTS = 10_000;
     private static final int MOST_EVENTS = 100_000;
 
-    private final List<ListenerCalls> listeners;
+    private final List<ListenerCalls> listeners = new CopyOnWriteArrayList<>();
+    private final Executor executor;
+    private final ClientRuntime runtime;
     private final Suspicions suspicions;
     private final Set<URI> unreachable = ConcurrentHashMap.newKeySet();
     private final Set<URI> suspectedInOutage = ConcurrentHashMap.newKeySet();
-    private volatile boolean isOutage;
+    private volatile Optional<Outage> outage = Optional.empty();
     private volatile boolean isClosing;
+
+    /** A reported outage. It began at a reading of the runtime's clock. */
+    record Outage(long began, String reason) {}
 
     /** Calls the listeners on the executor. */
     public ClientEvents(List<ClientListener> listeners, Executor executor) {
@@ -53,9 +60,29 @@ public final class ClientEvents {
     public ClientEvents(
             List<ClientListener> listeners, Executor executor, Supplier<List<URI>> targets, ClientRuntime runtime) {
         this.suspicions = new Suspicions(targets, runtime);
-        this.listeners = listeners.stream()
-                .map(listener -> new ListenerCalls(listener, executor))
-                .toList();
+        this.executor = executor;
+        this.runtime = runtime;
+        listeners.forEach(listener -> this.listeners.add(new ListenerCalls(listener, executor)));
+    }
+
+    /** Adds a listener, and tells it about an outage that still lasts when its turn comes (O3.2). */
+    public void add(ClientListener listener) {
+        ListenerCalls added = new ListenerCalls(listener, executor);
+        listeners.add(added);
+        if (outage.isPresent()) {
+            added.add(
+                    to -> outage.ifPresent(
+                            now -> added.unavailable(now, Duration.ofNanos(runtime.nanoTime() - now.began()))),
+                    MOST_EVENTS);
+        }
+    }
+
+    /** Removes a listener, and drops the events that wait for it. */
+    public void remove(ClientListener listener) {
+        List<ListenerCalls> found =
+                listeners.stream().filter(calls -> calls.isFor(listener)).toList();
+        found.forEach(ListenerCalls::end);
+        listeners.removeAll(found);
     }
 
     /** Stops the reports of losses: leases and locks end with their client. */
@@ -65,17 +92,22 @@ public final class ClientEvents {
 
     public void unavailable(Duration since, String reason) {
         suspectedInOutage.clear();
-        isOutage = true;
-        warn(
-                "etcd is not available: no endpoint has served a request for " + since.toSeconds()
-                        + " s. Calls fail; watches wait. " + reason,
-                to -> to.unavailable(since, reason));
+        Outage begun = new Outage(runtime.nanoTime() - since.toNanos(), reason);
+        outage = Optional.of(begun);
+        if (!isClosing) {
+            LOG.log(
+                    Level.WARNING,
+                    "etcd is not available: no endpoint has served a request for " + since.toSeconds()
+                            + " s. Calls fail; watches wait. " + reason);
+            listeners.forEach(listener -> listener.add(to -> listener.unavailable(begun, since), MOST_EVENTS));
+        }
     }
 
     public void available(Duration after) {
-        isOutage = false;
+        Optional<Outage> ended = outage;
+        outage = Optional.empty();
         LOG.log(Level.INFO, "etcd is available again after " + after.toSeconds() + " s");
-        tell(to -> to.available(after));
+        listeners.forEach(listener -> listener.add(to -> listener.available(ended, after), MOST_EVENTS));
     }
 
     /** Reports that a lease has ended which the client kept alive. */
@@ -169,7 +201,7 @@ public final class ClientEvents {
     /** Reports that a target is suspect, unless that is known. */
     public void suspected(URI target, String call, Duration waited, String reason) {
         // Without a quorum, a member can answer reads and ignore writes, and so become suspect again and again.
-        Level level = isOutage && !suspectedInOutage.add(target) ? Level.DEBUG : Level.INFO;
+        Level level = outage.isPresent() && !suspectedInOutage.add(target) ? Level.DEBUG : Level.INFO;
         Suspicion suspicion = suspicions.begin(level);
         URI endpoint = Targets.endpointOf(target);
         if (suspicions.addTarget(target, suspicion)) {

@@ -1,6 +1,8 @@
 package dev.pinwheel.etcd.internal.observe;
 
 import dev.pinwheel.etcd.ClientListener;
+import java.time.Duration;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
@@ -16,6 +18,10 @@ final class ListenerCalls {
     private final Queue<Consumer<ClientListener>> events = new ConcurrentLinkedQueue<>();
     private final AtomicInteger waiting = new AtomicInteger();
     private volatile boolean drops;
+    private volatile boolean hasEnded;
+
+    /** The outage that the listener knows of. Only events use it. */
+    private Optional<ClientEvents.Outage> told = Optional.empty();
 
     ListenerCalls(ClientListener listener, Executor executor) {
         this.listener = listener;
@@ -36,6 +42,30 @@ final class ListenerCalls {
         }
     }
 
+    boolean isFor(ClientListener other) {
+        return listener.equals(other);
+    }
+
+    void end() {
+        hasEnded = true;
+    }
+
+    /** Runs as an event. A listener that is added while an outage is reported would otherwise get it twice. */
+    void unavailable(ClientEvents.Outage outage, Duration since) {
+        if (!told.equals(Optional.of(outage))) {
+            told = Optional.of(outage);
+            listener.unavailable(since, outage.reason());
+        }
+    }
+
+    /** Runs as an event. A listener gets the end of an outage only after its begin. */
+    void available(Optional<ClientEvents.Outage> ended, Duration after) {
+        if (told.equals(ended)) {
+            told = Optional.empty();
+            listener.available(after);
+        }
+    }
+
     private void callAll() {
         do {
             call(events.remove());
@@ -45,7 +75,9 @@ final class ListenerCalls {
 
     private void call(Consumer<ClientListener> event) {
         try {
-            event.accept(listener);
+            if (!hasEnded) {
+                event.accept(listener);
+            }
         } catch (Throwable thrown) {
             LOG.log(System.Logger.Level.WARNING, "a ClientListener failed", thrown);
         }

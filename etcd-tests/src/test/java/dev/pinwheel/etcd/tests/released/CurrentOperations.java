@@ -45,8 +45,8 @@ final class CurrentOperations implements CallObserver {
     private static final Duration TTL = Duration.ofMinutes(1);
     private static final Set<String> PARTS =
             Set.of("async auth elections keys kv leases locks maintenance members roles stats users".split(" ", -1));
-    private static final Set<String> NOT_OBSERVED =
-            Set.of("autoSync call close health keysAt mirror setEndpoints watch watcher withDeadline withNamespace"
+    private static final Set<String> NOT_OBSERVED = Set.of(
+            "autoSync awaitAvailable call close health keysAt mirror setEndpoints watch watcher withDeadline withNamespace"
                     .split(" ", -1));
 
     private final Thread caller = Thread.currentThread();

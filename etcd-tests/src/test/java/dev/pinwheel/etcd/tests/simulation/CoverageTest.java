@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
+import dev.pinwheel.etcd.ClientListener;
 import dev.pinwheel.etcd.recipes.Recipes;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import java.lang.reflect.Method;
@@ -101,11 +102,12 @@ class CoverageTest {
         }
     }
 
-    /** Values and the application's own jobs do nothing that the client answers for. */
+    /** Values and the application's own jobs and listeners do nothing that the client answers for. */
     private static boolean isApi(Class<?> type) {
         return type.isInterface()
                 && type.getName().startsWith("dev.pinwheel.")
                 && !type.isSealed()
+                && type != ClientListener.class
                 && !type.isAnnotationPresent(FunctionalInterface.class);
     }
 

@@ -1,0 +1,95 @@
+package dev.pinwheel.etcd.internal.cluster;
+
+import dev.pinwheel.etcd.CallCancelledException;
+import dev.pinwheel.etcd.DeadlineExceededException;
+import dev.pinwheel.etcd.EndpointHealth;
+import dev.pinwheel.etcd.EtcdException;
+import dev.pinwheel.etcd.Outcome;
+import dev.pinwheel.etcd.RefusedException;
+import dev.pinwheel.etcd.internal.engine.ApiCall;
+import dev.pinwheel.etcd.internal.engine.BackgroundWork;
+import dev.pinwheel.etcd.internal.engine.Calls;
+import dev.pinwheel.etcd.internal.engine.Protocol;
+import dev.pinwheel.etcd.internal.engine.Steps;
+import dev.pinwheel.etcd.internal.failover.Probe;
+import dev.pinwheel.etcd.internal.runtime.Deadline;
+import dev.pinwheel.etcd.internal.runtime.Futures;
+import dev.pinwheel.etcd.internal.runtime.Timer;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * One call of {@code awaitAvailable} (C11). It repeats the request of a probe as an ordinary call, which logs in, looks
+ * for new addresses, and leaves later calls at the endpoint that has answered. For one thread.
+ */
+public final class QuorumWait {
+    private static final Duration FIRST_PAUSE = Duration.ofMillis(100);
+    private static final Duration LONGEST_PAUSE = Duration.ofSeconds(1);
+
+    private final Calls calls;
+    private final Deadline deadline;
+    private String reason = "";
+
+    /** A wait whose time begins now. */
+    public QuorumWait(Calls calls, Duration atMost) {
+        if (atMost.isNegative() || atMost.isZero()) {
+            throw new IllegalArgumentException(
+                    "atMost is " + atMost + "; give a time above zero, or use health() to ask once");
+        }
+        this.calls = calls;
+        this.deadline = Deadline.in(calls.engine().runtime(), atMost);
+    }
+
+    /** Returns when a quorum has answered. */
+    public void await() {
+        for (Duration pause = FIRST_PAUSE; !isAnswered(); pause = shorter(pause.multipliedBy(2), LONGEST_PAUSE)) {
+            calls.await(pause(shorter(pause, deadline.left())));
+            if (deadline.left().isZero()) {
+                throw new DeadlineExceededException(
+                        "etcd was not available within " + deadline.allowed().toMillis() + " ms: " + reason,
+                        Outcome.NOT_APPLIED);
+            }
+        }
+    }
+
+    private boolean isAnswered() {
+        Protocol protocol = calls.engine().protocol();
+        ApiCall<EndpointHealth> probe =
+                new ApiCall<>(protocol.probe(Probe.QUORUM), (request, response) -> protocol.health(response));
+        Deadline until = calls.newDeadline()
+                .filter(usual -> usual.allowed().compareTo(deadline.left()) < 0)
+                .orElse(deadline);
+        try {
+            EndpointHealth health = calls.await(options -> probe.start(options.until(Optional.of(until))));
+            reason = health.endpoint() + ": " + health.description();
+            return health.isHealthy();
+        } catch (CallCancelledException cancelled) {
+            throw cancelled;
+        } catch (EtcdException failure) {
+            if (failure instanceof RefusedException refused && refused.reason() != RefusedException.Reason.OTHER) {
+                throw failure; // Such as a wrong password. Proxies refuse for other reasons while they start.
+            }
+            if (reason.isEmpty() || !deadline.left().isZero()) { // A try that was cut short says less.
+                reason = String.valueOf(failure.getMessage());
+            }
+            return false;
+        }
+    }
+
+    private Steps<Boolean> pause(Duration time) {
+        return BackgroundWork.of(
+                "the wait for the cluster",
+                () -> {
+                    CompletableFuture<Boolean> end = new CompletableFuture<>();
+                    Timer.Task task = calls.engine().pauses().after(time, () -> end.complete(true));
+                    Futures.whenDone(end, (value, failure) -> task.cancel());
+                    return end;
+                },
+                Outcome.NOT_APPLIED);
+    }
+
+    private static Duration shorter(Duration one, Duration other) {
+        return one.compareTo(other) < 0 ? one : other;
+    }
+}

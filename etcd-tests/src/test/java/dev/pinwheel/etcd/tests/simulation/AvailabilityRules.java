@@ -1,0 +1,66 @@
+package dev.pinwheel.etcd.tests.simulation;
+
+import static dev.pinwheel.etcd.tests.simulation.Judge.Promise.BELIEFS_ARE_TRUE;
+import static dev.pinwheel.etcd.tests.simulation.Judge.Promise.EVERYTHING_RETURNS;
+import static dev.pinwheel.etcd.tests.simulation.Judge.Promise.NOTHING_REMAINS;
+
+import dev.pinwheel.etcd.tests.simulation.AvailabilityUsages.Outages;
+import dev.pinwheel.etcd.tests.simulation.AvailabilityUsages.Report;
+import dev.pinwheel.etcd.tests.simulation.AvailabilityUsages.Wait;
+import java.time.Duration;
+import java.util.List;
+
+/** Checks that a wait for the cluster ends neither early nor late, and what added listeners hear of outages. */
+final class AvailabilityRules {
+
+    private static final Duration TOLERANCE = Duration.ofMillis(100);
+
+    private AvailabilityRules() {}
+
+    static void check(Judge judge) {
+        judge.journal.notes(Wait.class).forEach(wait -> check(judge, wait.call()));
+        judge.journal.notes(Outages.class).forEach(listener -> check(judge, listener));
+    }
+
+    private static void check(Judge judge, Call call) {
+        Journal journal = judge.journal;
+        boolean isLeft = call.wasCancelled || !call.end.isBefore(journal.closingOf(call.client));
+        judge.require(
+                call.hasReturned()
+                        || isLeft
+                        || !call.end.isBefore(call.start.time().plus(call.limit).minus(TOLERANCE)),
+                EVERYTHING_RETURNS,
+                "a wait for the cluster gives up early",
+                call);
+        Moment works = call.start.isBefore(journal.recovered) ? journal.recovered : call.start;
+        judge.require(
+                !call.end.isAfter(works.time().plus(Run.DEADLINE).plus(journal.delayOf(call.client))),
+                EVERYTHING_RETURNS,
+                "a wait goes on while the cluster works",
+                call);
+    }
+
+    private static void check(Judge judge, Outages listener) {
+        List<Report> reports = listener.reports;
+        for (int i = 0; i < reports.size(); i++) {
+            judge.require(
+                    reports.get(i).isAvailable() == (i % 2 == 1),
+                    BELIEFS_ARE_TRUE,
+                    "the begin and the end of outages do not alternate",
+                    listener.adding,
+                    reports);
+            judge.require(
+                    !reports.get(i).moment().isAfter(listener.removed.time().plus(judge.journal.slack)),
+                    NOTHING_REMAINS,
+                    "a removed listener is called",
+                    listener.adding,
+                    reports);
+        }
+        judge.require(
+                reports.size() % 2 == 0 || !judge.journal.lasted(listener.adding, listener.removed),
+                EVERYTHING_RETURNS,
+                "a listener does not learn that an outage has ended",
+                listener.adding,
+                reports);
+    }
+}
