@@ -9,6 +9,7 @@ import dev.pinwheel.etcd.v3.lock.Elections;
 import dev.pinwheel.etcd.v3.lock.Lock;
 import dev.pinwheel.etcd.v3.lock.Locks;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
@@ -68,6 +69,12 @@ public interface AsyncEtcdClient {
 
         /** See {@link Locks#acquire}. */
         CompletableFuture<Lock> acquire(String name);
+
+        /** See {@link Locks#tryAcquire}. */
+        default CompletableFuture<Optional<Lock>> tryAcquire(String name, Duration atMost) {
+            throw new UnsupportedOperationException(
+                    getClass().getName() + " does not implement tryAcquire(); if it wraps a client, pass the call on");
+        }
 
         /** See {@link Locks#withTtl}. */
         @CheckReturnValue

@@ -88,7 +88,7 @@ public interface EtcdClient extends ClusterClient {
      * <p>On a view with a prefix, the new one is added to the end of it. {@link #auth}, {@link #members} and
      * {@link #maintenance} ignore the prefix.
      *
-     * @throws IllegalArgumentException if the prefix is empty
+     * @param prefix empty for a view with the same keys
      */
     @CheckReturnValue
     EtcdClient withNamespace(String prefix);

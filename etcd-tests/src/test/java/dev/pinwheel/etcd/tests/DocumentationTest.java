@@ -35,6 +35,12 @@ class DocumentationTest {
         assertContains(Path.of("../docs/start/embedded.md"), "embedded.md", test);
     }
 
+    @Test
+    void guideToKeyChanges_containsTestThatRuns() throws IOException {
+        Path test = Path.of("src/test/java/dev/pinwheel/etcd/tests/v3/KeyChangesTest.java");
+        assertContains(Path.of("../docs/programming/watches.md"), "watches.md", test);
+    }
+
     private static void assertContains(Path document, String marker, Path program) throws IOException {
         String source = Files.readString(program);
         String begin = "// " + marker + " begins";

@@ -3,8 +3,10 @@ package dev.pinwheel.etcd.v3.kv;
 import dev.pinwheel.etcd.Bytes;
 import dev.pinwheel.etcd.CheckReturnValue;
 import dev.pinwheel.etcd.v3.lock.Lock;
+import dev.pinwheel.etcd.v3.watch.Mirror;
 import dev.pinwheel.etcd.v3.watch.WatchEvent;
 import dev.pinwheel.etcd.v3.watch.WatchOptions;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Flow;
@@ -25,6 +27,11 @@ public interface AsyncKv {
     /** See {@link Kv#scan}. The publisher reads the next page when its subscriber asks for more entries. */
     Flow.Publisher<KeyValue> scan(Get get);
 
+    /** See {@link Kv#children}. */
+    default CompletableFuture<List<String>> children(String prefix) {
+        throw notImplemented("children");
+    }
+
     /** See {@link Kv#put(String, String)}. */
     CompletableFuture<Put.Result> put(String key, String value);
 
@@ -33,6 +40,14 @@ public interface AsyncKv {
 
     /** See {@link Kv#put(Put)}. */
     CompletableFuture<Put.Result> put(Put put);
+
+    /**
+     * See {@link Kv#putAll}. A collection is copied at once. Other puts are taken batch by batch: the first on this
+     * thread, and the others where callbacks run. After an early end of the future, no further batch is sent.
+     */
+    default CompletableFuture<Void> putAll(Iterable<Put> puts) {
+        throw notImplemented("putAll");
+    }
 
     /** See {@link Kv#putIfAbsent(String, String)}. */
     CompletableFuture<Boolean> putIfAbsent(String key, String value);
@@ -90,4 +105,14 @@ public interface AsyncKv {
      * @throws IllegalArgumentException if the range has no keys
      */
     Flow.Publisher<WatchEvent> watch(KeyRange range, WatchOptions options);
+
+    /** See {@link Kv#mirror}. If the future was cancelled or has timed out, the mirror is closed. */
+    default CompletableFuture<Mirror> mirror(KeyRange range) {
+        throw notImplemented("mirror");
+    }
+
+    private UnsupportedOperationException notImplemented(String method) {
+        return new UnsupportedOperationException(
+                getClass().getName() + " does not implement " + method + "(); if it wraps a client, pass the call on");
+    }
 }

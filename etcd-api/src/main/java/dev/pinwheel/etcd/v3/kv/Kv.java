@@ -7,6 +7,7 @@ import dev.pinwheel.etcd.v3.lock.Lock;
 import dev.pinwheel.etcd.v3.watch.Mirror;
 import dev.pinwheel.etcd.v3.watch.WatchOptions;
 import dev.pinwheel.etcd.v3.watch.Watcher;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 
@@ -44,6 +45,29 @@ public interface Kv {
      */
     @CheckReturnValue
     Scan scan(Get get);
+
+    /**
+     * Returns the names one level below a prefix, as if slashes divided keys into directories. Each name comes once, in
+     * the order of its bytes, and all belong to one revision.
+     *
+     * <pre>{@code
+     * // With the keys "db/a", "db/a/x", "db/a-b" and "db/c/y/z", these are "a", "a-b" and "c".
+     * List<String> names = etcd.kv().children("db/");
+     * }</pre>
+     *
+     * <p>A name is the part of a key between the prefix and the next slash, or the end. So {@code "db//x"} has the
+     * empty name. The key {@code "db/"} itself is no child.
+     *
+     * <p>The client reads no values, and skips the keys below each name. That can take several requests, each with its
+     * own deadline.
+     *
+     * @param prefix gets a slash at its end if it has none; empty for the names at the top
+     * @throws IllegalStateException if a name is not valid UTF-8; then use {@link #scan}
+     */
+    default List<String> children(String prefix) {
+        throw new UnsupportedOperationException(
+                getClass().getName() + " does not implement children(); if it wraps a client, pass the call on");
+    }
 
     /** Writes a text, whether the key exists or not. Detaches the key from its lease, if it had one. */
     Put.Result put(String key, String value);

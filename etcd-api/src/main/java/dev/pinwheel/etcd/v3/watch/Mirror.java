@@ -1,11 +1,14 @@
 package dev.pinwheel.etcd.v3.watch;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.pinwheel.etcd.DeadlineExceededException;
 import dev.pinwheel.etcd.WatchPosition;
 import dev.pinwheel.etcd.v3.kv.KeyValue;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
@@ -44,6 +47,54 @@ public interface Mirror extends AutoCloseable {
      * {@link dev.pinwheel.etcd.ClientListener#callbackFailed}.
      */
     void onChange(Consumer<List<KeyValue>> listener);
+
+    /**
+     * Tells {@code listener} which keys were added, updated and removed.
+     *
+     * <pre>{@code
+     * workers.onKeyChanges(changes -> {
+     *     for (KeyChange change : changes.keys()) {
+     *         if (change instanceof KeyChange.Removed) {
+     *             reassignTasksOf(change.key());
+     *         }
+     *     }
+     * });
+     * }</pre>
+     *
+     * <p>The first call runs on this thread, and has every entry as added, or none if the range is empty. So the
+     * listener has the whole range when this method returns. Each later call has the changes of one revision. The calls
+     * come in order and one at a time, and may block. They hold up neither the mirror nor its other listeners, so
+     * {@link #entries} and {@link #await} can be ahead of them.
+     *
+     * <p>One call has the difference of several revisions after a gap, and when 4 MiB of changes wait for the listener.
+     * A key that was deleted and created again meanwhile is removed and added. A key that came and went while the
+     * listener or the mirror was behind may not appear. If you need every write, use a watch.
+     *
+     * <p>An exception from the first call is thrown here, and the listener is not called again. Later ones go to
+     * {@link dev.pinwheel.etcd.ClientListener#callbackFailed}, and their changes are not repeated.
+     *
+     * @return a future that completes when the mirror is closed, and fails with the reason if its watch ends. Cancel it
+     *     to remove the listener. It does not keep the mirror reachable, so keep the mirror itself
+     */
+    default CompletableFuture<Void> onKeyChanges(Consumer<Changes> listener) {
+        throw new UnsupportedOperationException(
+                getClass().getName() + " does not implement onKeyChanges(); if it wraps a mirror, pass the call on");
+    }
+
+    /**
+     * The changes that lead from one state of the range to a later one.
+     *
+     * @param keys first the removed keys and then the others, each in key order. Only the first call can have none
+     * @param isInitial whether this is the first call, with the entries that were there before the listener
+     * @param position of the state after these changes
+     */
+    record Changes(List<KeyChange> keys, boolean isInitial, WatchPosition position) {
+
+        public Changes {
+            keys = List.copyOf(keys);
+            requireNonNull(position, "position");
+        }
+    }
 
     /**
      * Waits until the copy includes a position, such as that of your own write.

@@ -1,5 +1,7 @@
 package dev.pinwheel.etcd.internal.client;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.pinwheel.etcd.ClientStats;
 import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.v3.admin.BlockingAuth;
@@ -94,10 +96,7 @@ final class V3Client extends SharedClient implements EtcdClient {
 
     @Override
     public EtcdClient withNamespace(String prefix) {
-        if (prefix.isEmpty()) {
-            throw new IllegalArgumentException("the prefix is empty; give one such as \"team-a/\"");
-        }
-        return new V3Client(parts, calls(), namespace + prefix, () -> {});
+        return new V3Client(parts, calls(), namespace + requireNonNull(prefix, "prefix"), () -> {});
     }
 
     @Override

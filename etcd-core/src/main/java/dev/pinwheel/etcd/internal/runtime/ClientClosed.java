@@ -10,7 +10,7 @@ public final class ClientClosed {
         return new IllegalStateException(MESSAGE);
     }
 
-    static boolean is(Throwable thrown) {
+    public static boolean is(Throwable thrown) {
         return thrown instanceof IllegalStateException && MESSAGE.equals(thrown.getMessage());
     }
 }

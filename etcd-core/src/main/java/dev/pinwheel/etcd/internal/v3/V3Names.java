@@ -20,6 +20,7 @@ public final class V3Names {
     public static final String ELECTION_LEADER = "Election/Leader";
     public static final String ELECTION_PROCLAIM = "Election/Proclaim";
 
+    public static final String KV_CHILDREN = "KV/Children";
     public static final String KV_COMPACT = "KV/Compact";
     public static final String KV_DELETE_RANGE = "KV/DeleteRange";
     public static final String KV_PUT = "KV/Put";

@@ -16,6 +16,7 @@ import dev.pinwheel.etcd.v3.lock.Lock;
 import dev.pinwheel.etcd.v3.watch.Mirror;
 import dev.pinwheel.etcd.v3.watch.WatchOptions;
 import dev.pinwheel.etcd.v3.watch.Watcher;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 
@@ -35,6 +36,12 @@ public record BlockingKv(Calls calls, KvView view) implements Kv {
     @Override
     public Scan scan(Get get) {
         return new PagedScan(calls, view.operations(), view.firstPage(get));
+    }
+
+    @Override
+    public List<String> children(String prefix) {
+        Children children = Children.of(view, prefix);
+        return calls.observe(V3Names.KV_CHILDREN, children, on -> on.await(children.steps(on)));
     }
 
     @Override

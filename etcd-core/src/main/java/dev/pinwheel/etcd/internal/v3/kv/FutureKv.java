@@ -16,8 +16,11 @@ import dev.pinwheel.etcd.v3.kv.OnceOption;
 import dev.pinwheel.etcd.v3.kv.Put;
 import dev.pinwheel.etcd.v3.kv.Txn;
 import dev.pinwheel.etcd.v3.lock.Lock;
+import dev.pinwheel.etcd.v3.watch.Mirror;
 import dev.pinwheel.etcd.v3.watch.WatchEvent;
 import dev.pinwheel.etcd.v3.watch.WatchOptions;
+import java.util.Collection;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Flow;
@@ -48,6 +51,12 @@ public record FutureKv(Calls calls, KvView view) implements AsyncKv {
     }
 
     @Override
+    public CompletableFuture<List<String>> children(String prefix) {
+        Children children = Children.of(view, prefix);
+        return calls.observeFuture(V3Names.KV_CHILDREN, children, on -> on.start(children.steps(on)));
+    }
+
+    @Override
     public CompletableFuture<Put.Result> put(String key, String value) {
         return put(Put.of(key, value));
     }
@@ -60,6 +69,13 @@ public record FutureKv(Calls calls, KvView view) implements AsyncKv {
     @Override
     public CompletableFuture<Put.Result> put(Put put) {
         return startWrite(V3Names.KV_PUT, put, () -> view.put(put));
+    }
+
+    @Override
+    public CompletableFuture<Void> putAll(Iterable<Put> puts) {
+        calls.engine().requireOpen();
+        Iterable<Put> fixed = puts instanceof Collection<Put> all ? List.copyOf(all) : puts;
+        return calls.observeFuture(V3Names.KV_PUT_ALL, "put many keys", on -> new PutAll(on, view, fixed).start());
     }
 
     @Override
@@ -122,6 +138,11 @@ public record FutureKv(Calls calls, KvView view) implements AsyncKv {
     @Override
     public Flow.Publisher<WatchEvent> watch(KeyRange range, WatchOptions options) {
         return view.services().watches().publisher(view.watched(range, calls), options);
+    }
+
+    @Override
+    public CompletableFuture<Mirror> mirror(KeyRange range) {
+        return view.services().watches().startMirror(view.watched(range, calls), calls);
     }
 
     private CompletableFuture<Boolean> write(ConditionalWrite write) {

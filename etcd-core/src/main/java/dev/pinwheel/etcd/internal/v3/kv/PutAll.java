@@ -4,8 +4,11 @@ import dev.pinwheel.etcd.CallCancelledException;
 import dev.pinwheel.etcd.EtcdException;
 import dev.pinwheel.etcd.Outcome;
 import dev.pinwheel.etcd.RefusedException.Reason;
+import dev.pinwheel.etcd.internal.engine.CallFuture;
 import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.engine.Steps;
+import dev.pinwheel.etcd.internal.runtime.ClientClosed;
+import dev.pinwheel.etcd.internal.runtime.Futures;
 import dev.pinwheel.etcd.internal.v3.Refusals;
 import dev.pinwheel.etcd.v3.kv.Operation;
 import dev.pinwheel.etcd.v3.kv.Put;
@@ -13,7 +16,7 @@ import dev.pinwheel.etcd.v3.kv.Txn;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** One call of {@code Kv.putAll}. The outcome of a failure speaks of all its puts. For one thread. */
+/** One call of {@code Kv.putAll}. The outcome of a failure speaks of all its puts. For one thread at a time. */
 final class PutAll {
     private final Calls calls;
     private final KvView view;
@@ -26,10 +29,38 @@ final class PutAll {
         this.batches = new Batches(puts);
     }
 
+    /** Writes all batches. This thread takes the puts, outside of any request. */
     void run() {
         for (List<Operation> batch = nextBatch(); !batch.isEmpty(); batch = nextBatch()) {
-            write(batch, !batches.hasLeftOver());
+            try {
+                calls.await(write(batch, !batches.hasLeftOver()));
+            } catch (IllegalStateException closed) {
+                throw afterClose(closed);
+            }
         }
+    }
+
+    /** Starts to write all batches. The thread that ends a batch takes the next. */
+    @SuppressWarnings("NullAway") // Void has no other value.
+    CompletableFuture<Void> start() {
+        CompletableFuture<Boolean> all = calls.start(Steps.done(true).then(begun -> rest()));
+        CallFuture<Void> end = (CallFuture<Void>) all.<Void>newIncompleteFuture(); // Its early end aborts the steps.
+        Futures.whenDone(
+                all,
+                (done, failure) -> end.finish(
+                        null,
+                        failure instanceof IllegalStateException closed && ClientClosed.is(closed)
+                                ? afterClose(closed)
+                                : failure),
+                end::fail);
+        return end;
+    }
+
+    private Steps<Boolean> rest() {
+        List<Operation> batch = nextBatch();
+        return batch.isEmpty()
+                ? Steps.done(true)
+                : write(batch, !batches.hasLeftOver()).then(done -> rest());
     }
 
     /** The puts may come from a scan, whose failure knows nothing of the batches before. */
@@ -42,34 +73,44 @@ final class PutAll {
     }
 
     /** Divides the batch if the servers accept less than usual. */
-    private void write(List<Operation> batch, boolean isLast) {
-        try {
-            commit(Txn.when().then(batch.toArray(Operation[]::new)));
-            written += batch.size();
-        } catch (EtcdException failure) {
-            if (!Refusals.is(failure, Reason.TOO_LARGE) || batch.size() == 1) {
-                throw ofWholeCall(failure, isLast);
-            }
-            int middle = batch.size() / 2;
-            write(batch.subList(0, middle), false);
-            write(batch.subList(middle, batch.size()), isLast);
-        } catch (IllegalStateException closed) {
-            if (written == 0) {
-                throw closed;
-            }
-            EtcdException unsent = new CallCancelledException(String.valueOf(closed.getMessage()), Outcome.NOT_APPLIED);
-            unsent.addSuppressed(closed);
-            throw ofWholeCall(unsent, isLast);
-        }
+    private Steps<Boolean> write(List<Operation> batch, boolean isLast) {
+        Txn txn = Txn.when().then(batch.toArray(Operation[]::new));
+        // As a later step, the commit can throw at once that a lock is lost.
+        Steps<Txn.Result> commit = Steps.done(txn).then(this::commit);
+        return commit.then(
+                result -> {
+                    written += batch.size();
+                    return Steps.done(true);
+                },
+                failure -> {
+                    if (!Refusals.is(failure, Reason.TOO_LARGE) || batch.size() == 1) {
+                        throw ofWholeCall(failure, isLast);
+                    }
+                    int middle = batch.size() / 2;
+                    return write(batch.subList(0, middle), false)
+                            .then(done -> write(batch.subList(middle, batch.size()), isLast));
+                });
     }
 
     /** The grants and the transaction have a deadline each (F11). */
-    private void commit(Txn batch) {
+    private Steps<Txn.Result> commit(Txn batch) {
         TimedKeys timed = new TimedKeys(view.services().leases());
         Txn leased = timed.lease(batch);
         Steps<Txn.Result> commit = timed.using(leased, view.commit(leased));
-        calls.await(timed.grants());
-        calls.await(commit);
+        return withOwnDeadline(timed.grants()).then(granted -> withOwnDeadline(commit));
+    }
+
+    private <T> Steps<T> withOwnDeadline(Steps<T> request) {
+        return options -> request.start(options.until(calls.newDeadline()));
+    }
+
+    private RuntimeException afterClose(IllegalStateException closed) {
+        if (written == 0) {
+            return closed;
+        }
+        EtcdException unsent = new CallCancelledException(String.valueOf(closed.getMessage()), Outcome.NOT_APPLIED);
+        unsent.addSuppressed(closed);
+        return ofWholeCall(unsent, false);
     }
 
     private EtcdException ofWholeCall(EtcdException failure, boolean isLast) {

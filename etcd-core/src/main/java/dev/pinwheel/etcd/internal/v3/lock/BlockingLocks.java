@@ -42,16 +42,12 @@ public record BlockingLocks(Queues queues, Duration ttl) implements Locks, Recip
 
     @Override
     public Optional<Lock> tryAcquire(String name, Duration atMost) {
-        if (atMost.isNegative()) {
-            throw new IllegalArgumentException("atMost is " + atMost + "; give zero to try once, or a time to wait");
-        }
         LockQueue queue = LockQueue.lock(name);
         return queues.calls()
                 .observe(
                         ObservedCall.ACQUIRE,
                         queue,
-                        on -> on.await(queues.with(on)
-                                .enter(queue, "", ttl, Optional.of(atMost), held -> held.map(lock -> lock))));
+                        on -> on.await(queues.with(on).tryAcquire(queue, ttl, atMost)));
     }
 
     @Override

@@ -6,6 +6,7 @@ import dev.pinwheel.etcd.internal.v3.lease.Ttl;
 import dev.pinwheel.etcd.v3.AsyncEtcdClient.AsyncLocks;
 import dev.pinwheel.etcd.v3.lock.Lock;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** The API for locks with futures. Thread-safe. */
@@ -29,5 +30,15 @@ public record FutureLocks(Queues queues, Duration ttl) implements AsyncLocks {
                         ObservedCall.ACQUIRE,
                         queue,
                         on -> on.start(queues.with(on).acquire(queue, ttl)));
+    }
+
+    @Override
+    public CompletableFuture<Optional<Lock>> tryAcquire(String name, Duration atMost) {
+        LockQueue queue = LockQueue.lock(name);
+        return queues.calls()
+                .observeFuture(
+                        ObservedCall.ACQUIRE,
+                        queue,
+                        on -> on.start(queues.with(on).tryAcquire(queue, ttl, atMost)));
     }
 }

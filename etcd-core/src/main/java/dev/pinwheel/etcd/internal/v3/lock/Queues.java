@@ -36,6 +36,14 @@ record Queues(LockServices services, Calls calls, String namespace, KvOperations
         return enter(queue, "", ttl, Optional.empty(), Optional::orElseThrow);
     }
 
+    /** Waits for a lock for some time. */
+    Steps<Optional<Lock>> tryAcquire(LockQueue queue, Duration ttl, Duration atMost) {
+        if (atMost.isNegative()) {
+            throw new IllegalArgumentException("atMost is " + atMost + "; give zero to try once, or a time to wait");
+        }
+        return enter(queue, "", ttl, Optional.of(atMost), held -> held.map(lock -> lock));
+    }
+
     /** Waits until the application is the leader. */
     Steps<Leadership> campaign(LockQueue queue, String candidate, Duration ttl) {
         return enter(queue, candidate, ttl, Optional.empty(), held -> new HeldLeadership(held.orElseThrow()));

@@ -120,7 +120,7 @@ final class Backlog {
         return entry.map(Backlog::sizeOf).orElse(0L);
     }
 
-    private static long sizeOf(KeyValue entry) {
+    static long sizeOf(KeyValue entry) {
         return BYTES_BESIDE_TEXT
                 + entry.keyBytes().length()
                 + entry.valueBytes().length();

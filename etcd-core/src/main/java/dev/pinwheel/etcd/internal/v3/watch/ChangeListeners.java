@@ -64,7 +64,7 @@ final class ChangeListeners {
     }
 
     private void changed() {
-        if (!listeners.isEmpty() && changes.getAndIncrement() == 0) {
+        if (!listeners.isEmpty() && copy.isOpen() && changes.getAndIncrement() == 0) {
             callbacks.execute(this::callUntilCurrent);
         }
     }

@@ -1,5 +1,7 @@
 package dev.pinwheel.etcd.internal.v3.watch;
 
+import dev.pinwheel.etcd.WatchPosition;
+import dev.pinwheel.etcd.WatchPosition.ApiVersion;
 import dev.pinwheel.etcd.internal.stream.Source;
 import dev.pinwheel.etcd.v3.watch.WatchEvent;
 import java.util.ArrayList;
@@ -13,7 +15,8 @@ import java.util.function.Supplier;
 final class LocalCopy implements Source.Listener<WatchEvent> {
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
     private final Consumer<Supplier<RuntimeException>> whenEnded;
-    private volatile State state = new State(SortedEntries.NONE, 0);
+    private volatile State state = new State(SortedEntries.NONE, new WatchPosition(ApiVersion.V3, "", 0));
+    private volatile boolean isClosed;
     private volatile Optional<Supplier<RuntimeException>> end = Optional.empty();
 
     /** The changes of a revision that is not complete. Used only by {@link #event}, which runs one call at a time. */
@@ -22,9 +25,9 @@ final class LocalCopy implements Source.Listener<WatchEvent> {
     /**
      * The entries at one moment.
      *
-     * @param revision the last one that has changed them
+     * @param position that of the last revision that has changed them
      */
-    record State(SortedEntries entries, long revision) {}
+    record State(SortedEntries entries, WatchPosition position) {}
 
     /**
      * An empty copy; the first event has all entries.
@@ -65,17 +68,20 @@ final class LocalCopy implements Source.Listener<WatchEvent> {
         return state == earlier;
     }
 
-    /** Runs an action after each change. The action must not block. */
+    /** Runs an action after each change, and after the end. The action must not block. */
     void whenChanged(Runnable action) {
         listeners.add(action);
+    }
+
+    void forget(Runnable action) {
+        listeners.remove(action);
     }
 
     @Override
     public void event(WatchEvent event) {
         if (event instanceof WatchEvent.Snapshot snapshot) {
             incomplete.clear();
-            change(new State(
-                    SortedEntries.of(snapshot.entries()), snapshot.position().revision()));
+            change(new State(SortedEntries.of(snapshot.entries()), snapshot.position()));
             return;
         }
         incomplete.add(event);
@@ -86,7 +92,7 @@ final class LocalCopy implements Source.Listener<WatchEvent> {
                 changed = apply(one, changed);
             }
             incomplete.clear();
-            change(new State(changed, revision));
+            change(new State(changed, event.position()));
         }
     }
 
@@ -109,11 +115,21 @@ final class LocalCopy implements Source.Listener<WatchEvent> {
     public void ended(Supplier<RuntimeException> reason) {
         end = Optional.of(reason);
         whenEnded.accept(reason);
+        listeners.forEach(Runnable::run);
     }
 
     /** The application has closed the mirror. */
     void close() {
+        if (isOpen()) {
+            isClosed = true;
+        }
         end = Optional.of(() -> new IllegalStateException("the mirror is closed; open another"));
+        listeners.forEach(Runnable::run);
+    }
+
+    /** Returns whether the application has closed the mirror while it was still updated. */
+    boolean isClosed() {
+        return isClosed;
     }
 
     /** Returns whether the copy is still updated. */

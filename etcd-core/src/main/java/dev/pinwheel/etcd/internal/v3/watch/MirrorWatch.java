@@ -3,7 +3,7 @@ package dev.pinwheel.etcd.internal.v3.watch;
 import dev.pinwheel.etcd.CallCancelledException;
 import dev.pinwheel.etcd.EtcdException;
 import dev.pinwheel.etcd.WatchPosition;
-import dev.pinwheel.etcd.internal.engine.Calls;
+import dev.pinwheel.etcd.internal.engine.Steps;
 import dev.pinwheel.etcd.internal.observe.ClientEvents;
 import dev.pinwheel.etcd.internal.runtime.Futures;
 import dev.pinwheel.etcd.internal.runtime.OrderedSet;
@@ -74,12 +74,14 @@ final class MirrorWatch {
         this.watch = new Watch(watches, range, WatchOptions.fromSnapshot(), copy, this::moved);
     }
 
-    /** Starts, and returns when the copy is complete. */
-    void start(Calls calls) {
+    /** Returns steps that start the watch, and end when the copy is complete. */
+    Steps<MirrorWatch> opening() {
         confirmedAt = timer.runtime().nanoTime();
         watch.request(Integer.MAX_VALUE);
-        calls.await(watch.opening());
-        confirmAfter(INTERVAL);
+        return watch.opening().map(opened -> {
+            confirmAfter(INTERVAL);
+            return this;
+        });
     }
 
     LocalCopy copy() {
@@ -215,7 +217,7 @@ final class MirrorWatch {
         }
         Optional<Confirmation> earlier = confirmation;
         Futures.whenDone(
-                reader.modifiedAfter(now.revision()),
+                reader.modifiedAfter(now.position().revision()),
                 (found, failure) -> {
                     isComparing.set(false);
                     if (failure != null) {

@@ -7,13 +7,14 @@ import dev.pinwheel.etcd.WatchPosition;
 import dev.pinwheel.etcd.WatchPosition.ApiVersion;
 import dev.pinwheel.etcd.internal.engine.BackgroundWork;
 import dev.pinwheel.etcd.internal.engine.Calls;
-import dev.pinwheel.etcd.internal.observe.ClientEvents;
+import dev.pinwheel.etcd.internal.engine.Engine;
 import dev.pinwheel.etcd.internal.observe.UnclosedResources;
 import dev.pinwheel.etcd.v3.kv.KeyValue;
 import dev.pinwheel.etcd.v3.watch.Mirror;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /** The mirror that users get. Closed by the client if the application forgets to. */
@@ -31,13 +32,14 @@ final class RangeMirror implements Mirror {
      * @param name names the mirror in messages
      * @param calls limit {@link #await}
      */
-    RangeMirror(String name, MirrorWatch watch, Calls calls, ClientEvents events, UnclosedResources unclosed) {
+    RangeMirror(String name, MirrorWatch watch, Calls calls, UnclosedResources unclosed, Throwable openedHere) {
         this.name = name;
         this.watch = watch;
         this.copy = watch.copy();
         this.calls = calls;
-        this.listeners = new ChangeListeners(copy, calls.callbacks(), events);
-        this.tracking = unclosed.track(this, name, watch::close);
+        this.listeners =
+                new ChangeListeners(copy, calls.callbacks(), calls.engine().events());
+        this.tracking = unclosed.track(this, name, watch::close, openedHere);
     }
 
     @Override
@@ -59,6 +61,13 @@ final class RangeMirror implements Mirror {
     @Override
     public void onChange(Consumer<List<KeyValue>> listener) {
         listeners.add(requireNonNull(listener, "listener"));
+    }
+
+    @Override
+    public CompletableFuture<Void> onKeyChanges(Consumer<Changes> listener) {
+        requireNonNull(listener, "listener");
+        Engine engine = calls.engine();
+        return new KeyListener(copy, listener, calls.callbacks(), engine.runtime(), engine.events()).start();
     }
 
     @Override

@@ -2,6 +2,7 @@ package dev.pinwheel.etcd.internal.v3.watch;
 
 import dev.pinwheel.etcd.Bytes;
 import dev.pinwheel.etcd.v3.kv.KeyValue;
+import dev.pinwheel.etcd.v3.watch.KeyChange;
 import java.util.AbstractList;
 import java.util.Arrays;
 import java.util.List;
@@ -105,6 +106,11 @@ final class SortedEntries extends AbstractList<KeyValue> implements RandomAccess
         KeyValue[] shorter = Arrays.copyOf(block, block.length - 1);
         System.arraycopy(block, at + 1, shorter, at, shorter.length - at);
         return replace(index, shorter);
+    }
+
+    /** Returns the changes that lead from earlier entries to these, the removals first. */
+    List<KeyChange> changesSince(SortedEntries earlier) {
+        return Difference.between(earlier.blocks, blocks);
     }
 
     private SortedEntries replace(int index, KeyValue[]... by) {

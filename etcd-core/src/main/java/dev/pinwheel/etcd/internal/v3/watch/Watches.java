@@ -2,11 +2,13 @@ package dev.pinwheel.etcd.internal.v3.watch;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.pinwheel.etcd.internal.engine.BackgroundWork;
 import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.failover.BackOff;
 import dev.pinwheel.etcd.internal.observe.ClientEvents;
 import dev.pinwheel.etcd.internal.observe.UnclosedResources;
 import dev.pinwheel.etcd.internal.runtime.ClientRuntime;
+import dev.pinwheel.etcd.internal.runtime.Futures;
 import dev.pinwheel.etcd.internal.runtime.OrderedSet;
 import dev.pinwheel.etcd.internal.runtime.Timer;
 import dev.pinwheel.etcd.internal.stream.BlockingWatcher;
@@ -119,9 +121,27 @@ public final class Watches implements AutoCloseable {
      */
     public Mirror mirror(WatchedRange range, Calls calls) {
         String name = "the mirror of " + range;
+        MirrorWatch watch = calls.await(new MirrorWatch(this, range, name, events).opening());
+        return new RangeMirror(name, watch, calls, unclosed, new Throwable("opened here"));
+    }
+
+    /** Does the same as {@link #mirror} without blocking. An early end of the future closes the mirror. */
+    public CompletableFuture<Mirror> startMirror(WatchedRange range, Calls calls) {
+        String name = "the mirror of " + range;
+        Throwable here = new Throwable("opened here");
         MirrorWatch watch = new MirrorWatch(this, range, name, events);
-        watch.start(calls);
-        return new RangeMirror(name, watch, calls, events, unclosed);
+        CompletableFuture<MirrorWatch> opening = calls.onEngine().start(watch.opening());
+        Futures.whenDone(opening, (opened, failure) -> {
+            if (failure != null) {
+                watch.close(); // A cancellation can come after the watch has begun.
+            }
+        });
+        return calls.start(BackgroundWork.<MirrorWatch, Mirror, Mirror>acquiring(
+                name,
+                () -> opening,
+                opened -> new RangeMirror(name, opened, calls, unclosed, here),
+                Mirror::close,
+                mirror -> mirror));
     }
 
     /** Adds a watch that begins. Ends it at once if the client is closed. */

@@ -1,0 +1,96 @@
+package dev.pinwheel.etcd.internal.v3.kv;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.pinwheel.etcd.Bytes;
+import dev.pinwheel.etcd.RefusedException.Reason;
+import dev.pinwheel.etcd.internal.engine.Calls;
+import dev.pinwheel.etcd.internal.engine.Steps;
+import dev.pinwheel.etcd.internal.v3.Refusals;
+import dev.pinwheel.etcd.v3.kv.Get;
+import dev.pinwheel.etcd.v3.kv.KeyRange;
+import java.util.List;
+import java.util.stream.IntStream;
+
+/**
+ * One call of {@code Kv.children}: sends the reads of a {@link ChildSearch}, all at the revision of the first.
+ *
+ * @param prefix empty, or ends with a slash
+ */
+record Children(KvView view, String prefix) {
+    private static final int ATTEMPTS = 3;
+    private static final int MOST_READS = 128; // As many as etcd accepts in a transaction by default.
+
+    private record Found(List<Get.Result> results, long revision) {}
+
+    static Children of(KvView view, String prefix) {
+        boolean isComplete = requireNonNull(prefix, "prefix").isEmpty() || prefix.endsWith("/");
+        return new Children(view, isComplete ? prefix : prefix + "/");
+    }
+
+    /** Each request has the deadline of the calls. */
+    Steps<List<String>> steps(Calls calls) {
+        return attempt(calls, ATTEMPTS);
+    }
+
+    /** If the cluster has compacted the revision of the first request, begins again. */
+    private Steps<List<String>> attempt(Calls calls, int attemptsLeft) {
+        ChildSearch search = new ChildSearch(Bytes.utf8(prefix), ranges());
+        return readOn(calls, search, 0, MOST_READS).then(Steps::done, failure -> {
+            if (attemptsLeft > 1 && Refusals.is(failure, Reason.COMPACTED)) {
+                return attempt(calls, attemptsLeft - 1);
+            }
+            throw failure;
+        });
+    }
+
+    /** Leaves out the prefix itself, and the guards of exactly-once writes. */
+    private List<KeyRange> ranges() {
+        KeyRange below = prefix.isEmpty()
+                ? KeyRange.all()
+                : new KeyRange(
+                        Bytes.utf8(prefix + "\0"), KeyRange.prefix(prefix).end());
+        return view.services()
+                .guards()
+                .within(below, view.operations().namespace())
+                .map(guards -> GuardKeys.around(below, guards))
+                .orElseGet(() -> List.of(below));
+    }
+
+    private Steps<List<String>> readOn(Calls calls, ChildSearch search, long revision, int mostReads) {
+        Get[] reads = search.next(mostReads).stream()
+                .map(read -> read.atRevision(revision))
+                .toArray(Get[]::new);
+        if (reads.length == 0) {
+            return Steps.done(search.names());
+        }
+        Steps<Found> request = options -> request(reads).start(options.until(calls.newDeadline()));
+        return request.then(
+                found -> {
+                    found.results().forEach(search::found);
+                    return readOn(calls, search, revision == 0 ? found.revision() : revision, mostReads);
+                },
+                failure -> {
+                    if (reads.length == 1 || !Refusals.is(failure, Reason.TOO_LARGE)) {
+                        throw failure;
+                    }
+                    return readOn(calls, search, revision, reads.length / 2); // The servers accept less than usual.
+                });
+    }
+
+    private Steps<Found> request(Get[] reads) {
+        if (reads.length == 1) {
+            return view.operations().get(reads[0]).map(result -> new Found(List.of(result), result.revision()));
+        }
+        return view.operations()
+                .read(reads)
+                .map(all -> new Found(
+                        IntStream.range(0, reads.length).mapToObj(all::get).toList(),
+                        all.header().revision()));
+    }
+
+    @Override
+    public String toString() {
+        return "the children of " + Bytes.utf8(prefix);
+    }
+}

@@ -1,0 +1,99 @@
+package dev.pinwheel.etcd.internal.v3.watch;
+
+import dev.pinwheel.etcd.internal.engine.CallFuture;
+import dev.pinwheel.etcd.internal.observe.ClientEvents;
+import dev.pinwheel.etcd.internal.runtime.ClientRuntime;
+import dev.pinwheel.etcd.internal.runtime.Futures;
+import dev.pinwheel.etcd.internal.runtime.Mailbox;
+import dev.pinwheel.etcd.v3.watch.Mirror;
+import java.util.Optional;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+
+/** Calls one listener of {@link Mirror#onKeyChanges}, one call at a time (V5.3). Thread-safe. */
+final class KeyListener {
+    private final LocalCopy copy;
+    private final Consumer<Mirror.Changes> consumer;
+    private final ClientEvents events;
+    private final PendingChanges pending;
+    private final Mailbox calls;
+    private final Runnable onChange = this::changed;
+    private final CallFuture<Void> end = new CallFuture<>(this::cancel);
+
+    /** Whether a call is running or waits for a thread. The first call is that of {@link #start}. */
+    private final AtomicBoolean isBusy = new AtomicBoolean(true);
+
+    KeyListener(
+            LocalCopy copy,
+            Consumer<Mirror.Changes> consumer,
+            Executor callbacks,
+            ClientRuntime runtime,
+            ClientEvents events) {
+        this.copy = copy;
+        this.consumer = consumer;
+        this.events = events;
+        this.pending = new PendingChanges(copy);
+        this.calls = Mailbox.sharing(callbacks, runtime, this::fail);
+    }
+
+    /** Makes the first call on this thread. If it throws, there is no other. */
+    CompletableFuture<Void> start() {
+        copy.whenChanged(onChange);
+        try {
+            consumer.accept(pending.begin());
+        } catch (Throwable refused) {
+            fail(refused);
+            throw refused;
+        }
+        callEnded();
+        return end;
+    }
+
+    private void changed() {
+        pending.update();
+        wake();
+    }
+
+    private void callEnded() {
+        isBusy.set(false);
+        wake();
+    }
+
+    private void wake() {
+        if ((!pending.isEmpty() || !copy.isOpen()) && !end.isDone() && isBusy.compareAndSet(false, true)) {
+            calls.execute(this::callNext);
+        }
+    }
+
+    @SuppressWarnings("NullAway") // Void has no other value.
+    private void callNext() {
+        if (copy.isOpen()) {
+            Optional<Mirror.Changes> next = pending.take();
+            next.ifPresent(changes -> Futures.guard(() -> consumer.accept(changes), events::callbackFailed));
+            callEnded();
+        } else if (copy.isClosed()) {
+            leave();
+            end.succeed(null);
+        } else {
+            fail(copy.end().orElseThrow().get());
+        }
+    }
+
+    /** The future is still open if only a derived one has ended. */
+    private void cancel() {
+        fail(new CancellationException());
+    }
+
+    private void fail(Throwable reason) {
+        leave();
+        end.fail(reason);
+    }
+
+    private void leave() {
+        copy.forget(onChange);
+        pending.end();
+    }
+}

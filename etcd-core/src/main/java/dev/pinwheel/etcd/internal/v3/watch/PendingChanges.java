@@ -1,0 +1,84 @@
+package dev.pinwheel.etcd.internal.v3.watch;
+
+import dev.pinwheel.etcd.v3.watch.KeyChange;
+import dev.pinwheel.etcd.v3.watch.Mirror;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Optional;
+import java.util.Queue;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The changes of a copy that wait for one listener. Thread-safe.
+ *
+ * <p>Each element is the difference between two states of the copy, and begins where the one before it ends. While the
+ * queue is full it takes nothing, so its next element covers several revisions.
+ */
+final class PendingChanges {
+    private static final long MOST_BYTES = 4L * 1024 * 1024;
+
+    private final LocalCopy copy;
+    private final Queue<Mirror.Changes> queue = new ArrayDeque<>();
+    private long bytes;
+
+    /** The entries that the listener has once it has taken the queue; null before the begin and after the end. */
+    private @Nullable SortedEntries last;
+
+    PendingChanges(LocalCopy copy) {
+        this.copy = copy;
+    }
+
+    /** Returns all entries as added ones. Throws if the copy is no longer updated. */
+    Mirror.Changes begin() {
+        LocalCopy.State first;
+        synchronized (this) {
+            first = copy.state();
+            last = first.entries();
+        }
+        return new Mirror.Changes(first.entries().changesSince(SortedEntries.NONE), true, first.position());
+    }
+
+    /** Adds what has changed in the copy, if there is room. */
+    synchronized void update() {
+        Optional<LocalCopy.State> now = copy.latest();
+        if (last == null || bytes >= MOST_BYTES || now.isEmpty()) {
+            return;
+        }
+        List<KeyChange> keys = now.get().entries().changesSince(last);
+        last = now.get().entries();
+        if (!keys.isEmpty()) {
+            queue.add(new Mirror.Changes(keys, false, now.get().position()));
+            bytes += sizeOf(keys);
+        }
+    }
+
+    synchronized boolean isEmpty() {
+        return queue.isEmpty();
+    }
+
+    synchronized Optional<Mirror.Changes> take() {
+        Mirror.Changes next = queue.poll();
+        if (next != null) {
+            boolean wasFull = bytes >= MOST_BYTES;
+            bytes -= sizeOf(next.keys());
+            if (wasFull) {
+                update(); // The copy may never change again.
+            }
+        }
+        return Optional.ofNullable(next);
+    }
+
+    synchronized void end() {
+        last = null;
+        queue.clear();
+    }
+
+    private static long sizeOf(List<KeyChange> keys) {
+        long size = 0;
+        for (KeyChange change : keys) {
+            size += Backlog.sizeOf(change.entry());
+            size += change instanceof KeyChange.Updated updated ? Backlog.sizeOf(updated.previous()) : 0;
+        }
+        return size;
+    }
+}

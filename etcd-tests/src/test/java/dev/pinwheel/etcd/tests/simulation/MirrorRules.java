@@ -1,0 +1,80 @@
+package dev.pinwheel.etcd.tests.simulation;
+
+import static dev.pinwheel.etcd.tests.simulation.Judge.Promise.EVERYTHING_ENDS;
+import static dev.pinwheel.etcd.tests.simulation.Judge.Promise.WATCHES_ARE_COMPLETE;
+
+import dev.pinwheel.etcd.tests.simulation.MirrorUsages.Heard;
+import dev.pinwheel.etcd.tests.simulation.MirrorUsages.Listening;
+import dev.pinwheel.etcd.v3.kv.KeyValue;
+import dev.pinwheel.etcd.v3.watch.KeyChange;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/** Follows the calls of each listener of a mirror's changes through the past. */
+final class MirrorRules {
+
+    private MirrorRules() {}
+
+    static void check(Judge judge) {
+        for (Listening listening : judge.journal.notes(Listening.class)) {
+            judge.require(
+                    listening.end().isDone(), EVERYTHING_ENDS, "a listener outlasts its mirror", listening.opening());
+            for (int i = 0; i < listening.calls().size(); i++) {
+                checkChanges(judge, listening, i);
+                if (judge.knowsPastOf(listening.opening())) {
+                    checkRevision(judge, listening, i);
+                }
+            }
+        }
+    }
+
+    /** This holds across restores, too. */
+    private static void checkChanges(Judge judge, Listening listening, int index) {
+        Heard call = listening.calls().get(index);
+        Map<String, KeyValue> known = MirrorUsages.entriesAfter(
+                        listening.calls().subList(0, index))
+                .stream()
+                .collect(Collectors.toMap(KeyValue::key, entry -> entry));
+        boolean fits = call.changes().isInitial() == (index == 0)
+                && (index == 0 || !call.changes().keys().isEmpty());
+        for (KeyChange change : call.changes().keys()) {
+            KeyValue old = known.remove(change.key());
+            if (change instanceof KeyChange.Updated updated) {
+                fits &= updated.previous().equals(old)
+                        && !updated.entry().equals(old)
+                        && updated.entry().createRevision()
+                                == updated.previous().createRevision();
+            } else {
+                fits &= change instanceof KeyChange.Added
+                        ? old == null
+                        : change.entry().equals(old);
+            }
+        }
+        judge.require(fits, WATCHES_ARE_COMPLETE, "a change does not fit those before it", listening.opening(), call);
+    }
+
+    private static void checkRevision(Judge judge, Listening listening, int index) {
+        Past past = judge.pastOf(listening.opening());
+        Heard call = listening.calls().get(index);
+        long revision = call.changes().position().revision();
+        List<KeyValue> entries = MirrorUsages.entriesAfter(listening.calls().subList(0, index + 1));
+        judge.require(
+                entries.equals(past.at(revision, listening.range())),
+                WATCHES_ARE_COMPLETE,
+                "changes do not lead to the state at their position",
+                listening.opening(),
+                call);
+        if (index > 0) {
+            long before = listening.calls().get(index - 1).changes().position().revision();
+            boolean isOneStep = past.at(revision - 1, listening.range()).equals(past.at(before, listening.range()));
+            judge.require(
+                    revision > before && (isOneStep || past.compactedAt(call.moment()) > before),
+                    WATCHES_ARE_COMPLETE,
+                    "changes go back, or join revisions without a gap",
+                    listening.opening(),
+                    "after revision " + before,
+                    call);
+        }
+    }
+}
