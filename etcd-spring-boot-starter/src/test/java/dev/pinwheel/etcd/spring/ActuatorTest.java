@@ -61,6 +61,17 @@ class ActuatorTest extends ApplicationFixture {
     }
 
     @Test
+    void optionalImportThatNothingReadsAgain_isNotDownOnceEtcdIsBack() {
+        member.kill();
+        ApplicationContext context = start(OPTIONAL_IMPORT, "pinwheel.etcd.config.watch=false");
+
+        member.restart();
+
+        await().untilAsserted(
+                        () -> assertThat(health(context)).startsWith("UNKNOWN").contains("configuration=NEVER_READ"));
+    }
+
+    @Test
     void refusedChange_isInHealthAndGaugeButStaysUp() throws IOException {
         sources.add(SimpleMeterRegistry.class);
         ApplicationContext context = start(OPTIONAL_IMPORT);

@@ -93,11 +93,15 @@ class ImportTest extends ApplicationFixture {
         start(
                 "spring.config.import=optional:etcd:127.0.0.1:2379",
                 "pinwheel.etcd.endpoint=a",
+                "pinwheel.etcd.ssl.bundel=a",
+                "pinwheel.etcd.config.watch=true",
+                "pinwheel.etcd.other.name=a",
                 "pinwheel.etcd.responseTimeout=5s");
 
         assertThat(output)
                 .contains("addresses belong in pinwheel.etcd.endpoints")
-                .contains("does not know them: pinwheel.etcd.endpoint" + System.lineSeparator());
+                .contains("does not know them: pinwheel.etcd.endpoint, pinwheel.etcd.ssl.bundel"
+                        + System.lineSeparator());
     }
 
     @Test

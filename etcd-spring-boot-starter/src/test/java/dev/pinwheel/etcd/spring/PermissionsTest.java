@@ -97,10 +97,11 @@ class PermissionsTest extends ApplicationFixture {
     }
 
     @Test
-    void wrongPassword_isDownAndNeverRead() {
+    void wrongPassword_isUnknownAndNeverRead() {
         ApplicationContext context = start(OPTIONAL_IMPORT, USER, PASSWORD + "-not");
 
-        assertThat(health(context)).startsWith("DOWN").contains("configuration=NEVER_READ");
+        await().untilAsserted(
+                        () -> assertThat(health(context)).startsWith("UNKNOWN").contains("configuration=NEVER_READ"));
         assertThat(states(context)).containsExactly("never_read");
     }
 }

@@ -8,13 +8,20 @@ import jakarta.validation.constraints.Max;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
+import org.apache.commons.logging.LogFactory;
 import org.junit.jupiter.api.Test;
+import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.cloud.context.config.annotation.RefreshScope;
 import org.springframework.cloud.context.environment.EnvironmentChangeEvent;
+import org.springframework.cloud.context.refresh.ContextRefresher;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.annotation.Bean;
@@ -50,7 +57,18 @@ class RefusalTest extends ApplicationFixture {
                 if (environment.containsProperty("feature")) {
                     throw new NoClassDefFoundError(SECRET);
                 }
+                if (event.getKeys().contains("interrupt")) {
+                    Thread.currentThread().interrupt();
+                }
             };
+        }
+
+        @Bean
+        @RefreshScope
+        Pool scoped(Environment environment) {
+            Pool pool = new Pool();
+            pool.setSize(environment.getProperty("scoped", Integer.class, 1));
+            return pool;
         }
     }
 
@@ -145,6 +163,103 @@ class RefusalTest extends ApplicationFixture {
         assertThat(logOf(output, () -> etcd.kv().put("app/tls.yaml", "password: {" + SECRET + "}")))
                 .contains(": 1 without");
         assertThat(logOf(output, () -> etcd.kv().delete("app/tls.properties"))).contains("tls.key and 3 without");
+    }
+
+    @Test
+    void expressionThatCallsABean_isNotEvaluated(CapturedOutput output) {
+        sources.add(OpenerUser.class);
+        ApplicationContext context = start(OPTIONAL_IMPORT);
+
+        assertThat(logOf(output, () -> etcd.kv().put("app/all.yaml", "{shop.color: purple, length: 6}")))
+                .contains("configuration changed", "has read them: length");
+        assertThat(context.getBean(Opener.class).calls).hasValue(2);
+    }
+
+    static class Opener {
+        final AtomicInteger calls = new AtomicInteger();
+        private final Shop shop;
+
+        Opener(Shop shop) {
+            this.shop = shop;
+        }
+
+        public String open(int length) {
+            calls.incrementAndGet();
+            return shop.getColor().substring(0, length);
+        }
+    }
+
+    static class OpenerUser {
+        @Value("#{@opener.open(${length:1})}")
+        String byReference = "";
+
+        @Value("is #{opener.open(${length:1})}")
+        String byName = "";
+
+        @Bean
+        static Opener opener(Shop shop) {
+            return new Opener(shop);
+        }
+    }
+
+    @Test
+    void refreshOfSpringCloudDuringACheck_bindsNoRefusedValue() throws InterruptedException {
+        sources.addAll(List.of(CompletableFuture.class, WithSlowCheck.class));
+        ApplicationContext context = start(OPTIONAL_IMPORT);
+        etcd.kv().put("app/all.yaml", "{shop.color: red, slow.size: 1}");
+        await().until(() -> context.getEnvironment().containsProperty("shop.color"));
+
+        Thread refresh = new Thread(context.getBean(ContextRefresher.class)::refresh);
+        refresh.start();
+        await().until(() -> !refresh.isAlive() || refresh.getState() == Thread.State.BLOCKED);
+        context.getBean(SlowCheck.class).end.complete(null);
+        refresh.join();
+
+        assertThat(context.getBean(Shop.class).getColor()).isEqualTo("none");
+    }
+
+    @EnableConfigurationProperties(SlowCheck.class)
+    static class WithSlowCheck {}
+
+    @ConfigurationProperties("slow")
+    static class SlowCheck {
+        @Autowired
+        CompletableFuture<?> end = new CompletableFuture<>();
+
+        public void setSize(int size) throws Exception {
+            if (Thread.currentThread().getName().equals("etcd-config-watch")) {
+                end.get(1, TimeUnit.MINUTES);
+                throw new IllegalArgumentException("too small");
+            }
+        }
+    }
+
+    @Test
+    void rollback_namesWhatItCannotTakeBack(CapturedOutput output) {
+        etcd.kv().put("app/shop/color", "blue");
+        ApplicationContext context = startBeans();
+
+        String log = logOf(
+                output,
+                () -> etcd.kv()
+                        .transact(tx -> tx.put("app/shop/color", "red")
+                                .put("app/all.yaml", "{shop.limit: 5, logging.level.added: trace, scoped: 0}")));
+
+        assertThat(context.getBean(Shop.class).getColor()).isEqualTo("blue");
+        assertThat(LogFactory.getLog("added").isTraceEnabled()).isTrue();
+        assertThat(log).contains("cannot take back: logging.level.added").doesNotContain("shop.color");
+        assertThat(log.contains("shop.limit"))
+                .isEqualTo(context.getBean(Shop.class).getLimit() == 5);
+    }
+
+    @Test
+    void listenerThatInterruptsItsThread_doesNotEndTheReload(CapturedOutput output) {
+        Shop shop = startBeans().getBean(Shop.class);
+        logOf(output, () -> etcd.kv().put("app/interrupt", "on"));
+
+        etcd.kv().put("app/shop/color", "red");
+
+        await().until(shop::getColor, "red"::equals);
     }
 
     /** Returns what the log gets until the change is applied or refused. */

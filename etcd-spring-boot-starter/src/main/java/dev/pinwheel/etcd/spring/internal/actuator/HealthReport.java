@@ -14,17 +14,17 @@ record HealthReport(String status, Map<String, String> details) {
     /** Leaves time for the rest of a request that must end within a second. */
     private static final Duration DEADLINE = Duration.ofMillis(800);
 
-    /** Stays up after a refused change, because one wrong value would otherwise take down all instances at once. */
+    /**
+     * The configuration never makes it {@code DOWN}: one wrong value would take down all instances at once, and a
+     * missing import is one that the application has called optional.
+     */
     static HealthReport of(EtcdClient etcd, ConfigStatus config) {
         HealthReport cluster = of(etcd);
         return config.report()
                 .map(report -> {
                     Map<String, String> details = new LinkedHashMap<>(cluster.details);
                     details.put("configuration", report.state() + ": " + report.detail());
-                    if (config.hasNothing()) {
-                        return new HealthReport("DOWN", details);
-                    }
-                    boolean isIncomplete = report.state() == ConfigStatus.State.NEVER_READ;
+                    boolean isIncomplete = config.hasNothing() || report.state() == ConfigStatus.State.NEVER_READ;
                     return new HealthReport(
                             isIncomplete && cluster.status.equals("UP") ? "UNKNOWN" : cluster.status, details);
                 })

@@ -1,7 +1,6 @@
 package dev.pinwheel.etcd.spring.internal.client;
 
 import dev.pinwheel.etcd.spi.ServerText;
-import java.lang.reflect.RecordComponent;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
@@ -12,30 +11,36 @@ import org.springframework.boot.context.properties.source.ConfigurationPropertyS
 import org.springframework.boot.context.properties.source.IterableConfigurationPropertySource;
 import org.springframework.core.env.Environment;
 
-/** Finds misspelled names directly below {@code pinwheel.etcd}. Deeper names may belong to other configurations. */
+/** Finds misspelled names in {@code pinwheel.etcd} and its groups. Other groups may belong to other configurations. */
 final class UnknownSettings {
     private static final ConfigurationPropertyName PREFIX = ConfigurationPropertyName.of(EtcdProperties.PREFIX);
 
     private UnknownSettings() {}
 
     static void warn(Environment environment) {
-        List<ConfigurationPropertyName> known = Stream.of(EtcdProperties.class.getRecordComponents())
-                .filter(component -> !component.getType().isRecord())
-                .map(RecordComponent::getName)
-                .map(name -> PREFIX.append(name.toLowerCase(Locale.ROOT)))
-                .toList();
+        List<ConfigurationPropertyName> known =
+                namesIn(EtcdProperties.class, PREFIX).toList();
         List<String> unknown = StreamSupport.stream(
                         ConfigurationPropertySources.get(environment).spliterator(), false)
                 .filter(IterableConfigurationPropertySource.class::isInstance)
                 .flatMap(source -> ((IterableConfigurationPropertySource) source).stream())
-                .filter(name -> PREFIX.isParentOf(name) && !known.contains(name))
+                .filter(name -> !known.contains(name)
+                        && known.stream().anyMatch(one -> one.getParent().isParentOf(name)))
                 .map(ConfigurationPropertyName::toString)
                 .distinct()
+                .sorted()
                 .toList();
         if (!unknown.isEmpty()) {
             LogFactory.getLog(UnknownSettings.class)
                     .warn("these properties have no effect, because the starter does not know them: "
                             + ServerText.printable(String.join(", ", unknown)));
         }
+    }
+
+    private static Stream<ConfigurationPropertyName> namesIn(Class<?> group, ConfigurationPropertyName prefix) {
+        return Stream.of(group.getRecordComponents()).flatMap(component -> {
+            ConfigurationPropertyName name = prefix.append(component.getName().toLowerCase(Locale.ROOT));
+            return component.getType().isRecord() ? namesIn(component.getType(), name) : Stream.of(name);
+        });
     }
 }

@@ -25,6 +25,9 @@ import org.yaml.snakeyaml.error.MarkedYAMLException;
 /** Parses values that are whole files, in YAML or as properties. */
 final class Documents {
     private static final int MOST_CHARACTERS = 4_000_000;
+
+    /** Each is a property source, and the time to install them grows with the square of their number. */
+    private static final int MOST_DOCUMENTS = 1_000;
     /** The start of a line with a name and a value. The padding of Base64 is not a value. */
     private static final Pattern ASSIGNMENT = Pattern.compile("(?m)^\\h*+([^\\s=:]++)\\h*+[=:]\\h*+[^=\\s]");
 
@@ -55,7 +58,12 @@ final class Documents {
                             .map(line -> line.group(1))
                             .collect(Collectors.toSet())
                     : null;
-            return load(origin, text).stream()
+            List<PropertySource<?>> documents = load(origin, text);
+            if (documents.size() > MOST_DOCUMENTS) {
+                throw new SetupException(
+                        "The file in " + origin + " has more than " + MOST_DOCUMENTS + " documents.", "Join them.");
+            }
+            return documents.stream()
                     .map(document -> properties((EnumerablePropertySource<?>) document, origin.key(), assigned))
                     .toList();
         } catch (SetupException e) {

@@ -124,19 +124,30 @@ final class AffectedBeans {
         reasons.put(
                 "a logger keeps its level when the property is deleted",
                 change.namesBelow("logging.level").filter(change::deletes));
-        // Version 5 of Spring Cloud resets them.
-        if (String.valueOf(RefreshScope.class.getPackage().getImplementationVersion())
-                .startsWith("4.")) {
-            reasons.put(
-                    "this spring-cloud-context resets deleted ones only with @RefreshScope",
-                    ofSingletons(bean -> true).filter(change::deletes));
-        }
+        reasons.put(
+                "this spring-cloud-context resets deleted ones only with @RefreshScope",
+                neverReset().filter(change::deletes));
         Set<String> named = new HashSet<>();
         Map<String, List<String>> result = new LinkedHashMap<>();
         reasons.forEach((reason, names) ->
                 result.put(reason, names.filter(named::add).sorted().toList()));
         result.values().removeIf(List::isEmpty);
         return result;
+    }
+
+    /** Returns the new properties that stay in force when a refresh with the old configuration follows. */
+    List<String> keptAfterRollback() {
+        return Stream.concat(change.namesBelow("logging.level"), neverReset())
+                .filter(change::adds)
+                .distinct()
+                .toList();
+    }
+
+    /** Before its version 5, Spring Cloud binds a bean again without resetting it. */
+    private Stream<String> neverReset() {
+        boolean keepsValues = String.valueOf(RefreshScope.class.getPackage().getImplementationVersion())
+                .startsWith("4.");
+        return ofSingletons(bean -> keepsValues && !isBoundByConstructor(bean) && !isNeverRebound(bean));
     }
 
     private Stream<String> ofSingletons(Predicate<ConfigurationPropertiesBean> condition) {

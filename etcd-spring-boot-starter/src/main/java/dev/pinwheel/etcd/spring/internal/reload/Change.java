@@ -103,7 +103,12 @@ final class Change {
 
     /** Returns whether no source has a value for the property any more. A list is bound as a whole. */
     boolean deletes(String name) {
-        return winner(name).isEmpty();
+        return winner(name, after).isEmpty();
+    }
+
+    /** Returns whether no source had a value for the property before. */
+    boolean adds(String name) {
+        return winner(name, before).isEmpty();
     }
 
     /** Returns the new values that the application does not get, each with the source that overrides it. */
@@ -111,7 +116,7 @@ final class Change {
         Map<PropertySource<?>, Set<StoredProperty>> contents = new HashMap<>();
         List<String> hidden = new ArrayList<>();
         for (String name : withoutDoubtful(written.keySet())) {
-            winner(name).ifPresent(source -> {
+            winner(name, after).ifPresent(source -> {
                 Set<StoredProperty> content = contents.computeIfAbsent(
                         source, key -> StoredProperty.in(source).collect(Collectors.toSet()));
                 if (written.getOrDefault(name, List.of()).stream().noneMatch(content::contains)) {
@@ -123,13 +128,13 @@ final class Change {
     }
 
     /** Returns the source in which a binder finds the property, or the list that it is a part of. */
-    private Optional<PropertySource<?>> winner(String name) {
+    private static Optional<PropertySource<?>> winner(String name, ConfigurableEnvironment environment) {
         String root = FROM_INDEX.matcher(name).replaceFirst("");
         List<ConfigurationPropertyName> forms = Stream.of(name, root, name.replaceFirst("\\[\\d+]", "[0]"))
                 .distinct()
                 .map(form -> ConfigurationPropertyName.adapt(form, '.'))
                 .toList();
-        return sources()
+        return sources(environment)
                 .filter(source -> forms.stream().anyMatch(form -> source.getConfigurationProperty(form) != null))
                 .<PropertySource<?>>map(
                         source -> (PropertySource<?>) Objects.requireNonNull(source.getUnderlyingSource()))
@@ -137,12 +142,13 @@ final class Change {
                 .findFirst();
     }
 
-    private Stream<ConfigurationPropertySource> sources() {
-        return StreamSupport.stream(ConfigurationPropertySources.get(after).spliterator(), false);
+    private static Stream<ConfigurationPropertySource> sources(ConfigurableEnvironment environment) {
+        return StreamSupport.stream(
+                ConfigurationPropertySources.get(environment).spliterator(), false);
     }
 
     private List<String> changedByPlaceholders() {
-        return sources()
+        return sources(after)
                 .filter(IterableConfigurationPropertySource.class::isInstance)
                 .map(IterableConfigurationPropertySource.class::cast)
                 .flatMap(

@@ -177,6 +177,8 @@ final class ConfigWatch {
             Snapshot snapshot = imports.read(etcd, last);
             last = snapshot;
             Outcome outcome = reload.apply(snapshot);
+            // A listener's interrupt must not end the thread. That of stop() comes with isStopped.
+            Thread.interrupted();
             waiting.forEach(request -> request.complete(outcome));
             return snapshot;
         } catch (RuntimeException | Error e) {

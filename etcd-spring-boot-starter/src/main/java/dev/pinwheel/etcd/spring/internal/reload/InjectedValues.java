@@ -157,9 +157,11 @@ final class InjectedValues {
     }
 
     /** Drops the exception, because it quotes the value. */
-    private static boolean works(Place place) {
+    private boolean works(Place place) {
         try {
-            place.use().run();
+            if (!Expressions.runApplicationCode(place.text(), factory)) {
+                place.use().run();
+            }
             return true;
         } catch (RuntimeException e) {
             return false;

@@ -15,9 +15,11 @@ import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
+import org.springframework.cloud.context.refresh.ContextRefresher;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.env.ConfigurableEnvironment;
 
@@ -38,6 +40,10 @@ final class Reload {
     private final Counter applied;
     private final Counter refused;
     private final Object sourcesLock = new Object();
+
+    /** Spring Cloud holds this monitor while its own refresh binds the beans to the environment. */
+    private final Object refresher;
+
     private @Nullable Snapshot last;
     private boolean wasRefused;
 
@@ -46,6 +52,8 @@ final class Reload {
         this.context = context;
         this.status = status;
         environment = context.getEnvironment();
+        refresher = Objects.requireNonNullElseGet(
+                context.getBeanProvider(ContextRefresher.class).getIfUnique(), Object::new);
         MeterRegistry meters = context.getBeanProvider(MeterRegistry.class).getIfUnique(CompositeMeterRegistry::new);
         applied = counter("applied").register(meters);
         refused = counter("refused").register(meters);
@@ -110,7 +118,14 @@ final class Reload {
         Map<String, List<String>> unchanged = beans.unchanged();
         List<String> hidden = change.hidden();
 
-        replace(previous, next, beans);
+        check(previous, next, beans);
+        try {
+            beans.refresh();
+        } catch (Throwable e) {
+            install(previous);
+            restore(beans, change);
+            throw e;
+        }
 
         parsed.forEach(one -> one.warnings().forEach(LOG::warn));
         if (hasNewFailures) {
@@ -127,23 +142,25 @@ final class Reload {
         return change.withoutDoubtful(change.names());
     }
 
-    private void replace(List<SourceGroup> previous, List<SourceGroup> next, AffectedBeans beans) {
-        boolean hasTouchedBeans = false;
-        try {
-            install(next);
-            beans.check();
-            hasTouchedBeans = true;
-            beans.refresh();
-        } catch (Throwable e) {
-            install(previous);
-            if (hasTouchedBeans) {
-                restore(beans);
+    /** Leaves the new sources in the environment only if they pass, and lets no other refresh bind them before. */
+    private void check(List<SourceGroup> previous, List<SourceGroup> next, AffectedBeans beans) {
+        synchronized (refresher) {
+            try {
+                install(next);
+                beans.check();
+            } catch (Throwable e) {
+                install(previous);
+                throw e;
             }
-            throw e;
         }
     }
 
-    private static void restore(AffectedBeans beans) {
+    private static void restore(AffectedBeans beans, Change change) {
+        List<String> kept = beans.keptAfterRollback();
+        if (!kept.isEmpty()) {
+            LOG.warn("until a restart or another value, loggers and beans may keep these new properties, which a"
+                    + " rollback cannot take back: " + change.describe(kept));
+        }
         try {
             beans.refresh();
         } catch (Throwable e) {

@@ -154,6 +154,8 @@ class KeySourcesTest {
                         "more than 16000000 characters",
                         "#".repeat(4_000_001),
                         "more than 4000000 characters",
+                        "---\na: 1\n".repeat(1001),
+                        "more than 1000 documents",
                         "a: " + "[".repeat(10_000),
                         "is not valid",
                         "spring.config.activate.on-profile: a & b | c",
