@@ -9,11 +9,13 @@ import dev.pinwheel.etcd.tests.simulation.Past.Entry;
 import dev.pinwheel.etcd.tests.simulation.Past.Origin;
 import dev.pinwheel.etcd.v3.kv.Txn;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 
@@ -44,7 +46,7 @@ final class WriteRules {
         for (Call call : judge.journal.calls) {
             if (judge.knowsPastOf(call)) {
                 call.parts.forEach(part -> check(call, part));
-                call.earlierRuns.forEach(run -> excuse(call, run));
+                call.earlierRuns.forEach(run -> excuseLateCopies(call, run));
             }
         }
         matchDeletions();
@@ -76,11 +78,7 @@ final class WriteRules {
                     entry);
         }
         if (call.onlyNeedsAbsence && !call.view.isOnce()) {
-            // Rule K3: a copy that arrives late can create the key again.
-            own = own.stream()
-                    .filter(entry -> !call.hasReturned() || entry.revision() <= call.end.revision())
-                    .toList();
-            own = own.stream().skip(Math.max(0, own.size() - 1)).toList();
+            own = withoutOtherCopies(call, own);
         }
         judge.require(own.size() <= 1, OUTCOMES_ARE_TRUE, "a write was applied twice", call, own);
         if (call.isDenied()) {
@@ -99,12 +97,29 @@ final class WriteRules {
         }
     }
 
-    /** Rule K3: if the key that it created is deleted, the client cannot see that such a run was applied. */
-    private void excuse(Call call, Txn run) {
+    /**
+     * Rule K3: an unanswered copy can create the key, too. Only {@code transact} knows since when the key was missing,
+     * so it must notice a copy that was applied before the one that it reports.
+     */
+    private static List<Entry> withoutOtherCopies(Call call, List<Entry> copies) {
+        List<Entry> inTime = copies.stream()
+                .filter(entry -> !call.hasReturned() || entry.revision() <= call.end.revision())
+                .toList();
+        Optional<Entry> answered = inTime.stream().max(Comparator.comparing(Entry::sentAt));
+        boolean mustNotice = call.hasReturned() && call.name.equals("transact");
+        return inTime.stream()
+                .filter(entry -> entry.equals(answered.get())
+                        || (mustNotice && entry.revision() < answered.get().revision()))
+                .toList();
+    }
+
+    /** Rule K3: a copy of an earlier run can be applied after the last run, or if the call fails. */
+    private void excuseLateCopies(Call call, Txn run) {
         Past past = judge.pastOf(call);
         for (Entry entry : past.entries()) {
             Model model = Model.of(run, past, entry.revision() - 1);
-            if (entry.client().equals(call.client) && model.explains(entry)) {
+            boolean isLate = !call.hasReturned() || entry.revision() > applied.getOrDefault(call, Long.MAX_VALUE);
+            if (isLate && entry.client().equals(call.client) && model.explains(entry)) {
                 model.effects()
                         .forEach(effect -> explained.add(entry.revision() + call.view.namespace() + effect.key()));
             }

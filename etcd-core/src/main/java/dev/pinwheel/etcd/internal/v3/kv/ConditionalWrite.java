@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.stream.LongStream;
 
 /**
  * A transaction that changes a key only if the key is still as it was read. So it can be sent again after an attempt
@@ -27,6 +28,8 @@ import java.util.function.Function;
  * @param put how the transaction writes that key; empty if it deletes the key
  */
 record ConditionalWrite(Txn txn, Bytes key, Optional<KeyValue> before, Optional<Put> put) {
+
+    private static final int MOST_READS = 128; // As many as etcd accepts in one transaction.
 
     /**
      * How the last copy of the transaction has ended.
@@ -122,27 +125,54 @@ record ConditionalWrite(Txn txn, Bytes key, Optional<KeyValue> before, Optional<
     private Steps<Boolean> stateAt(
             KvOperations operations, long revision, Function<Optional<KeyValue>, Steps<Boolean>> then) {
         Get get = Get.range(KeyRange.key(key)).atRevision(revision);
-        Steps<Get.Result> read = options -> {
+        return ofHistory(operations.get(get), result -> then.apply(result.first()));
+    }
+
+    private <T> Steps<Boolean> ofHistory(ApiCall<T> call, Function<T, Steps<Boolean>> then) {
+        Steps<T> read = options -> {
             try {
-                return operations.get(get).start(options);
+                return call.start(options);
             } catch (IllegalStateException closed) { // That would say that nothing was sent.
                 return CompletableFuture.failedFuture(inDoubt("the client was closed", closed));
             }
         };
-        return read.then(result -> then.apply(result.first()), failure -> {
+        return read.then(then, failure -> {
             throw inDoubt("the history of " + key + " cannot be read", failure);
         });
     }
 
     /** Decides by the first change. Only a change that this transaction cannot have made proves anything. */
     private Steps<Boolean> judge(Optional<KeyValue> change) {
+        requireOthers(change);
+        return Steps.done(false);
+    }
+
+    private void requireOthers(Optional<KeyValue> change) {
         boolean isOurs = put.isPresent()
                 ? change.filter(entry -> isWrittenBy(put.get(), entry)).isPresent()
                 : change.isEmpty();
         if (isOurs) {
             throw inDoubt(key + " has changed as this call changes it, which another client may have done");
         }
-        return Steps.done(false);
+    }
+
+    /**
+     * Proves that the transaction has not created its key in these revisions, or fails. A key that was missing before
+     * and after them shows nothing of what happened in between, so this reads each revision.
+     */
+    Steps<Boolean> proveNotCreated(KvOperations operations, long first, long last) {
+        if (first > last) {
+            return Steps.done(false);
+        }
+        Get[] creations = LongStream.rangeClosed(first, last)
+                .limit(MOST_READS)
+                .mapToObj(revision ->
+                        Get.range(KeyRange.key(key)).atRevision(revision).createdBetween(revision, revision))
+                .toArray(Get[]::new);
+        return ofHistory(operations.read(creations), read -> {
+            read.results().forEach(found -> requireOthers(((Get.Result) found).first()));
+            return proveNotCreated(operations, first + creations.length, last);
+        });
     }
 
     private static boolean isWrittenBy(Put put, KeyValue entry) {

@@ -24,8 +24,8 @@ final class Transactions {
     private final Calls calls;
     private final KvView view;
 
-    /** The commits of earlier runs that have an unanswered copy, whose conditions may hold again. */
-    private final List<ConditionalWrite> open = new ArrayList<>();
+    /** The commits that have an unanswered copy, whose conditions may hold again. */
+    private final List<OpenCommit> open = new ArrayList<>();
 
     /** All runs share the deadline of {@code calls}. */
     Transactions(Calls calls, KvView view) {
@@ -78,15 +78,15 @@ final class Transactions {
     private Optional<WatchPosition> write(BufferedTransaction transaction) {
         // If this run has seen what a late copy wrote, it would do the work a second time.
         long seen = transaction.position().revision();
-        if (seen > 0) {
-            open.forEach(earlier -> calls.await(earlier.proveNotWritten(view.operations(), seen)));
-        }
+        open.forEach(earlier -> earlier.proveNotWritten(calls, view.operations(), seen));
         if (transaction.isReadOnly()) {
             return Optional.of(transaction.position()); // All reads belong to one revision.
         }
         Txn.Result result = view.isOnce() || transaction.repeatable().isEmpty()
                 ? calls.await(view.commit(transaction.txn()))
                 : commitRepeatably(transaction);
+        long revision = result.header().revision();
+        open.forEach(copy -> copy.proveNotCreated(calls, view.operations(), revision - 1));
         return result.succeeded() ? Optional.of(result.position()) : Optional.empty();
     }
 
@@ -98,7 +98,7 @@ final class Transactions {
         Answer answer = calls.await(timed.afterGrants(timed.using(
                 write.steps(view.operations()), isOpen.or(last -> last.result().succeeded()))));
         if (isOpen.test(answer)) {
-            open.add(write);
+            open.add(new OpenCommit(write, transaction.position().revision()));
         }
         return answer.result();
     }
