@@ -43,9 +43,6 @@ final class Journal {
     /** From when on the disks are so slow that only one write fits into a deadline. */
     Moment slowDisks = Moment.NEVER;
 
-    /** Whether an address has led to another cluster. Its refusals do not name it, so a revocation can end there. */
-    boolean hadOtherCluster;
-
     /** When the cluster was last restored from a backup. */
     Moment restored = Moment.NEVER;
 
@@ -98,7 +95,7 @@ final class Journal {
 
     /** Returns whether the client was closed while the cluster may not have worked, so that it could not clean up. */
     boolean wasClosedInTrouble(String client) {
-        return hadOtherCluster || (hadTrouble && closingOf(client).isBefore(recovered));
+        return hadTrouble && closingOf(client).isBefore(recovered);
     }
 
     /** Returns whether something was in use until the applications began to close everything. */

@@ -34,7 +34,6 @@ final class LastingFaults {
         if (world.options().access() != Access.BALANCER
                 && run.openClients().stream().allMatch(run.journal::wasServed)
                 && world.cluster().giveUp(member)) {
-            run.journal.hadOtherCluster = true;
             world.network().replaceByStranger(member);
         }
     }

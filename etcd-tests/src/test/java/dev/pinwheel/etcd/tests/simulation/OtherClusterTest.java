@@ -1,0 +1,35 @@
+package dev.pinwheel.etcd.tests.simulation;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import dev.pinwheel.etcd.tests.simulation.world.World;
+import dev.pinwheel.etcd.tests.simulation.world.WorldOptions;
+import dev.pinwheel.etcd.v3.EtcdClient;
+import dev.pinwheel.etcd.v3.lease.Lease;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** A refusal does not name its cluster (C10). */
+class OtherClusterTest {
+
+    @ParameterizedTest
+    @CsvSource({"0, true", "1, true", "2, true", "0, false", "1, false", "2, false"})
+    void revocation_refusedByOtherCluster_reachesOwnCluster(int member, boolean closes) {
+        World.run(WorldOptions.of(1), world -> {
+            EtcdClient client = world.client("a");
+            Lease lease = world.keep(client.leases().grant(Duration.ofMinutes(5)));
+            world.network().replaceByStranger(member);
+            world.sleep(Duration.ofMillis(5));
+
+            if (closes) {
+                lease.close();
+            } else {
+                client.leases().revoke(lease.id());
+            }
+
+            assertEquals(List.of(), List.copyOf(world.remains().leases()));
+        });
+    }
+}
