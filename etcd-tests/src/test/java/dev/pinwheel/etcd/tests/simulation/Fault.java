@@ -64,7 +64,13 @@ public enum Fault {
     /** What {@code orTimeout} does, but in virtual time. */
     TIME_OUT(at -> at.one(at.run.actorsOf(at.client))
             .ifPresent(actor -> actor.cancel(future -> future.completeExceptionally(new TimeoutException())))),
-    CLOSE_CLIENT(at -> at.run.close(at.client));
+    /** Many applications stop their threads just before. */
+    CLOSE_CLIENT(at -> {
+        if (at.variant % 2 == 0) {
+            at.run.actorsOf(at.client).forEach(actor -> actor.cancel(future -> future.cancel(true)));
+        }
+        at.run.after(Duration.ofNanos(at.variant % 3 * 100_000L), () -> at.run.close(at.client));
+    });
 
     private static final List<Integer> MILLIS = List.of(300, 1500, 3000, 7000, 12_000);
 

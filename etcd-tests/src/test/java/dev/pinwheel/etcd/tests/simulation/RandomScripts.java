@@ -17,11 +17,19 @@ public final class RandomScripts {
 
     private static final List<String> CLIENTS = List.of("a", "b", "c");
 
+    /** What races with a call even while the cluster works. Each seed has these. */
+    private static final List<Fault> RACES =
+            List.of(Fault.CANCEL, Fault.TIME_OUT, Fault.OTHERS_PUT, Fault.OTHERS_DELETE, Fault.COMPACT);
+
     private final SplittableRandom random;
     private final List<Step> steps = new ArrayList<>();
     private final List<Usage> usages;
     private final List<Fault> faults;
     private final List<Mishap> mishaps;
+
+    /** The longest pause between two steps. Long ones leave a result untouched until late effects have come. */
+    private final int longestPause;
+
     private String client = CLIENTS.get(0);
     private int millis;
 
@@ -36,6 +44,7 @@ public final class RandomScripts {
                 2,
                 14);
         mishaps = hasTrouble ? some(Mishap.all(), 2, 8) : List.of();
+        longestPause = one(List.of(100, 1500, 1500, 4000));
     }
 
     public static Script of(long seed) {
@@ -48,12 +57,15 @@ public final class RandomScripts {
                     name -> steps.add(new Step(new At(0), name, new Script.Use(Usage.named("sync"), View.PLAIN, 0))));
         }
         int count = random.nextInt(15, 45);
-        int load = random.nextInt(count * 8); // One history in eight has a step with this number.
+        int load = random.nextInt(count * 6); // One history in six has a step with this number.
         for (int i = 0; i < count; i++) {
             // Most steps follow the one before so closely that they meet its requests.
-            millis += random.nextInt(random.nextInt(4) == 0 ? 1500 : 6);
+            millis += random.nextInt(random.nextInt(3) == 0 ? longestPause : 6);
             client = random.nextBoolean() ? client : one(CLIENTS);
             if (i == load) {
+                if (random.nextInt(3) == 0) {
+                    add(new Script.Disturb(Fault.SLOW_NETWORK, 0));
+                }
                 use(one(usages(true)));
             } else if (random.nextInt(3) == 0) {
                 disturb();
@@ -74,15 +86,27 @@ public final class RandomScripts {
         steps.add(new Step(trigger, client, new Script.Disturb(one(faults), random.nextInt(1000))));
     }
 
-    /** Often aims mishaps at the requests of the usage. Each lock adds some of them. */
+    /** Often aims mishaps at the requests of the usage, and a fault at one of them or the next. */
     private void use(Usage usage) {
         View view = one(usage.views());
         int guards = random.nextInt(3) == 0 ? view.guards() : 0;
+        int request = newRequest(guards);
         while (!mishaps.isEmpty() && random.nextBoolean()) {
-            add(new Script.Hit(one(mishaps), 3 * guards + random.nextInt(random.nextBoolean() ? 2 : 6)));
+            request = newRequest(guards);
+            add(new Script.Hit(one(mishaps), request));
+        }
+        if (random.nextInt(3) == 0) {
+            Fault fault = random.nextBoolean() ? one(faults) : one(RACES);
+            Script.Trigger trigger = new Script.AtRequestAfter(millis, request + random.nextInt(3) / 2);
+            steps.add(new Step(trigger, client, new Script.Disturb(fault, random.nextInt(1000))));
         }
         add(new Script.Use(
                 usage, new View(view.futures(), view.namespaced(), guards, view.writes()), random.nextInt(1000)));
+    }
+
+    /** Returns the number of a request of a usage. Each lock adds some before it. */
+    private int newRequest(int guards) {
+        return 3 * guards + random.nextInt(random.nextBoolean() ? 2 : 6);
     }
 
     private void add(Script.Action action) {

@@ -50,6 +50,7 @@ public final class Run {
     private final Script script;
     private final Map<String, EtcdClient> clients = new TreeMap<>();
     private final Map<String, Map<Integer, Mishap>> mishaps = new HashMap<>(); // By client and request.
+    private final List<Step> waiting = new ArrayList<>(); // For a request.
     private final List<Actor> actors = new ArrayList<>();
     private Duration faultsEnd = Duration.ZERO;
     private int values;
@@ -89,6 +90,10 @@ public final class Run {
             clients.computeIfAbsent(step.client(), this::connect);
             if (step.trigger() instanceof Script.At at) {
                 after(Duration.ofMillis(at.millis()), () -> perform(step));
+            } else if (step.trigger() instanceof Script.AtRequestAfter at) {
+                after(Duration.ofMillis(at.millis()), () -> waitForRequest(step, at.number()));
+            } else if (step.trigger() instanceof Script.AtRequest at) {
+                waitForRequest(step, at.number());
             }
         }
         stage.mishaps(this::mishapOf);
@@ -155,9 +160,14 @@ public final class Run {
         return stage.client(client, builder -> stage.settingsOf(client).applyTo(builder, this, client));
     }
 
+    private void waitForRequest(Step step, int spared) {
+        int number = journal.requests.get(step.client()).size() + spared;
+        waiting.add(new Step(new Script.AtRequest(number), step.client(), step.action()));
+    }
+
     private Mishap mishapOf(String client) {
         List<Duration> sent = journal.requests.get(client);
-        for (Step step : script.steps()) {
+        for (Step step : waiting) {
             if (step.client().equals(client) && step.trigger().equals(new Script.AtRequest(sent.size()))) {
                 if (step.action() instanceof Script.Hit) {
                     perform(step);

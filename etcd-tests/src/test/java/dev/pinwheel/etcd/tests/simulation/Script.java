@@ -30,6 +30,14 @@ public record Script(WorldOptions world, List<Step> steps) {
         }
     }
 
+    /** At a request of the step's client, counted from 0 at a time. */
+    record AtRequestAfter(int millis, int number) implements Trigger {
+        @Override
+        public String toString() {
+            return "at request " + number + " after " + millis + " ms";
+        }
+    }
+
     /** What a step does. */
     sealed interface Action {}
 

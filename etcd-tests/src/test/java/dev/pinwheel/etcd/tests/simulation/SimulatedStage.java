@@ -36,6 +36,7 @@ final class SimulatedStage implements Stage {
 
     SimulatedStage(World world) {
         this.world = world;
+        world.network().loseAbortedRequests();
     }
 
     @Override

@@ -25,6 +25,7 @@ final class WatchUsages {
         return List.of(
                 Usage.other("watch", actor -> iterate(actor, newRange(actor), newOptions(actor), actor.holdingTime())),
                 Usage.other("watchAndResume", WatchUsages::resume),
+                Usage.other("shortWatches", WatchUsages::shortWatches),
                 Usage.other("watchWithConsumer", actor -> listen(actor, false)),
                 Usage.other("watchWithPublisher", actor -> listen(actor, true)),
                 Usage.other("mirror", WatchUsages::mirror));
@@ -59,6 +60,25 @@ final class WatchUsages {
         WatchPosition position = iterate(actor, range, WatchOptions.fromNow(), Duration.ofSeconds(1));
         actor.rest(Duration.ofSeconds(1));
         iterate(actor, range, WatchOptions.from(position), actor.holdingTime());
+    }
+
+    /** Opens one watch after the other, while a mirror on the same stream waits for each write. */
+    private static void shortWatches(Actor actor) {
+        KeyRange range = newRange(actor);
+        try (Mirror mirror = actor.call("mirror", 1, () -> actor.kv().mirror(range))) {
+            for (int i = 0; i < 6 && !actor.run.releasing.isDone(); i++) {
+                Optional<WatchPosition> written = write(actor);
+                Duration delay = Duration.ofMillis(actor.random.nextInt(1 << actor.random.nextInt(8)));
+                KeyRange watched = newRange(actor);
+                WatchOptions options = newOptions(actor);
+                actor.run.stage.spawn(actor.client, () -> {
+                    actor.rest(delay);
+                    actor.goOnAfter(() -> iterate(actor, watched, options, Duration.ofMillis(300), () -> {}));
+                });
+                written.ifPresent(position -> actor.run("await", 1, () -> mirror.await(position)));
+                actor.rest(Duration.ofMillis(300));
+            }
+        }
     }
 
     /** Reads from a blocking watch for some time, and returns its last position. */

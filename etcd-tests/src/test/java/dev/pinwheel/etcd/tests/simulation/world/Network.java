@@ -30,6 +30,7 @@ public final class Network {
     private Duration distance = Duration.ZERO;
     private boolean haveMembersMoved;
     private boolean hasHealed;
+    private boolean losesAbortedRequests;
 
     Network(Scheduler scheduler, Dice dice, Cluster cluster) {
         this.scheduler = scheduler;
@@ -104,6 +105,15 @@ public final class Network {
     public void reconnect(String client) {
         cutOff.remove(client);
         change(client, "work again", Connection::resume);
+    }
+
+    /** Loses every other request that its client aborts on the way. */
+    public void loseAbortedRequests() {
+        losesAbortedRequests = true;
+    }
+
+    boolean losesAbortedRequests() {
+        return losesAbortedRequests;
     }
 
     Scheduler scheduler() {

@@ -70,6 +70,11 @@ final class Relay implements ServerCall.Output {
         toMember(Duration.ZERO, call::close);
     }
 
+    /** The client has aborted the exchange. Its transport may not have written the request yet. */
+    void abort() {
+        losesRequests |= network.losesAbortedRequests() && dice.oneIn(2);
+    }
+
     void reset() {
         if (!isReset) {
             isReset = true;

@@ -153,6 +153,7 @@ final class SimulatedExchange implements Exchange {
     void abort(Kind kind, Throwable cause) {
         if (!hasEnded) {
             TransportException failure = new TransportException(kind, !hasSent, kind.name(), cause);
+            relay.ifPresent(Relay::abort);
             signals.clear();
             isEnding = false;
             add(Type.LAST, () -> listener.onFailure(failure));
