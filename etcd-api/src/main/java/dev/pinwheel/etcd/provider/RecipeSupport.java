@@ -62,15 +62,18 @@ public interface RecipeSupport {
      */
     Pauses pauses(String work, boolean isLogged);
 
-    /** Completes when a key is deleted after a revision, or the watch has ended. Cancel it to stop watching. */
+    /** Completes when a key that was there at a revision is deleted, or may be. Cancel it to stop watching. */
     CompletableFuture<Void> deletionIn(KeyRange range, long revision);
 
     /**
-     * Waits for a lease without keys.
+     * Waits for a new lease.
      *
      * @param deadline empty for the usual one, here and in the methods of the lease
      */
     OwnLease lease(Duration ttl, Optional<Duration> deadline);
+
+    /** Returns a lease that an earlier lock has left without keys, or waits for a new one. */
+    OwnLease idleOrNewLease(Duration ttl, Optional<Duration> deadline);
 
     /** Returns whether the client is closed, or is closing. */
     boolean isClosed();
@@ -107,6 +110,9 @@ public interface RecipeSupport {
 
         /** Returns the id. */
         long id();
+
+        /** Returns whether the lease was idle before. Another client may have revoked it unnoticed in that time. */
+        boolean isReused();
 
         /** Returns whether the lease is certain to exist. */
         boolean isAlive();

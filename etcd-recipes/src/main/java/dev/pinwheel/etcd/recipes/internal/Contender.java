@@ -68,8 +68,8 @@ final class Contender {
         if (atMost == 0 && rules.isTaken(commit(rules.peek()))) {
             return Optional.empty();
         }
-        while (true) {
-            OwnLease lease = lease();
+        for (boolean isFirst = true; ; isFirst = false) {
+            OwnLease lease = lease(isFirst);
             Step last = tryWith(lease);
             if (last instanceof Held held) {
                 pauses.succeeded();
@@ -80,7 +80,7 @@ final class Contender {
                 return Optional.empty();
             }
             lease.discard();
-            if (left() <= 0) {
+            if (left() <= 0 && !lease.isReused()) {
                 throw new DeadlineExceededException(
                         "the time to acquire the " + rules + " is up, and the contender has lost its lease or its key",
                         Outcome.NOT_APPLIED);
@@ -88,10 +88,13 @@ final class Contender {
         }
     }
 
-    private OwnLease lease() {
+    /** What has ended the first lease may have ended all idle ones. */
+    private OwnLease lease(boolean isFirst) {
         while (true) {
             try {
-                return support.lease(context.ttl(), deadline());
+                return isFirst
+                        ? support.idleOrNewLease(context.ttl(), deadline())
+                        : support.lease(context.ttl(), deadline());
             } catch (EtcdException failure) {
                 pauseOrThrow(failure);
             }

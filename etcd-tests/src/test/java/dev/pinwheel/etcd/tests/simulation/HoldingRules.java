@@ -10,9 +10,11 @@ import dev.pinwheel.etcd.tests.simulation.Past.Entry;
 import dev.pinwheel.etcd.tests.simulation.Past.Origin;
 import dev.pinwheel.etcd.v3.kv.KeyValue;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -48,11 +50,35 @@ final class HoldingRules {
         locks.forEach(first -> locks.forEach(second -> checkOrder(first, second)));
         for (KeyValue key : judge.past.at(journal.released.revision()).values()) {
             judge.require(
-                    !Keys.isQueued(key) || journal.wasClosedInTrouble(writerOf(key)) || isRevived(key),
-                    NOTHING_REMAINS,
-                    "the key of a contender remains",
-                    key);
+                    !Keys.isQueued(key) || mayRemain(key), NOTHING_REMAINS, "the key of a contender remains", key);
         }
+        journal.calls.stream()
+                .flatMap(call -> call.contendsFor.stream())
+                .distinct()
+                .forEach(this::checkQueue);
+    }
+
+    private boolean mayRemain(KeyValue key) {
+        return journal.wasClosedInTrouble(writerOf(key)) || isRevived(key);
+    }
+
+    /** A key that stays in a queue while the cluster works belongs to a call that waits, or to a holder. */
+    private void checkQueue(String name) {
+        List<KeyValue> queue = new ArrayList<>(judge.past.queue(journal.current.revision(), name));
+        queue.retainAll(judge.past.queue(journal.releasing.revision(), name));
+        queue.removeIf(this::mayRemain);
+        queue.stream().collect(Collectors.groupingBy(this::writerOf)).forEach((client, keys) -> {
+            long contenders = journal.calls.stream()
+                    .filter(call -> call.client.equals(client) && call.contendsFor.equals(Optional.of(name)))
+                    .filter(call -> !call.end.isBefore(journal.current) || isStillHeld(call))
+                    .count();
+            judge.require(keys.size() <= contenders, NOTHING_REMAINS, "a key without a contender blocks a queue", keys);
+        });
+    }
+
+    private boolean isStillHeld(Call opening) {
+        return journal.holdings.stream()
+                .anyMatch(held -> held.opening.equals(opening) && !held.closing.isBefore(journal.current));
     }
 
     private void check(Holding held) {

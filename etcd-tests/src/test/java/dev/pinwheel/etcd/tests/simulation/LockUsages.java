@@ -23,7 +23,8 @@ final class LockUsages {
     static List<Usage> all() {
         return List.of(
                 Usage.other("acquire", actor -> holding(actor, Keys.LOCK, lock -> actor.rest(actor.holdingTime()))),
-                Usage.other("tryAcquire", LockUsages::tryAcquire),
+                Usage.other("acquireAgain", LockUsages::acquireAgain),
+                Usage.other("tryAcquire", actor -> tryAcquire(actor, actor.ttl(), actor.holdingTime())),
                 Usage.other("whileHeld", LockUsages::whileHeld),
                 Usage.other("whileHeldInBackground", LockUsages::inBackground),
                 Usage.other("campaign", LockUsages::campaign),
@@ -58,7 +59,10 @@ final class LockUsages {
 
     /** Acquires a lock, runs the work, and releases the lock. */
     static void holding(Actor actor, String name, Consumer<Lock> work) {
-        Duration ttl = actor.ttl();
+        holding(actor, name, actor.ttl(), work);
+    }
+
+    private static void holding(Actor actor, String name, Duration ttl, Consumer<Lock> work) {
         Call call = contend(actor, "acquire", 0, name);
         use(actor, call, ttl, actor.make(call, () -> locks(actor, ttl).acquire(actor.view.key(name))), work);
     }
@@ -90,8 +94,17 @@ final class LockUsages {
         }
     }
 
-    private static void tryAcquire(Actor actor) {
+    /** The holds can share a lease. The last one keeps it alive, and with it any key that the others have left. */
+    private static void acquireAgain(Actor actor) {
         Duration ttl = actor.ttl();
+        Duration moment = Duration.ofMillis(5);
+        actor.goOnAfter(() -> holding(actor, Keys.LOCK, ttl, lock -> actor.rest(moment)));
+        actor.goOnAfter(() -> holding(actor, Keys.LOCK, ttl, lock -> actor.rest(moment.multipliedBy(20))));
+        actor.goOnAfter(() -> tryAcquire(actor, ttl, moment));
+        holding(actor, Keys.LOCK + "-last", ttl, lock -> actor.rest(Duration.ofHours(1)));
+    }
+
+    private static void tryAcquire(Actor actor, Duration ttl, Duration holdingTime) {
         Duration atMost = Duration.ofSeconds(actor.random.nextInt(2) * 3L);
         Call call = contend(actor, "tryAcquire", 5, Keys.LOCK);
         if (actor.journal.wasServed(actor.client)) {
@@ -100,7 +113,7 @@ final class LockUsages {
         Optional<Lock> acquired =
                 actor.make(call, () -> locks(actor, ttl).tryAcquire(actor.view.key(Keys.LOCK), atMost));
         call.hasGivenUp = acquired.isEmpty();
-        acquired.ifPresent(lock -> use(actor, call, ttl, lock, held -> actor.rest(actor.holdingTime())));
+        acquired.ifPresent(lock -> use(actor, call, ttl, lock, held -> actor.rest(holdingTime)));
     }
 
     private static void whileHeld(Actor actor) {

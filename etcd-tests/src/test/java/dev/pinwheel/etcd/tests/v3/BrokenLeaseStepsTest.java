@@ -13,6 +13,7 @@ import dev.pinwheel.etcd.embedded.fault.Fault;
 import dev.pinwheel.etcd.embedded.request.Requests;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import dev.pinwheel.etcd.v3.kv.Delete;
+import dev.pinwheel.etcd.v3.kv.Get;
 import dev.pinwheel.etcd.v3.kv.Put;
 import dev.pinwheel.etcd.v3.lease.Lease;
 import dev.pinwheel.etcd.v3.lease.Leases.Registration;
@@ -109,7 +110,8 @@ class BrokenLeaseStepsTest {
                 .hasCause(checked);
         assertThatThrownBy(() -> client.elections().lead("a", "me", leadership -> sneak(checked)))
                 .hasCause(checked);
-        assertThat(client.leases().list()).isEmpty();
+        assertThat(client.clientStats().leases()).isZero();
+        assertThat(client.kv().get(Get.prefix("a/")).entries()).isEmpty();
     }
 
     @Test

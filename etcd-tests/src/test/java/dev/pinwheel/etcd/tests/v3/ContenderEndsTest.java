@@ -64,7 +64,7 @@ class ContenderEndsTest {
 
     @Test
     void close_duringTheGrant_leavesNoJobWithoutItsLock() {
-        client.locks().acquire("warm").close();
+        client.locks().withTtl(Duration.ofMinutes(1)).acquire("warm").close(); // No later lock gets this lease.
         etcd.faults().next(1).matching(GRANT).inject(Fault.delay(Duration.ofMillis(500)));
         etcd.faults().always().matching(REVOKE).inject(Fault.stallBeforeHead());
         CountDownLatch endOfTest = new CountDownLatch(1);

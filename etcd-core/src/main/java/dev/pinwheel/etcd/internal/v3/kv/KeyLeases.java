@@ -13,6 +13,9 @@ public interface KeyLeases {
     /** Returns when and why the client has lost a lease that it kept alive; empty if it has not, or does not know. */
     Optional<String> loss(long id);
 
+    /** The application writes a key with this lease; 0 for none. */
+    void attaching(long id);
+
     /** Returns how to grant a lease that is not kept alive. */
     Steps<Duration> grant(long id, Duration ttl);
 

@@ -44,6 +44,7 @@ public record KvView(KvServices services, KvOperations operations, boolean isOnc
 
     Steps<Put.Result> put(Put put) {
         services.requireLease(put);
+        services.leases().attaching(put.leaseId());
         if (!isOnce && put.ttl().isEmpty()) {
             return operations.put(put);
         }

@@ -18,7 +18,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 
 /**
  * Gives the keys of one call that have a time to live a lease each. Revokes only the leases that are proved unused,
@@ -36,6 +35,7 @@ final class TimedKeys {
     /** Returns the write with the id of its lease, which has to be granted first. */
     Put lease(Put put) {
         if (put.ttl().isEmpty()) {
+            leases.attaching(put.leaseId());
             return put;
         }
         long id = leases.newId();
@@ -47,19 +47,14 @@ final class TimedKeys {
 
     /** Returns the transaction with the ids of the leases. */
     Txn lease(Txn txn) {
-        if (!hasTimedKeys(txn)) {
-            return txn;
-        }
-        return Txn.when(txn.conditions().toArray(Condition[]::new))
-                .then(lease(txn.thenBranch()))
-                .otherwise(lease(txn.otherwiseBranch()));
-    }
-
-    private static boolean hasTimedKeys(Txn txn) {
-        return Stream.concat(txn.thenBranch().stream(), txn.otherwiseBranch().stream())
-                .anyMatch(operation -> operation instanceof Put put
-                        ? put.ttl().isPresent()
-                        : operation instanceof Txn inner && hasTimedKeys(inner));
+        int before = needed.size();
+        Operation[] then = lease(txn.thenBranch());
+        Operation[] otherwise = lease(txn.otherwiseBranch());
+        return needed.size() == before
+                ? txn
+                : Txn.when(txn.conditions().toArray(Condition[]::new))
+                        .then(then)
+                        .otherwise(otherwise);
     }
 
     private Operation[] lease(List<Operation> branch) {

@@ -21,6 +21,7 @@ public final class KeptLease {
     private final LostLeases losses;
     private final BiConsumer<KeptLease, String> whenLost;
     private final CompletableFuture<String> loss = new CompletableFuture<>();
+    private volatile boolean isIdle;
 
     // This object's monitor guards the fields below. Nothing that can block is called while it is held.
     private final Set<URI> tried = new HashSet<>(); // Since the last answer.
@@ -68,6 +69,25 @@ public final class KeptLease {
         }
         loseUnanswered();
         return false;
+    }
+
+    /** Returns whether the lease is alive, and has nearly as much time left as one whose renewals are answered. */
+    boolean isRenewedInTime() {
+        synchronized (this) {
+            if (timing.isHalfOver(timer.runtime().nanoTime())) {
+                return false;
+            }
+        }
+        return isAlive();
+    }
+
+    /** Returns whether the lease waits in the pool. Then the application has no interest in it. */
+    boolean isIdle() {
+        return isIdle;
+    }
+
+    void setIdle(boolean idle) {
+        isIdle = idle;
     }
 
     /**

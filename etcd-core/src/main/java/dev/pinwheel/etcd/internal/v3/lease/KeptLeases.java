@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
@@ -22,7 +23,7 @@ public final class KeptLeases implements KeyLeases {
     /** How long {@link #close} waits for grants that are under way. Their leases have no keys yet. */
     private static final Duration LAST_GRANTS = Duration.ofSeconds(1);
 
-    /** How long it waits if only leases remain that were given up before. In an outage, these are all lost ones. */
+    /** How long it waits if the application uses none of the leases that remain, such as lost or idle ones. */
     private static final Duration LAST_REVOCATIONS = Duration.ofSeconds(3);
 
     private final GrpcStreams streams;
@@ -32,6 +33,7 @@ public final class KeptLeases implements KeyLeases {
     private final Renewals renewals;
     private final Revocations revocations;
     private final Grants grants;
+    private final LeasePool pool;
     private final LostLeases losses = new LostLeases();
 
     /** A lease leaves this set after the revocations have got it, so that {@link #close} finds it in one of them. */
@@ -52,6 +54,12 @@ public final class KeptLeases implements KeyLeases {
         this.renewals = new Renewals(streams, timer);
         this.revocations = new Revocations(calls.within(Duration.ofSeconds(10)), timer, random);
         this.grants = new Grants(revocations);
+        this.pool = new LeasePool(this, timer);
+    }
+
+    /** Returns the pool for the leases of locks. */
+    public LeasePool pool() {
+        return pool;
     }
 
     /**
@@ -60,7 +68,12 @@ public final class KeptLeases implements KeyLeases {
      * @param calls limits the time of the grant
      */
     public CompletableFuture<KeptLease> grant(Calls calls, Duration ttl) {
-        return unlessClosed(() -> grants.start(calls, ttl, this::keep, this::discard));
+        return grant(calls, ttl, lease -> lease, this::discard);
+    }
+
+    /** Grants a lease in the same way, and returns what {@code take} makes of it. */
+    <T> CompletableFuture<T> grant(Calls calls, Duration ttl, Function<KeptLease, T> take, Consumer<T> discard) {
+        return unlessClosed(() -> grants.start(calls, ttl, (id, timing) -> take.apply(keep(id, timing)), discard));
     }
 
     /** Grants a lease as {@link #grant} does. In an outage, asks again until the deadline of the calls. */
@@ -114,7 +127,9 @@ public final class KeptLeases implements KeyLeases {
             revocations.later(lease.id());
             kept.remove(lease);
         }
-        streams.engine().events().leaseLost(lease.id(), lease.ttl(), reason);
+        if (!lease.isIdle()) {
+            streams.engine().events().leaseLost(lease.id(), lease.ttl(), reason);
+        }
     }
 
     /** Counts all leases as lost, because the client follows another cluster now. Revokes none of them there. */
@@ -136,9 +151,9 @@ public final class KeptLeases implements KeyLeases {
         return isClosed;
     }
 
-    /** Returns how many leases the client keeps alive. */
+    /** Returns how many leases the client keeps alive, apart from idle ones. */
     public int count() {
-        return kept.size();
+        return (int) kept.stream().filter(lease -> !lease.isIdle()).count();
     }
 
     /**
@@ -176,6 +191,13 @@ public final class KeptLeases implements KeyLeases {
     }
 
     @Override
+    public void attaching(long id) {
+        if (id != 0) {
+            pool.attaching(id);
+        }
+    }
+
+    @Override
     public long newId() {
         return LeaseOperations.newId(timer.runtime());
     }
@@ -208,7 +230,7 @@ public final class KeptLeases implements KeyLeases {
         CompletableFuture<Void> revoked =
                 revocations.finish(last.stream().map(KeptLease::id).toList(), together);
         last.forEach(kept::remove);
-        if (last.isEmpty()) {
+        if (last.stream().allMatch(KeptLease::isIdle)) {
             awaitEnd(revoked, LAST_REVOCATIONS);
         } else {
             timer.runtime().awaitEnd(revoked);

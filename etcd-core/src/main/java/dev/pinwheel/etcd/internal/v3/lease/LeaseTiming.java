@@ -72,6 +72,11 @@ record LeaseTiming(
         return new LeaseTiming(granted, renewedAt, answeredAt, firstSentAt, sentAt, nextAt, failures, true);
     }
 
+    /** A renewal is due after a third of the time to live, so this means that it is late. */
+    boolean isHalfOver(long now) {
+        return now - renewedAt >= ttl() / 2;
+    }
+
     boolean isRenewalDue(long now) {
         return !isLost && now - nextAt >= 0;
     }

@@ -12,10 +12,11 @@ import dev.pinwheel.etcd.internal.runtime.Futures;
 import dev.pinwheel.etcd.internal.runtime.Mailbox;
 import dev.pinwheel.etcd.internal.runtime.Timer;
 import dev.pinwheel.etcd.internal.v3.Refusals;
-import dev.pinwheel.etcd.internal.v3.lease.KeptLease;
+import dev.pinwheel.etcd.internal.v3.lease.LeasePool;
+import dev.pinwheel.etcd.internal.v3.lease.LeaseUse;
 import dev.pinwheel.etcd.internal.v3.lease.Outcomes;
 import dev.pinwheel.etcd.internal.v3.lease.Retries;
-import dev.pinwheel.etcd.v3.kv.KeyValue;
+import dev.pinwheel.etcd.v3.kv.KeyRange;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -44,9 +45,10 @@ final class Acquisition {
 
     // Only the steps use the fields below.
     private Contender state;
-    private @Nullable KeptLease lease;
+    private @Nullable LeaseUse lease;
     private @Nullable CompletableFuture<Void> ownDeletion;
     private @Nullable CompletableFuture<?> running; // The current task. The results of earlier ones are dropped.
+    private boolean hasHadLease;
     private Timer.Task timeout = Timer.Task.NEVER;
 
     private Acquisition(Queues queues, LockQueue queue, Bytes value, Duration ttl, Optional<Duration> atMost) {
@@ -109,9 +111,9 @@ final class Acquisition {
             request(queues.isTaken(queue), isTaken -> state.peeked(isTaken));
         } else if (task instanceof Contender.Grant) {
             leave();
-            request(queues.leases().grant(queues.calls(), ttl), this::granted);
+            request(takeLease(), this::granted);
         } else if (task instanceof Contender.Enter) {
-            request(queues.write(queue, lease().id(), value), this::arrived);
+            request(queues.write(queue, lease(), value), this::arrived);
         } else if (task instanceof Contender.Look) {
             request(queues.look(queue, lease().id(), state.entered()), this::arrived);
         } else if (task instanceof Contender.Wait wait) {
@@ -128,14 +130,21 @@ final class Acquisition {
         }
     }
 
+    /** What has ended the first lease may have ended all idle ones. */
+    private CompletableFuture<LeaseUse> takeLease() {
+        LeasePool pool = queues.leases().pool();
+        return queue.kind() == LockQueue.Kind.LOCK && !hasHadLease
+                ? pool.take(queues.calls(), ttl)
+                : pool.takeNew(queues.calls(), ttl);
+    }
+
     private CompletableFuture<Void> deletionOf(Place.Behind place) {
-        KeyValue other = place.predecessor();
-        return queues.deletion(other.key(), other.createRevision(), place.revision());
+        return Blockers.deletionIn(queues, KeyRange.key(place.predecessor().keyBytes()), place.revision());
     }
 
     private void hold() {
         CompletableFuture<Void> deletion = requireNonNull(ownDeletion, "set with the place");
-        if (!result.complete(Optional.of(Holding.of(queue, lease(), state.entered(), deletion, queues.leases())))) {
+        if (!result.complete(Optional.of(Holding.of(queue, lease(), state.entered(), deletion)))) {
             leave();
         }
     }
@@ -173,20 +182,32 @@ final class Acquisition {
                 (found, failure) -> steps.execute(() -> {
                     if (running == task) {
                         advance(failure == null ? next.apply(found) : failed(failure));
-                    } else if (found instanceof KeptLease unused) {
-                        queues.leases().discard(unused);
+                    } else if (found instanceof LeaseUse unused) {
+                        unused.discard();
                     }
                 }));
     }
 
     /** Waits until an outage is over, or a full disk has space again: a contender waits as long as it takes. */
     private Contender failed(Throwable failure) {
+        if (lease != null) {
+            lease.retire();
+        }
         return Refusals.is(failure, Reason.LEASE_NOT_FOUND)
-                ? state.lostPlace(queue)
+                ? lostPlace()
                 : state.failed(failure, queues.calls().isOutage(failure) || Refusals.is(failure, Reason.OUT_OF_SPACE));
     }
 
-    private Contender granted(KeptLease granted) {
+    private Contender lostPlace() {
+        boolean wasIdle = lease != null && lease.isReused() && state.task() instanceof Contender.Enter;
+        return wasIdle ? state.gotEndedLease() : state.lostPlace(queue);
+    }
+
+    private Contender granted(LeaseUse granted) {
+        if (queue.kind() == LockQueue.Kind.ELECTION) {
+            granted.retire(); // A leader writes its key again and again, and stays for long.
+        }
+        hasHadLease = true;
         lease = granted;
         follow(granted.loss(), granted);
         return state.granted();
@@ -201,12 +222,12 @@ final class Acquisition {
         return state.arrived(place, queue);
     }
 
-    private void follow(CompletableFuture<?> loss, KeptLease contender) {
+    private void follow(CompletableFuture<?> loss, LeaseUse contender) {
         Futures.whenDone(
                 loss,
                 (lost, failure) -> steps.execute(() -> {
                     if (lease == contender) {
-                        advance(failure == null ? state.lostPlace(queue) : state.failed(failure, false));
+                        advance(failure == null ? lostPlace() : state.failed(failure, false));
                     }
                 }));
     }
@@ -227,9 +248,8 @@ final class Acquisition {
     /** Leaves the queue, and then tells whether etcd has confirmed that. */
     private void end(Consumer<Boolean> last) {
         Calls within = limit.map(times -> times.forLeaving(queues.calls())).orElse(queues.calls());
-        CompletableFuture<Boolean> left = lease == null
-                ? CompletableFuture.completedFuture(false)
-                : queues.leases().end(lease, within);
+        CompletableFuture<Boolean> left =
+                lease == null ? CompletableFuture.completedFuture(false) : lease.revoke(within);
         leave();
         Futures.whenDone(left, (isGone, failure) -> steps.execute(() -> last.accept(failure == null && isGone)));
     }
@@ -245,7 +265,7 @@ final class Acquisition {
     /** Leaves the queue in the background. */
     private void leave() {
         if (lease != null) {
-            queues.leases().discard(lease);
+            lease.discard();
             lease = null;
         }
         if (ownDeletion != null) {
@@ -263,7 +283,7 @@ final class Acquisition {
         }
     }
 
-    private KeptLease lease() {
+    private LeaseUse lease() {
         return requireNonNull(lease, "granted before the contender enters");
     }
 

@@ -54,7 +54,7 @@ record Candidates(LockQueue queue, KvOperations operations) {
                 .then(found -> found.candidates().stream()
                         .filter(other -> other.createRevision() < entered)
                         .max(BY_AGE)
-                        .map(other -> Steps.<Place>done(new Place.Behind(other, found.revision())))
+                        .map(other -> Steps.<Place>done(new Place.Behind(other, entered, found.revision())))
                         .or(() -> found.next().map(next -> place(next, leaseId, entered, calls)))
                         .orElseGet(() -> inTime(first(leaseId, entered), calls)));
     }

@@ -4,7 +4,7 @@ import dev.pinwheel.etcd.Bytes;
 import dev.pinwheel.etcd.LockLostException;
 import dev.pinwheel.etcd.Outcome;
 import dev.pinwheel.etcd.internal.v3.kv.Guard;
-import dev.pinwheel.etcd.internal.v3.lease.KeptLease;
+import dev.pinwheel.etcd.internal.v3.lease.LeaseUse;
 import dev.pinwheel.etcd.internal.v3.lease.LossActions;
 import dev.pinwheel.etcd.provider.RecipeSupport;
 import java.util.concurrent.CompletableFuture;
@@ -12,7 +12,7 @@ import java.util.concurrent.CompletableFuture;
 /** One of several keys of a lease as a lock, such as a shard. Its owner watches and deletes the key. Thread-safe. */
 final class ClaimedKey implements RecipeSupport.Claim, Guard {
     private final Queues queues;
-    private final KeptLease lease;
+    private final LeaseUse lease;
     private final String name;
     private final String key;
     private final long token;
@@ -20,7 +20,7 @@ final class ClaimedKey implements RecipeSupport.Claim, Guard {
     private final LossActions actions;
     private volatile boolean isClosed;
 
-    ClaimedKey(Queues queues, KeptLease lease, String name, String key, long token) {
+    ClaimedKey(Queues queues, LeaseUse lease, String name, String key, long token) {
         this.queues = queues;
         this.lease = lease;
         this.name = name;

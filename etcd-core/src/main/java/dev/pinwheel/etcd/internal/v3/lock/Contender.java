@@ -21,7 +21,7 @@ record Contender(Task task, long entered, boolean isTimeUp, boolean mayHaveKey) 
     /** Reads whether others hold the lock. To enter the queue and leave it again would take three writes. */
     record Peek() implements Task {}
 
-    /** Gives up its place, if it has one, and asks for a new lease. */
+    /** Gives up its place, if it has one, and takes a lease. */
     record Grant() implements Task {}
 
     /** Writes its key. */
@@ -75,7 +75,7 @@ record Contender(Task task, long entered, boolean isTimeUp, boolean mayHaveKey) 
         } else if (place instanceof Place.Waiting waiting) {
             return new Contender(new Look(), waiting.entered(), isTimeUp, true);
         } else if (place instanceof Place.Behind behind) {
-            return inQueue.then(isTimeUp ? new GiveUp() : new Wait(behind));
+            return new Contender(isTimeUp ? new GiveUp() : new Wait(behind), behind.entered(), isTimeUp, true);
         } else if (place instanceof Place.Blocked blocked) {
             return inQueue.then(new Fail(queue.blockedBy(blocked.foreign())));
         }
@@ -90,6 +90,11 @@ record Contender(Task task, long entered, boolean isTimeUp, boolean mayHaveKey) 
                         Outcome.NOT_APPLIED))
                 : new Grant();
         return new Contender(next, 0, isTimeUp, mayHaveKey || task instanceof Enter);
+    }
+
+    /** Its lease has ended while it was idle. That is no reason to give up the try, even if the time is up. */
+    Contender gotEndedLease() {
+        return new Contender(new Grant(), 0, isTimeUp, true);
     }
 
     /** Its wait or its pause is over. */

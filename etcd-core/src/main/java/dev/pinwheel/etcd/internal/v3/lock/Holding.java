@@ -1,8 +1,7 @@
 package dev.pinwheel.etcd.internal.v3.lock;
 
 import dev.pinwheel.etcd.internal.runtime.Futures;
-import dev.pinwheel.etcd.internal.v3.lease.KeptLease;
-import dev.pinwheel.etcd.internal.v3.lease.KeptLeases;
+import dev.pinwheel.etcd.internal.v3.lease.LeaseUse;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -14,13 +13,13 @@ import java.util.concurrent.CompletableFuture;
  */
 record Holding(
         LockQueue queue,
-        KeptLease lease,
+        LeaseUse lease,
         long token,
         CompletableFuture<Void> keyDeletion,
         CompletableFuture<String> loss) {
 
-    static Holding of(
-            LockQueue queue, KeptLease lease, long token, CompletableFuture<Void> keyDeletion, KeptLeases leases) {
+    static Holding of(LockQueue queue, LeaseUse lease, long token, CompletableFuture<Void> keyDeletion) {
+        lease.lockAcquired();
         Holding holding = new Holding(queue, lease, token, keyDeletion, new CompletableFuture<>());
         Futures.onSuccess(lease.loss(), reason -> holding.lose());
         Futures.whenDone(keyDeletion, (done, failure) -> {
@@ -28,7 +27,7 @@ record Holding(
                 holding.lose();
             } else if (!keyDeletion.isCancelled()) {
                 holding.loss.complete(String.valueOf(failure.getMessage())); // A deletion would not be noticed.
-                leases.discard(lease);
+                lease.discard();
             }
         });
         return holding;

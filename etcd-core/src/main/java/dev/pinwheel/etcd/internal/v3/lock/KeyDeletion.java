@@ -4,6 +4,7 @@ import dev.pinwheel.etcd.Bytes;
 import dev.pinwheel.etcd.Outcome;
 import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.runtime.Futures;
+import dev.pinwheel.etcd.internal.runtime.Timer;
 import dev.pinwheel.etcd.internal.stream.Source;
 import dev.pinwheel.etcd.internal.v3.kv.KvOperations;
 import dev.pinwheel.etcd.internal.v3.lease.Outcomes;
@@ -16,11 +17,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
- * Watches a key until it is deleted. If the watch ends for another reason, such as a compaction, reads the key and
- * begins again. Thread-safe.
+ * Watches the own key of a contender until it is deleted. If the watch ends for another reason, such as a compaction,
+ * reads the key and begins again. Thread-safe.
  */
 final class KeyDeletion implements Source.Listener<WatchEvent> {
     private static final Duration PAUSE = Duration.ofMillis(500);
+
+    /** Most holds end sooner, and need no watch: their release shows whether the key was still there. */
+    private static final Duration SHORT_HOLD = Duration.ofMillis(50);
 
     private final LockServices services;
     private final Calls calls;
@@ -46,7 +50,8 @@ final class KeyDeletion implements Source.Listener<WatchEvent> {
     static CompletableFuture<Void> of(
             LockServices services, Calls calls, KvOperations operations, String key, long created, long revision) {
         KeyDeletion deletion = new KeyDeletion(services, calls, operations, key, created);
-        deletion.watchAfter(revision);
+        Timer.Task start = deletion.after(SHORT_HOLD, () -> deletion.watchAfter(revision));
+        Futures.whenDone(deletion.deleted, (done, cancelled) -> start.cancel());
         return deletion.deleted;
     }
 
@@ -69,8 +74,12 @@ final class KeyDeletion implements Source.Listener<WatchEvent> {
 
     private void readLater() {
         if (!deleted.isDone()) {
-            services.lease().timer().after(PAUSE, () -> Futures.guard(this::read, this::broke));
+            after(PAUSE, this::read);
         }
+    }
+
+    private Timer.Task after(Duration pause, Runnable step) {
+        return services.lease().timer().after(pause, () -> Futures.guard(step, this::broke));
     }
 
     private void read() {

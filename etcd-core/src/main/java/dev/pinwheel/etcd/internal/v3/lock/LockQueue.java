@@ -79,19 +79,24 @@ record LockQueue(Kind kind, String name, Optional<String> heldKey) {
     /** Enters the queue, unless an earlier attempt has done it. So it can be repeated. */
     Txn enter(long leaseId, Bytes value) {
         String key = keyOf(leaseId);
-        Get others = kind == Kind.LOCK ? oldest() : Get.range(contenders()).limit(1);
-        return Txn.when(Condition.missing(key))
-                .then(Put.of(key, value).withLease(leaseId), Get.key(key), others)
-                .otherwise(Get.key(key), others);
+        Put put = Put.of(key, value).withLease(leaseId);
+        Txn once = Txn.when(Condition.missing(key));
+        if (kind == Kind.LOCK) {
+            return once.then(newest(), oldest(), put).otherwise(Get.key(key), oldest());
+        }
+        Get any = Get.range(contenders()).limit(1);
+        return once.then(put, Get.key(key), any).otherwise(Get.key(key), any);
     }
 
     /** Looks for the contender of a lock directly before one that has entered the queue at a revision. */
     Get[] look(long leaseId, long entered) {
-        Get before = Get.prefix(prefix())
-                .createdBetween(0, entered - 1)
+        return new Get[] {newest().createdBetween(0, entered - 1), Get.key(keyOf(leaseId)), oldest()};
+    }
+
+    private Get newest() {
+        return Get.prefix(prefix())
                 .sortBy(SortKey.CREATE_REVISION, SortOrder.DESCENDING)
                 .limit(1);
-        return new Get[] {before, Get.key(keyOf(leaseId)), oldest()};
     }
 
     /** Reads who holds a lock. */
@@ -119,15 +124,22 @@ record LockQueue(Kind kind, String name, Optional<String> heldKey) {
 
     /** Returns where the contender was after {@link #enter}. */
     Place entered(Txn.Result result) {
+        long revision = result.header().revision();
+        if (kind == Kind.LOCK && result.succeeded()) {
+            return place(result.get(0).first(), result.get(1).first(), revision, revision);
+        }
         List<KeyValue> found = lastEntries(result, 2);
         if (found.size() < 2) {
             return new Place.Gone();
         }
         KeyValue own = found.get(0);
-        long revision = result.header().revision();
         Place waiting = new Place.Waiting(own.createRevision(), revision);
         if (kind == Kind.LOCK) {
-            return place(own, found.get(1), List.of(), revision).orElse(waiting);
+            KeyValue oldest = found.get(1);
+            if (own.keyBytes().equals(oldest.keyBytes())) {
+                return new Place.First(own.createRevision(), revision);
+            }
+            return isContender(oldest) ? waiting : new Place.Blocked(oldest);
         }
         boolean isAlone = own.equals(found.get(1))
                 && !result.get(result.results().size() - 1).hasMore();
@@ -136,25 +148,26 @@ record LockQueue(Kind kind, String name, Optional<String> heldKey) {
 
     /** Returns where the contender was in the response to {@link #look}. */
     Place looked(Txn.Result result, long entered) {
-        List<KeyValue> before = result.get(0).entries();
         List<KeyValue> found = lastEntries(result, 2);
         if (found.size() < 2 || found.get(0).createRevision() != entered) {
             return new Place.Gone();
         }
-        long revision = result.header().revision();
-        return place(found.get(0), found.get(1), before, revision)
-                .or(() -> before.stream().findFirst().map(predecessor -> new Place.Behind(predecessor, revision)))
-                .orElseGet(() -> new Place.First(entered, revision));
+        return place(
+                result.get(0).first(),
+                result.get(2).first(),
+                entered,
+                result.header().revision());
     }
 
-    private Optional<Place> place(KeyValue own, KeyValue oldest, List<KeyValue> before, long revision) {
-        if (own.keyBytes().equals(oldest.keyBytes())) {
-            return Optional.of(new Place.First(own.createRevision(), revision));
+    private Place place(Optional<KeyValue> before, Optional<KeyValue> oldest, long entered, long revision) {
+        if (before.isEmpty()) {
+            return new Place.First(entered, revision);
         }
-        return Stream.concat(Stream.of(oldest), before.stream())
+        return Stream.concat(oldest.stream(), before.stream())
                 .filter(entry -> !isContender(entry))
                 .findFirst()
-                .map(Place.Blocked::new);
+                .<Place>map(Place.Blocked::new)
+                .orElseGet(() -> new Place.Behind(before.get(), entered, revision));
     }
 
     private static List<KeyValue> lastEntries(Txn.Result result, int count) {

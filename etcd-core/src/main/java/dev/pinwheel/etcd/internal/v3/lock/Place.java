@@ -22,7 +22,7 @@ sealed interface Place {
     record Waiting(long entered, long revision) implements Entered {}
 
     /** The contender waits for one before it. */
-    record Behind(KeyValue predecessor, long revision) implements Place {}
+    record Behind(KeyValue predecessor, long entered, long revision) implements Entered {}
 
     /** The contender's key does not exist: its lease has ended, or another client has deleted the key. */
     record Gone() implements Place {}

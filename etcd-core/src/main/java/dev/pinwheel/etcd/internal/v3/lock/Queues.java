@@ -8,6 +8,7 @@ import dev.pinwheel.etcd.internal.engine.Steps;
 import dev.pinwheel.etcd.internal.v3.kv.KvOperations;
 import dev.pinwheel.etcd.internal.v3.lease.Handover;
 import dev.pinwheel.etcd.internal.v3.lease.KeptLeases;
+import dev.pinwheel.etcd.internal.v3.lease.LeaseUse;
 import dev.pinwheel.etcd.v3.kv.Txn;
 import dev.pinwheel.etcd.v3.lock.Elections.Leadership;
 import dev.pinwheel.etcd.v3.lock.Lock;
@@ -78,9 +79,15 @@ record Queues(LockServices services, Calls calls, String namespace, KvOperations
     }
 
     /** Writes the key of a contender, and finds its place. */
-    CompletableFuture<Place> write(LockQueue queue, long leaseId, Bytes value) {
-        return calls.startInBackground(
-                operations.commitRepeatably(queue.enter(leaseId, value)).map(queue::entered));
+    CompletableFuture<Place> write(LockQueue queue, LeaseUse lease, Bytes value) {
+        ApiCall<Txn.Result> enter = operations.commitRepeatably(queue.enter(lease.id(), value));
+        return calls.startInBackground(new ApiCall<>(enter.request(), (request, response) -> {
+            Txn.Result result = enter.reader().read(request, response);
+            if (!result.succeeded() || response.isRepeated()) {
+                lease.retire();
+            }
+            return queue.entered(result);
+        }));
     }
 
     /** Finds the place of a contender that has entered at a revision. */
@@ -91,7 +98,7 @@ record Queues(LockServices services, Calls calls, String namespace, KvOperations
                         : new Candidates(queue, operations).place(leaseId, entered, calls));
     }
 
-    /** Returns a future that completes when a key of a contender is deleted; see {@link KeyDeletion#of}. */
+    /** Returns a future that completes when the own key of a contender is deleted; see {@link KeyDeletion#of}. */
     CompletableFuture<Void> deletion(String key, long created, long revision) {
         return KeyDeletion.of(services, calls.onEngine(), operations, key, created, revision);
     }
@@ -101,23 +108,30 @@ record Queues(LockServices services, Calls calls, String namespace, KvOperations
         boolean wasHeld = holding.isHeld();
         holding.keyDeletion().cancel(false); // From now on, its deletion is no loss.
         Calls together = calls.asOne();
+        LeaseUse lease = holding.lease();
         if (!wasHeld) {
-            return leases().end(holding.lease(), together).thenApply(isGone -> false);
+            return lease.revoke(together).thenApply(isGone -> false);
         }
-        ApiCall<Txn.Result> leave = operations.commitRepeatably(
-                holding.queue().leave(holding.lease().id(), holding.token()));
-        ApiCall<Boolean> left = new ApiCall<>(
-                leave.request(),
-                (request, response) -> leave.reader().read(request, response).succeeded() || response.isRepeated());
+        ApiCall<Txn.Result> leave = operations.commitRepeatably(holding.queue().leave(lease.id(), holding.token()));
+        ApiCall<Boolean> left = new ApiCall<>(leave.request(), (request, response) -> {
+            boolean isDeleted = leave.reader().read(request, response).succeeded();
+            if (!isDeleted || response.isRepeated()) {
+                lease.retire();
+            }
+            return isDeleted || response.isRepeated();
+        });
         return leases().inThisCluster(together.startInBackground(left))
-                .exceptionally(unanswered -> true)
-                .thenCompose(held -> leases().end(holding.lease(), together).thenApply(isGone -> held));
+                .exceptionally(unanswered -> {
+                    lease.retire();
+                    return true;
+                })
+                .thenCompose(held -> lease.giveBack(together).thenApply(ended -> held));
     }
 
     /** Gives up a place in the background. */
     void discard(Holding holding) {
         services.open().remove(holding);
         holding.keyDeletion().cancel(false);
-        leases().discard(holding.lease());
+        holding.lease().discard();
     }
 }

@@ -3,7 +3,7 @@ package dev.pinwheel.etcd.internal.v3.lock;
 import dev.pinwheel.etcd.CallCancelledException;
 import dev.pinwheel.etcd.EtcdException;
 import dev.pinwheel.etcd.internal.v3.lease.Handover;
-import dev.pinwheel.etcd.internal.v3.lease.KeptLease;
+import dev.pinwheel.etcd.internal.v3.lease.LeaseUse;
 import dev.pinwheel.etcd.internal.v3.lease.Outcomes;
 import dev.pinwheel.etcd.provider.RecipeSupport;
 import dev.pinwheel.etcd.v3.lock.Lock;
@@ -12,11 +12,16 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** The lease of one contender or worker of {@code etcd-recipes}. Thread-safe. */
-record RecipeLease(Queues queues, KeptLease lease) implements RecipeSupport.OwnLease {
+record RecipeLease(Queues queues, LeaseUse lease) implements RecipeSupport.OwnLease {
 
     @Override
     public long id() {
         return lease.id();
+    }
+
+    @Override
+    public boolean isReused() {
+        return lease.isReused();
     }
 
     @Override
@@ -31,13 +36,13 @@ record RecipeLease(Queues queues, KeptLease lease) implements RecipeSupport.OwnL
 
     @Override
     public void doubt() {
-        // Each release revokes its lease.
+        lease.retire();
     }
 
     @Override
     public Lock hold(String name, String key, long token, long revision) {
         CompletableFuture<Void> deletion = queues.deletion(key, token, revision);
-        Holding holding = Holding.of(LockQueue.heldAt(name, key), lease, token, deletion, queues.leases());
+        Holding holding = Holding.of(LockQueue.heldAt(name, key), lease, token, deletion);
         return Handover.of(
                 () -> new HeldLock(queues, holding, new Throwable("acquired here")), () -> queues.discard(holding));
     }
@@ -54,7 +59,7 @@ record RecipeLease(Queues queues, KeptLease lease) implements RecipeSupport.OwnL
 
     @Override
     public void discard() {
-        queues.leases().discard(lease);
+        lease.discard();
     }
 
     @Override
@@ -71,7 +76,7 @@ record RecipeLease(Queues queues, KeptLease lease) implements RecipeSupport.OwnL
 
     private boolean end(Optional<Duration> deadline) {
         CompletableFuture<Boolean> isGone =
-                queues.leases().end(lease, deadline.map(queues.calls()::within).orElse(queues.calls()));
+                lease.revoke(deadline.map(queues.calls()::within).orElse(queues.calls()));
         queues.calls().engine().runtime().awaitEnd(isGone);
         return isGone.join();
     }

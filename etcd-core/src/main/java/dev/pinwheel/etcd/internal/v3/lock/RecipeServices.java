@@ -8,23 +8,20 @@ import dev.pinwheel.etcd.internal.runtime.ClientRuntime;
 import dev.pinwheel.etcd.internal.runtime.Deadline;
 import dev.pinwheel.etcd.internal.runtime.Futures;
 import dev.pinwheel.etcd.internal.runtime.Timer;
-import dev.pinwheel.etcd.internal.stream.Source;
 import dev.pinwheel.etcd.internal.v3.Refusals;
+import dev.pinwheel.etcd.internal.v3.lease.LeaseUse;
 import dev.pinwheel.etcd.internal.v3.lease.Retries;
 import dev.pinwheel.etcd.provider.RecipeSupport;
 import dev.pinwheel.etcd.v3.kv.KeyRange;
-import dev.pinwheel.etcd.v3.watch.WatchEvent;
-import dev.pinwheel.etcd.v3.watch.WatchOptions;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /** What one view of a client does for {@code etcd-recipes}. Thread-safe. */
 record RecipeServices(Queues queues) implements RecipeSupport {
-    /** A watch that etcd refuses must not make its contender look all the time. */
-    private static final Duration AFTER_ENDED_WATCH = Duration.ofMillis(500);
 
     @Override
     public String namespace() {
@@ -99,26 +96,7 @@ record RecipeServices(Queues queues) implements RecipeSupport {
 
     @Override
     public CompletableFuture<Void> deletionIn(KeyRange range, long revision) {
-        CompletableFuture<Void> deleted = new CompletableFuture<>();
-        Source.Listener<WatchEvent> listener = new Source.Listener<>() {
-            @Override
-            public void event(WatchEvent deletion) {
-                deleted.complete(null);
-            }
-
-            @Override
-            public void ended(Supplier<RuntimeException> reason) {
-                completeAfter(AFTER_ENDED_WATCH, deleted);
-            }
-        };
-        var watched = queues.operations().watched(range, queues.calls().onEngine());
-        Source watch = queues.services()
-                .lease()
-                .watches()
-                .open(watched, WatchOptions.after(revision).withoutPuts(), listener);
-        watch.request(1);
-        Futures.whenDone(deleted, (done, cancelled) -> watch.cancel());
-        return deleted;
+        return Blockers.deletionIn(queues, range, revision);
     }
 
     private void completeAfter(Duration time, CompletableFuture<Void> future) {
@@ -128,11 +106,20 @@ record RecipeServices(Queues queues) implements RecipeSupport {
 
     @Override
     public OwnLease lease(Duration ttl, Optional<Duration> deadline) {
+        return await(deadline, calls -> queues.leases().pool().takeNew(calls, ttl));
+    }
+
+    @Override
+    public OwnLease idleOrNewLease(Duration ttl, Optional<Duration> deadline) {
+        return await(deadline, calls -> queues.leases().pool().take(calls, ttl));
+    }
+
+    private OwnLease await(Optional<Duration> deadline, Function<Calls, CompletableFuture<LeaseUse>> take) {
         Calls calls = deadline.map(queues.calls()::within).orElse(queues.calls());
         return queues.calls()
                 .await(BackgroundWork.acquiring(
                         "the grant of a lease",
-                        () -> queues.leases().grant(calls, ttl),
+                        () -> take.apply(calls),
                         lease -> new RecipeLease(queues, lease),
                         RecipeLease::discard,
                         lease -> lease));

@@ -13,6 +13,7 @@ final class MemberWatch {
     private final long next;
     private final boolean isCut;
     private volatile boolean isEarly;
+    private volatile boolean skipsPast;
     private volatile long id;
     private volatile boolean isCancelled;
 
@@ -51,7 +52,17 @@ final class MemberWatch {
     byte[] request(MemberVersion version) {
         isEarly |= version.losesDeletions();
         WatchedRange range = watch.range();
-        return WatchRequests.create(id, range.namespace(), range.keys(), options, start(), isCut);
+        return WatchRequests.create(id, range.namespace(), range.keys(), options, skipsPast ? 0 : start(), isCut);
+    }
+
+    /** Lets the member start the watch at its present revision. */
+    void skipPast() {
+        skipsPast = true;
+    }
+
+    /** Returns whether changes may have been skipped, if the member has created the watch at this revision. */
+    boolean mayHaveSkipped(long revision) {
+        return skipsPast && revision != next - 1;
     }
 
     /** Returns whether the member leaves out a kind of changes. */

@@ -47,6 +47,8 @@ final class Watch implements EventSource {
     private boolean hasBegun;
     private boolean isBehind;
     private boolean opensEarly;
+    private boolean skipsPast;
+    private Runnable whenSkipped = () -> {};
 
     /**
      * A watch that has not started.
@@ -88,6 +90,15 @@ final class Watch implements EventSource {
             watches.holdWritesUntil(firstRead);
         }
         begin(this::act);
+    }
+
+    /** Starts the watch as {@link Watches#openSkippingPast} describes. */
+    void startSkippingPast(Runnable ifSkipped) {
+        begin(() -> {
+            skipsPast = true;
+            whenSkipped = ifSkipped;
+            act();
+        });
     }
 
     private void begin(Runnable firstStep) {
@@ -174,7 +185,11 @@ final class Watch implements EventSource {
             endNow(() -> WatchExceptions.gap(range, gap));
         } else {
             MemberWatch created = watches.request(this, optionsOfMember, state.next(), opensEarly);
+            if (skipsPast) {
+                created.skipPast();
+            }
             WatchStream stream = watches.stream(isBehind);
+            skipsPast = false;
             isBehind = false;
             opensEarly = false;
             lastStream = stream;
@@ -263,6 +278,9 @@ final class Watch implements EventSource {
         steps.addIfCurrent(by, () -> {
             withoutStream.caughtUp();
             advance(state.created(header.clusterId(), header.revision()));
+            if (by.mayHaveSkipped(header.revision())) {
+                whenSkipped.run();
+            }
         });
     }
 

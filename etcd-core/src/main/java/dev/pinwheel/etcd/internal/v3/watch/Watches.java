@@ -98,6 +98,21 @@ public final class Watches implements AutoCloseable {
         return watch;
     }
 
+    /**
+     * Opens a watch as {@link #open} does, but lets the member skip the changes that it has had until then. etcd serves
+     * a watch that starts in the past up to 100 ms late.
+     *
+     * @param options say after which revision the watch starts
+     * @param ifSkipped runs, as the listener does, if changes may have been skipped. A read that it begins shows them
+     */
+    public Source openSkippingPast(
+            WatchedRange range, WatchOptions options, Source.Listener<WatchEvent> listener, Runnable ifSkipped) {
+        Watch watch = new Watch(this, range, options, listener, () -> {});
+        internal.add(watch);
+        watch.startSkippingPast(ifSkipped);
+        return watch;
+    }
+
     /** Returns a publisher that opens a watch for each subscriber. */
     public Flow.Publisher<WatchEvent> publisher(WatchedRange range, WatchOptions options) {
         return new EventPublisher<>(

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 /** What a contender does next. */
 class ContenderTest {
     private static final LockQueue QUEUE = LockQueue.lock("a");
-    private static final Place.Behind BEHIND = new Place.Behind(KeyValue.of("a/1", ""), 9);
+    private static final Place.Behind BEHIND = new Place.Behind(KeyValue.of("a/1", ""), 7, 9);
     private final Throwable notSent = new DeadlineExceededException("not sent", Outcome.NOT_APPLIED);
     private final Throwable unanswered = new DeadlineExceededException("unanswered", Outcome.UNKNOWN);
 
@@ -59,6 +59,11 @@ class ContenderTest {
     void lostPlace_beginsAgainUnlessTheTimeIsUp() {
         assertThat(waiting.lostPlace(QUEUE)).isEqualTo(new Contender(new Grant(), 0, false, true));
         assertThat(looking.timeUp().arrived(new Place.Gone(), QUEUE).task()).isInstanceOf(Fail.class);
+    }
+
+    @Test
+    void entryBehindAnother_needsNoLook() {
+        assertThat(entering.arrived(BEHIND, QUEUE)).isEqualTo(waiting);
     }
 
     @Test

@@ -45,19 +45,28 @@ class LockQueueTest {
 
     @ParameterizedTest
     @MethodSource("afterEntering")
-    void entered_readsThePlace(KeyValue own, KeyValue oldest, Place expected) {
-        Put.Result put = new Put.Result(header(), Optional.empty());
-        assertThat(QUEUE.entered(new Txn.Result(header(), true, List.of(put, found(own), found(oldest)))))
-                .isEqualTo(expected);
+    void enteredByAnEarlierAttempt_readsThePlace(KeyValue own, KeyValue oldest, Place expected) {
         assertThat(QUEUE.entered(new Txn.Result(header(), false, List.of(found(own), found(oldest)))))
-                .as("by an earlier attempt")
                 .isEqualTo(expected);
+    }
+
+    @Test
+    void entered_showsThePredecessor() {
+        assertThat(entered(found(), found())).isEqualTo(new Place.First(REVISION, REVISION));
+        assertThat(entered(found(NEXT), found(HOLDER))).isEqualTo(new Place.Behind(NEXT, REVISION, REVISION));
+        assertThat(entered(found(DATA), found(HOLDER))).isEqualTo(new Place.Blocked(DATA));
+        assertThat(entered(found(NEXT), found(DATA))).isEqualTo(new Place.Blocked(DATA));
+    }
+
+    private static Place entered(Get.Result newest, Get.Result oldest) {
+        Put.Result put = new Put.Result(header(), Optional.empty());
+        return QUEUE.entered(new Txn.Result(header(), true, List.of(newest, oldest, put)));
     }
 
     static Stream<Arguments> afterLooking() {
         return Stream.of(
                 Arguments.of(null, OWN, OWN, new Place.First(7, REVISION)),
-                Arguments.of(NEXT, OWN, HOLDER, new Place.Behind(NEXT, REVISION)),
+                Arguments.of(NEXT, OWN, HOLDER, new Place.Behind(NEXT, 7, REVISION)),
                 Arguments.of(DATA, OWN, HOLDER, new Place.Blocked(DATA)),
                 Arguments.of(NEXT, OWN, DATA, new Place.Blocked(DATA)),
                 Arguments.of(NEXT, null, HOLDER, new Place.Gone()),

@@ -1,0 +1,81 @@
+package dev.pinwheel.etcd.internal.v3.lock;
+
+import dev.pinwheel.etcd.internal.runtime.Futures;
+import dev.pinwheel.etcd.internal.runtime.Timer;
+import dev.pinwheel.etcd.internal.stream.Source;
+import dev.pinwheel.etcd.v3.kv.Get;
+import dev.pinwheel.etcd.v3.kv.KeyRange;
+import dev.pinwheel.etcd.v3.kv.Txn;
+import dev.pinwheel.etcd.v3.watch.WatchEvent;
+import dev.pinwheel.etcd.v3.watch.WatchOptions;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+/**
+ * Wakes a contender when a key that it waits for is deleted. A watch from the revision of its last look could be 100 ms
+ * late. So the watch starts at the present, and a read covers the time between. Thread-safe.
+ */
+final class Blockers implements Source.Listener<WatchEvent> {
+    /** A watch that etcd refuses must not make its contender look all the time. */
+    private static final Duration AFTER_ENDED_WATCH = Duration.ofMillis(500);
+
+    private final Queues queues;
+    private final KeyRange range;
+    private final long revision;
+    private final CompletableFuture<Void> woken = new CompletableFuture<>();
+
+    private Blockers(Queues queues, KeyRange range, long revision) {
+        this.queues = queues;
+        this.range = range;
+        this.revision = revision;
+    }
+
+    /**
+     * Returns a future that completes when a key that was in the range at a revision is deleted, or may have been.
+     * Cancel it to stop watching.
+     */
+    static CompletableFuture<Void> deletionIn(Queues queues, KeyRange range, long revision) {
+        Blockers blockers = new Blockers(queues, range, revision);
+        Source watch = queues.services()
+                .lease()
+                .watches()
+                .openSkippingPast(
+                        queues.operations().watched(range, queues.calls().onEngine()),
+                        WatchOptions.after(revision).withoutPuts(),
+                        blockers,
+                        blockers::compare);
+        watch.request(1);
+        Futures.whenDone(blockers.woken, (done, cancelled) -> watch.cancel());
+        return blockers.woken;
+    }
+
+    /** The next hold with the same lease has the same key, so only keys that are old enough count. */
+    private void compare() {
+        Get keys = Get.range(range).keysOnly();
+        CompletableFuture<Txn.Result> read = queues.calls()
+                .startInBackground(
+                        queues.operations().read(keys.atRevision(revision), keys.createdBetween(0, revision)));
+        Futures.whenDone(
+                read,
+                (found, failure) -> {
+                    if (failure != null
+                            || found.get(0).entries().size()
+                                    != found.get(1).entries().size()) {
+                        woken.complete(null);
+                    }
+                },
+                woken::completeExceptionally);
+    }
+
+    @Override
+    public void event(WatchEvent deletion) {
+        woken.complete(null);
+    }
+
+    @Override
+    public void ended(Supplier<RuntimeException> reason) {
+        Timer.Task pause = queues.leases().after(AFTER_ENDED_WATCH, () -> woken.complete(null));
+        Futures.whenDone(woken, (done, cancelled) -> pause.cancel());
+    }
+}
