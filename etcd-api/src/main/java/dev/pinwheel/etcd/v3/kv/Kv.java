@@ -87,11 +87,17 @@ public interface Kv {
      */
     void putAll(Iterable<Put> puts);
 
-    /** Writes a text only if the key does not exist. Returns whether it wrote. */
+    /**
+     * Writes a text only if the key does not exist. Returns whether it wrote.
+     *
+     * <p>An attempt that is not answered is repeated, and can itself be applied whenever the key is missing. So if
+     * others delete the key, it can be created twice, or although this returns {@code false}. {@link #exactlyOnce}
+     * prevents that.
+     */
     @CheckReturnValue
     boolean putIfAbsent(String key, String value);
 
-    /** Writes a key only if it does not exist. Returns whether it wrote. */
+    /** Writes a key only if it does not exist, as {@link #putIfAbsent(String, String)} does. */
     @CheckReturnValue
     boolean putIfAbsent(Put put);
 
@@ -134,8 +140,9 @@ public interface Kv {
      * });
      * }</pre>
      *
-     * <p>If {@code work} has read a missing key and an attempt is not answered, that attempt can still be applied once
-     * the key is missing again, even after the call has ended. {@link #exactlyOnce} prevents that.
+     * <p>If {@code work} has read a missing key and an attempt is not answered, that attempt can be applied whenever
+     * the key is missing. If that happens before the last commit, the call fails with the outcome {@code UNKNOWN}.
+     * After it, nothing reports the second write. {@link #exactlyOnce} prevents both.
      *
      * @param work can run several times, so it must have no other effects. A run that throws writes nothing.
      * @return what {@code work} returned in its last run
