@@ -68,7 +68,9 @@ public final class Past {
     private final Map<Bytes, List<Entry>> byValue = new HashMap<>();
     private final Map<String, Past> namespaces = new HashMap<>();
 
-    /** Takes the entries that have changed keys, the entry that has ended each lease, and the last compaction. */
+    /** When the requests of each client were sent that a member has refused for lack of a leader, if that is known. */
+    final Map<String, List<Duration>> withoutLeader = new HashMap<>();
+
     /** Creates a past of which only the revision of the last compaction is known, and not its time. */
     public Past(List<Entry> entries, Map<Long, Entry> leaseEnds, long compacted) {
         this(entries, leaseEnds, new TreeMap<>(Map.of(Duration.ZERO, compacted)));

@@ -15,8 +15,11 @@ final class RequestRules {
 
     private static final int FOR_THE_CLIENT = 40;
 
-    /** In an outage a call repeats its round, which has up to six addresses. */
+    /** While no member has a leader, a request goes to each of up to six addresses ten times a second (F3). */
     private static final int FOR_A_CALL = 60;
+
+    /** So does each revocation that a call or a lost lease has left behind. Five such refusals count as one. */
+    private static final int REFUSALS_OF_A_REQUEST = 5;
 
     private RequestRules() {}
 
@@ -40,8 +43,11 @@ final class RequestRules {
                 .mapToLong(call -> Math.max(call.size, call.parts.size()))
                 .sum();
         int open = judge.journal.holdings.size() + judge.journal.watches.size() + judge.journal.registrations.size();
+        long refused = judge.past.withoutLeader.getOrDefault(client, List.of()).stream()
+                .filter(time -> time.toSeconds() == from.toSeconds())
+                .count();
         judge.require(
-                count <= FOR_THE_CLIENT + FOR_A_CALL * work + 3L * open,
+                count - refused + refused / REFUSALS_OF_A_REQUEST <= FOR_THE_CLIENT + FOR_A_CALL * work + 3L * open,
                 EVERYTHING_ENDS,
                 "a client sends far more requests than its calls need",
                 client + " sends " + count + " in the second after " + from,

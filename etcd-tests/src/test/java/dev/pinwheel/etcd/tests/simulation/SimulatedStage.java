@@ -11,6 +11,7 @@ import dev.pinwheel.etcd.tests.simulation.world.Commit;
 import dev.pinwheel.etcd.tests.simulation.world.History;
 import dev.pinwheel.etcd.tests.simulation.world.Mishap;
 import dev.pinwheel.etcd.tests.simulation.world.Remains;
+import dev.pinwheel.etcd.tests.simulation.world.Request;
 import dev.pinwheel.etcd.tests.simulation.world.World;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import dev.pinwheel.etcd.v3.kv.KeyValue;
@@ -26,6 +27,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Lets a script run in the simulated world. */
@@ -137,7 +139,12 @@ final class SimulatedStage implements Stage {
                 leaseEnds.putIfAbsent(revocation.id(), entry);
             }
         }
-        return new Past(entries, leaseEnds, compactions);
+        Past past = new Past(entries, leaseEnds, compactions);
+        past.withoutLeader.putAll(world.network().refusedWithoutLeader().stream()
+                .filter(request -> !request.isProbe())
+                .collect(Collectors.groupingBy(
+                        Request::client, Collectors.mapping(Request::sentAt, Collectors.toList()))));
+        return past;
     }
 
     private static Entry entry(Commit commit) {

@@ -22,6 +22,7 @@ public final class Network {
     private final Set<String> cutOff = new HashSet<>();
     private final Set<Integer> strangers = new HashSet<>();
     private final List<Request> requests = new ArrayList<>();
+    private final List<Request> withoutLeader = new ArrayList<>();
     private final List<Runnable> held = new ArrayList<>();
     private Function<Request, Mishap> mishaps = request -> Mishap.NONE;
     private Optional<Cluster> otherCluster = Optional.empty();
@@ -110,6 +111,15 @@ public final class Network {
     /** Loses every other request that its client aborts on the way. */
     public void loseAbortedRequests() {
         losesAbortedRequests = true;
+    }
+
+    /** Returns the requests that a member has refused because it had no leader. */
+    public List<Request> refusedWithoutLeader() {
+        return List.copyOf(withoutLeader);
+    }
+
+    void refusedWithoutLeader(Request request) {
+        withoutLeader.add(request);
     }
 
     boolean losesAbortedRequests() {
