@@ -63,8 +63,8 @@ public interface Mirror extends AutoCloseable {
      *
      * <p>The first call runs on this thread, and has every entry as added, or none if the range is empty. So the
      * listener has the whole range when this method returns. Each later call has the changes of one revision. The calls
-     * come in order and one at a time, and may block. They hold up neither the mirror nor its other listeners, so
-     * {@link #entries} and {@link #await} can be ahead of them.
+     * come in order and one at a time, and may block. They do not hold up the mirror, so {@link #entries} and
+     * {@link #await} can be ahead of them.
      *
      * <p>One call has the difference of several revisions after a gap, and when 4 MiB of changes wait for the listener.
      * A key that was deleted and created again meanwhile is removed and added. A key that came and went while the
