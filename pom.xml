@@ -41,6 +41,7 @@
     <module>etcd-recipes</module>
     <module>etcd-v2-names</module>
     <module>etcd-spring-boot-starter</module>
+    <module>etcd-dagger</module>
     <module>etcd-examples</module>
     <module>etcd-tests</module>
   </modules>
@@ -70,6 +71,8 @@
     <okhttp.version>5.5.1</okhttp.version>
     <palantir.version>2.103.0</palantir.version>
     <protobuf.version>4.36.2</protobuf.version>
+    <!-- The oldest supported version, and the one for which ShedLock has published its tests of providers. -->
+    <shedlock.version>6.6.1</shedlock.version>
     <slf4j.version>2.0.20</slf4j.version>
     <spring-boot.version>3.5.16</spring-boot.version>
 

@@ -47,6 +47,11 @@
       </dependency>
       <dependency>
         <groupId>dev.pinwheel.etcd</groupId>
+        <artifactId>etcd-dagger</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.pinwheel.etcd</groupId>
         <artifactId>etcd-embedded</artifactId>
         <version>${project.version}</version>
       </dependency>

@@ -25,3 +25,12 @@
       <artifactId>jasypt-spring-boot</artifactId>
       <version>3.0.5</version>
     </dependency>
+    <dependency>
+      <groupId>dev.pinwheel.etcd</groupId>
+      <artifactId>etcd-recipes</artifactId>
+      <version>${pinwheel.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.integration</groupId>
+      <artifactId>spring-integration-core</artifactId>
+    </dependency>

@@ -1,0 +1,40 @@
+package dev.pinwheel.etcd.spring.internal.locks;
+
+import dev.pinwheel.etcd.spring.EtcdLockProvider;
+import dev.pinwheel.etcd.v3.EtcdClient;
+import net.javacrumbs.shedlock.core.LockProvider;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+
+/** The {@link LockProvider}, unless the application has its own. */
+@Configuration(proxyBeanMethods = false)
+@ConditionalOnBooleanProperty(ShedLockConfiguration.ENABLED)
+@ConditionalOnClass(LockProvider.class)
+@EnableConfigurationProperties(ShedLockConfiguration.Settings.class)
+public class ShedLockConfiguration {
+    private static final String GROUP = "pinwheel.etcd.shedlock";
+    public static final String ENABLED = GROUP + ".enabled";
+
+    /**
+     * IDEs show these descriptions.
+     *
+     * @param enabled Whether to provide a LockProvider for ShedLock.
+     * @param prefix Prefix of the locks' keys. It ends with a slash. By default shedlock/NAME/, with
+     *     spring.application.name.
+     */
+    @ConfigurationProperties(GROUP)
+    public record Settings(boolean enabled, @Nullable String prefix) {}
+
+    @Bean
+    @ConditionalOnMissingBean(LockProvider.class)
+    EtcdLockProvider etcdLockProvider(EtcdClient etcd, Settings settings, ApplicationContext context) {
+        return new EtcdLockProvider(etcd, LockSetup.prefix(context, GROUP, settings.prefix(), "shedlock/"));
+    }
+}

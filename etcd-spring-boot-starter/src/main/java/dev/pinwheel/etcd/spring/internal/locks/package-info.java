@@ -1,0 +1,5 @@
+/** The locks of Spring Integration and ShedLock. */
+@NullMarked
+package dev.pinwheel.etcd.spring.internal.locks;
+
+import org.jspecify.annotations.NullMarked;

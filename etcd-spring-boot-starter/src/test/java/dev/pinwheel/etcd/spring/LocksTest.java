@@ -1,0 +1,169 @@
+package dev.pinwheel.etcd.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import dev.pinwheel.etcd.recipes.Recipes;
+import dev.pinwheel.etcd.v3.kv.Get;
+import dev.pinwheel.etcd.v3.kv.KeyValue;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
+import net.javacrumbs.shedlock.core.LockConfiguration;
+import net.javacrumbs.shedlock.core.LockProvider;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
+import org.springframework.boot.test.context.FilteredClassLoader;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.event.EventListener;
+import org.springframework.integration.leader.event.AbstractLeaderEvent;
+import org.springframework.integration.support.leader.LockRegistryLeaderInitiator;
+import org.springframework.integration.support.locks.LockRegistry;
+
+/** The beans for Spring Integration and ShedLock. {@code etcd-tests} tests the provider itself. */
+class LocksTest extends ApplicationFixture {
+    private static final String NAME = "spring.application.name=shop";
+    private static final String REGISTRY = "pinwheel.etcd.lock-registry.enabled=true";
+    private static final String SHEDLOCK = "pinwheel.etcd.shedlock.enabled=true";
+
+    private final ApplicationContextRunner runner = new ApplicationContextRunner()
+            .withConfiguration(AutoConfigurations.of(EtcdAutoConfiguration.class, EtcdLocksAutoConfiguration.class))
+            .withPropertyValues(NAME, "pinwheel.etcd.transport=jdk", "pinwheel.etcd.endpoints=" + member.uri());
+
+    @ImportAutoConfiguration(EtcdLocksAutoConfiguration.class)
+    static class WithLocks {}
+
+    static class Candidate {
+        final List<String> events = new CopyOnWriteArrayList<>();
+
+        @Bean
+        LockRegistryLeaderInitiator leader(LockRegistry locks) {
+            return new LockRegistryLeaderInitiator(locks);
+        }
+
+        @EventListener
+        void on(AbstractLeaderEvent event) {
+            events.add(event.getClass().getSimpleName());
+        }
+    }
+
+    @BeforeEach
+    void addLocks() {
+        sources.add(WithLocks.class);
+    }
+
+    private List<KeyValue> entries(String prefix) {
+        return etcd.kv().get(Get.prefix(prefix)).entries();
+    }
+
+    private static List<String> events(ApplicationContext context) {
+        return context.getBean(Candidate.class).events;
+    }
+
+    @Test
+    void names_areStoredBelowTheApplication_andNeverNest() {
+        ApplicationContext context = start(NAME, REGISTRY, SHEDLOCK);
+        LockRegistry locks = context.getBean(LockRegistry.class);
+
+        for (String name : List.of("a/b", "a", "a%2Fb")) {
+            assertThat(locks.obtain(name).tryLock()).as(name).isTrue();
+        }
+        context.getBean(LockProvider.class)
+                .lock(new LockConfiguration(Instant.now(), "report", Duration.ofMinutes(1), Duration.ZERO));
+
+        assertThat(entries("locks/"))
+                .extracting(entry -> entry.key().replaceAll("[0-9a-f]+$", "LEASE"))
+                .containsExactlyInAnyOrder("locks/shop/a%2Fb/LEASE", "locks/shop/a/LEASE", "locks/shop/a%252Fb/LEASE");
+        assertThat(entries("shedlock/")).extracting(KeyValue::key).containsExactly("shedlock/shop/report");
+        assertThatThrownBy(() -> locks.obtain(new Object())).hasMessageContaining("give a String");
+    }
+
+    @Test
+    void lock_isReentrant_andExcludesOtherInstances() {
+        LockRegistry here = start(NAME, REGISTRY).getBean(LockRegistry.class);
+        Lock there = start(NAME, REGISTRY).getBean(LockRegistry.class).obtain("order");
+
+        assertThat(here.obtain("order").tryLock()).isTrue();
+        assertThat(here.obtain("order").tryLock()).isTrue();
+        here.obtain("order").unlock();
+        assertThat(there.tryLock()).isFalse();
+        here.obtain("order").unlock();
+        assertThat(there.tryLock()).isTrue();
+    }
+
+    @Test
+    void leaderEvents_followAShutdownAndALoss() {
+        sources.add(Candidate.class);
+        // Only a release, not the end of the lease, can let the second instance lead in time.
+        ConfigurableApplicationContext first = start(NAME, REGISTRY, "pinwheel.etcd.lock-registry.ttl=10m");
+        await().untilAsserted(() -> assertThat(events(first)).containsExactly("OnGrantedEvent"));
+        ApplicationContext second = start(NAME, REGISTRY);
+        assertThat(events(second)).isEmpty();
+
+        first.close();
+        await().untilAsserted(() -> assertThat(events(second)).containsExactly("OnGrantedEvent"));
+
+        etcd.kv()
+                .delete(entries("locks/shop/leader/").stream()
+                        .min(Comparator.comparingLong(KeyValue::createRevision))
+                        .orElseThrow()
+                        .key());
+        await().untilAsserted(() ->
+                assertThat(events(second)).containsExactly("OnGrantedEvent", "OnRevokedEvent", "OnGrantedEvent"));
+    }
+
+    @Test
+    void withoutTheProperties_orWithEtcdOff_thereAreNoBeans() {
+        for (ApplicationContextRunner off :
+                List.of(runner, runner.withPropertyValues(REGISTRY, SHEDLOCK, "pinwheel.etcd.enabled=false"))) {
+            off.run(context ->
+                    assertThat(context).doesNotHaveBean(LockRegistry.class).doesNotHaveBean(LockProvider.class));
+        }
+    }
+
+    @Test
+    void beansOfTheApplication_win() {
+        LockRegistry registry = key -> new ReentrantLock();
+        LockProvider provider = times -> Optional.empty();
+
+        runner.withPropertyValues(REGISTRY, SHEDLOCK)
+                .withBean(LockRegistry.class, () -> registry)
+                .withBean(LockProvider.class, () -> provider)
+                .run(context -> {
+                    assertThat(context.getBean(LockRegistry.class)).isSameAs(registry);
+                    assertThat(context.getBean(LockProvider.class)).isSameAs(provider);
+                });
+    }
+
+    @Test
+    void missingLibrary_isNamed() {
+        assertMissing(REGISTRY, LockRegistry.class, "spring-integration-core");
+        assertMissing(REGISTRY, Recipes.class, "etcd-recipes");
+        assertMissing(SHEDLOCK, LockProvider.class, "shedlock-spring");
+    }
+
+    private void assertMissing(String property, Class<?> type, String artifact) {
+        runner.withPropertyValues(property)
+                .withClassLoader(new FilteredClassLoader(type))
+                .run(context -> assertThat(context).getFailure().hasStackTraceContaining(artifact));
+    }
+
+    @Test
+    void wrongSettings_failTheStartWithTheFix(CapturedOutput output) {
+        assertStartFails(output, List.of("Set spring.application.name, or pinwheel.etcd.shedlock.prefix"), SHEDLOCK);
+        assertStartFails(output, List.of("ends with a slash"), REGISTRY, "pinwheel.etcd.lock-registry.prefix=locks");
+        assertStartFails(output, List.of("1s or more"), NAME, REGISTRY, "pinwheel.etcd.lock-registry.ttl=0");
+    }
+}

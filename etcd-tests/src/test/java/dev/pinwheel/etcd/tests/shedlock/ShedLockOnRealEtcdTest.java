@@ -1,0 +1,29 @@
+package dev.pinwheel.etcd.tests.shedlock;
+
+import dev.pinwheel.etcd.tests.RealEtcdCommand;
+import dev.pinwheel.etcd.tests.v3.V3Clients;
+import java.net.URI;
+import java.util.List;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+
+@Tag("real-etcd")
+class ShedLockOnRealEtcdTest extends ShedLockSuite {
+    private static RealEtcdCommand cluster;
+
+    @BeforeAll
+    static void start() {
+        cluster = RealEtcdCommand.start(V3Clients.VERSION);
+    }
+
+    @AfterAll
+    static void stop() {
+        cluster.close();
+    }
+
+    @Override
+    List<URI> endpoints() {
+        return cluster.endpoints();
+    }
+}

@@ -1,0 +1,59 @@
+package dev.pinwheel.etcd.tests.shedlock;
+
+import static java.util.concurrent.TimeUnit.MINUTES;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pinwheel.etcd.spring.EtcdLockProvider;
+import dev.pinwheel.etcd.tests.v3.V3Clients;
+import dev.pinwheel.etcd.v3.EtcdClient;
+import java.net.URI;
+import java.time.Instant;
+import java.util.List;
+import net.javacrumbs.shedlock.core.ExtensibleLockProvider;
+import net.javacrumbs.shedlock.test.support.AbstractExtensibleLockProviderIntegrationTest;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Timeout;
+
+/** ShedLock's own tests of a provider, unchanged. They sleep. */
+@Tag("slow")
+@Timeout(value = 10, unit = MINUTES) // In one test, eight threads ask for two locks without a pause.
+abstract class ShedLockSuite extends AbstractExtensibleLockProviderIntegrationTest {
+    private EtcdClient etcd;
+
+    abstract List<URI> endpoints();
+
+    @BeforeEach
+    void connect() {
+        etcd = V3Clients.builder().endpoints(endpoints()).build();
+        etcd.kv().exactlyOnce().put("ready", ""); // Some locks last only 2 s, and the first write takes longest.
+    }
+
+    @AfterEach
+    void disconnect() {
+        etcd.close();
+    }
+
+    @Override
+    protected ExtensibleLockProvider getLockProvider() {
+        return new EtcdLockProvider(etcd, "jobs/");
+    }
+
+    @Override
+    protected void assertLocked(String name) {
+        assertThat(end(name)).isInTheFuture();
+    }
+
+    @Override
+    protected void assertUnlocked(String name) {
+        assertThat(end(name)).isInThePast();
+    }
+
+    private Instant end(String name) {
+        return etcd.kv()
+                .get("jobs/" + name)
+                .map(entry -> Instant.parse(entry.value().split(" ", 3)[1]))
+                .orElse(Instant.EPOCH);
+    }
+}
