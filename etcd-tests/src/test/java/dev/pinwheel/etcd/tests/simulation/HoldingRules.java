@@ -68,16 +68,27 @@ final class HoldingRules {
         queue.retainAll(judge.past.queue(journal.releasing.revision(), name));
         queue.removeIf(this::mayRemain);
         queue.stream().collect(Collectors.groupingBy(this::writerOf)).forEach((client, keys) -> {
-            long contenders = journal.calls.stream()
-                    .filter(call -> call.client.equals(client) && call.contendsFor.equals(Optional.of(name)))
+            long contenders = contendersFor(name)
+                    .filter(call -> call.client.equals(client))
                     .filter(call -> !call.end.isBefore(journal.current) || isStillHeld(call))
                     .count();
             judge.require(keys.size() <= contenders, NOTHING_REMAINS, "a key without a contender blocks a queue", keys);
         });
     }
 
+    /** A reentrant lock shares its queue with the client's own locks. */
+    private Stream<Call> contendersFor(String name) {
+        return Stream.concat(
+                journal.calls.stream().filter(call -> call.contendsFor.equals(Optional.of(name))),
+                journal.notes(RecipeHold.Request.class).stream()
+                        .filter(request -> name.equals(View.ROOT + request.kind().recipe))
+                        .map(RecipeHold.Request::call));
+    }
+
     private boolean isStillHeld(Call opening) {
-        return journal.holdings.stream()
+        return Stream.concat(
+                        journal.holdings.stream(),
+                        journal.notes(RecipeHold.class).stream().map(RecipeHold::holding))
                 .anyMatch(held -> held.opening.equals(opening) && !held.closing.isBefore(journal.current));
     }
 
