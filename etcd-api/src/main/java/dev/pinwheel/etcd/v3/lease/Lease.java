@@ -36,6 +36,18 @@ public interface Lease extends AutoCloseable {
     void onLost(Runnable action);
 
     /**
+     * Stops renewing the lease without revoking it, so that a successor can take it over with {@link Leases#keepAlive}.
+     * Without one, the lease and its keys end within {@link #ttl()}.
+     *
+     * <p>This object then counts as closed. Neither {@link #close()} nor closing the client revokes the lease.
+     *
+     * @return false if there is nothing to hand over, because the lease was lost, closed or detached before
+     */
+    default boolean detach() {
+        throw new UnsupportedOperationException("this implementation of Lease cannot be detached");
+    }
+
+    /**
      * Revokes the lease, which deletes its keys. Closing twice does nothing.
      *
      * <p>If no member responds, this returns within the deadline for calls. The client goes on trying until it is

@@ -16,8 +16,8 @@ import java.util.List;
  * by default.
  *
  * <p>Every method can throw an {@link dev.pinwheel.etcd.EtcdException}. If no member answers, {@code register},
- * {@code grant} and {@code grantOnce} try again until the deadline for calls, unless no member has ever answered this
- * client. Thread-safe.
+ * {@code openSession}, {@code grant} and {@code grantOnce} try again until the deadline for calls, unless no member has
+ * ever answered this client. Thread-safe.
  */
 public interface Leases {
 
@@ -48,6 +48,16 @@ public interface Leases {
      */
     @CheckReturnValue
     Registration register(Put put, Duration ttl);
+
+    /**
+     * Opens a session: one lease for many registered or exclusive keys.
+     *
+     * @param ttl how long the keys remain after the process has died
+     */
+    @CheckReturnValue
+    default Session openSession(Duration ttl) {
+        throw new UnsupportedOperationException("this implementation of Leases has no sessions");
+    }
 
     /** Grants a lease and keeps it alive. */
     @CheckReturnValue
@@ -136,7 +146,8 @@ public interface Leases {
     /**
      * A key that the client keeps in etcd. Thread-safe.
      *
-     * <p>Keep a reference to it: the client closes a registration that the application can no longer reach.
+     * <p>Keep a reference to it: the client closes a registration that the application can no longer reach, unless it
+     * belongs to a {@link Session}.
      */
     interface Registration extends AutoCloseable {
 

@@ -45,7 +45,13 @@ record V3Parts(
         engine.onNewCluster(() -> kept.loseAll("the client uses another cluster now"));
         Watches watches = new Watches(streams, unclosed);
         LeaseServices leases = new LeaseServices(
-                kept, watches, engine.timer(), new LossNotices(engine.events(), engine.runtime()), unclosed, random);
+                kept,
+                watches,
+                engine.timer(),
+                new LossNotices(engine.events(), engine.runtime()),
+                unclosed,
+                random,
+                guards);
         ExactlyOnce once = new ExactlyOnce(kept, watches, calls, guards);
         return new V3Parts(
                 calls,

@@ -119,21 +119,27 @@ public final class ClientEvents {
     }
 
     /** Reports that a registration has lost its key. */
-    public void registrationLost(Bytes key, String reason) {
+    public void registrationLost(Bytes key, String reason, boolean isLogged) {
         warn(
+                isLogged,
                 key + " is no longer registered: " + reason,
                 to -> to.registrationLost(new String(key.toByteArray(), StandardCharsets.UTF_8), reason));
     }
 
     /** Reports that the key of a lost registration exists again. */
-    public void registrationRestored(Bytes key) {
-        LOG.log(Level.INFO, key + " is registered again");
+    public void registrationRestored(Bytes key, boolean isLogged) {
+        LOG.log(isLogged ? Level.INFO : Level.DEBUG, key + " is registered again");
         tell(to -> to.registrationRestored(new String(key.toByteArray(), StandardCharsets.UTF_8)));
     }
 
     /** Reports the loss of a lock or a leadership. {@code what} names it in the log. */
     public void lockLost(String name, String what, String reason) {
-        warn(what + " was lost, and another process may hold it: " + reason, to -> to.lockLost(name, reason));
+        lockLost(name, what, reason, true);
+    }
+
+    /** Reports such a loss, perhaps only to the listeners and the debug log. */
+    public void lockLost(String name, String what, String reason, boolean isLogged) {
+        warn(isLogged, what + " was lost, and another process may hold it: " + reason, to -> to.lockLost(name, reason));
     }
 
     /**
@@ -291,8 +297,12 @@ public final class ClientEvents {
     }
 
     private void warn(String line, Consumer<ClientListener> event) {
+        warn(true, line, event);
+    }
+
+    private void warn(boolean isLogged, String line, Consumer<ClientListener> event) {
         if (!isClosing) {
-            LOG.log(Level.WARNING, line);
+            LOG.log(isLogged ? Level.WARNING : Level.DEBUG, line);
             tell(event);
         }
     }

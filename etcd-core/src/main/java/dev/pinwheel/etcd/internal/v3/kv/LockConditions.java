@@ -4,13 +4,39 @@ import dev.pinwheel.etcd.LockLostException;
 import dev.pinwheel.etcd.Outcome;
 import dev.pinwheel.etcd.v3.kv.Condition;
 import dev.pinwheel.etcd.v3.kv.Get;
+import dev.pinwheel.etcd.v3.kv.KeyRange;
+import dev.pinwheel.etcd.v3.kv.KeyValue;
 import dev.pinwheel.etcd.v3.kv.OperationResult;
 import java.util.List;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** What a write adds to its transaction, so that etcd applies it only while all its locks are held (L4). */
 public final class LockConditions {
-    private record Held(Guard lock, long token) {}
+    private record Held(Guard lock, long token) {
+
+        Stream<Condition> conditions() {
+            if (lock instanceof LeasedGuard leased) {
+                KeyRange key = KeyRange.key(leased.guardKeyBytes());
+                return Stream.of(
+                        Condition.createRevision(key).is(token),
+                        Condition.lease(key).is(leased.guardLease()));
+            }
+            return Stream.of(Condition.createRevision(lock.guardKey()).is(token));
+        }
+
+        /** A read of keys without their values may leave out the lease. */
+        Get read() {
+            return lock instanceof LeasedGuard leased
+                    ? Get.range(KeyRange.key(leased.guardKeyBytes()))
+                    : Get.key(lock.guardKey()).keysOnly();
+        }
+
+        boolean is(KeyValue entry) {
+            return entry.createRevision() == token
+                    && (!(lock instanceof LeasedGuard leased) || entry.leaseId() == leased.guardLease());
+        }
+    }
 
     private final List<Held> locks;
 
@@ -30,18 +56,12 @@ public final class LockConditions {
 
     /** Returns the conditions. Their keys belong to no namespace. */
     public Condition[] conditions() {
-        return locks.stream()
-                .map(held -> Condition.createRevision(held.lock().guardKey()).is(held.token()))
-                .toArray(Condition[]::new);
+        return locks.stream().flatMap(Held::conditions).toArray(Condition[]::new);
     }
 
     /** Returns the reads that show which lock is lost if the conditions fail. A single lock needs none. */
     public Get[] reads() {
-        return locks.size() < 2
-                ? new Get[0]
-                : locks.stream()
-                        .map(held -> Get.key(held.lock().guardKey()).keysOnly())
-                        .toArray(Get[]::new);
+        return locks.size() < 2 ? new Get[0] : locks.stream().map(Held::read).toArray(Get[]::new);
     }
 
     /**
@@ -63,8 +83,6 @@ public final class LockConditions {
 
     private boolean isHeld(int index, List<OperationResult> found) {
         Get.Result read = (Get.Result) found.get(found.size() - locks.size() + index);
-        return read.first()
-                .filter(key -> key.createRevision() == locks.get(index).token())
-                .isPresent();
+        return read.first().filter(locks.get(index)::is).isPresent();
     }
 }

@@ -13,6 +13,7 @@ import dev.pinwheel.etcd.v3.lease.Leases;
 import dev.pinwheel.etcd.v3.lease.Leases.Registration;
 import dev.pinwheel.etcd.v3.lease.Leases.TimeToLive;
 import dev.pinwheel.etcd.v3.lease.Leases.Times;
+import dev.pinwheel.etcd.v3.lease.Session;
 import java.time.Duration;
 import java.util.List;
 
@@ -25,6 +26,14 @@ public record BlockingLeases(LeaseServices services, Calls calls, String namespa
                 V3Names.LEASE_REGISTER,
                 put,
                 on -> on.await(HeldRegistration.register(services, on, namespace, put, ttl)));
+    }
+
+    @Override
+    public Session openSession(Duration ttl) {
+        return calls.observe(
+                V3Names.LEASE_GRANT,
+                "open a session",
+                on -> on.await(HeldSession.open(services, calls, on, namespace, ttl)));
     }
 
     @Override

@@ -6,11 +6,12 @@ import dev.pinwheel.etcd.Bytes;
 import dev.pinwheel.etcd.RefusedException.Reason;
 import dev.pinwheel.etcd.WatchPosition;
 import dev.pinwheel.etcd.WatchPosition.ApiVersion;
-import dev.pinwheel.etcd.internal.engine.ApiCall;
+import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.v3.Refusals;
 import dev.pinwheel.etcd.internal.v3.lease.KeyWrites.Answer;
 import dev.pinwheel.etcd.v3.kv.Put;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,18 +19,20 @@ import org.jspecify.annotations.Nullable;
  * reports. Only the steps of the registration call it, except for {@link #position}.
  */
 final class FollowedKey {
-    private final KeyWrites writes;
+    private final KeyHost host;
     private final KeyWatch watch;
     private final KeyReports reports;
     private volatile @Nullable WatchPosition position;
     private KeyState state;
     private boolean mayRead = true;
+    private boolean isAttaching; // A write is under way that would attach the key to the lease.
+    private boolean isAttachingInDoubt;
 
-    FollowedKey(KeyWrites writes, Bytes value, KeyWatch watch, KeyReports reports) {
-        this.writes = writes;
+    FollowedKey(KeyHost host, Bytes value, KeyWatch watch, KeyReports reports) {
+        this.host = host;
         this.watch = watch;
         this.reports = reports;
-        this.state = KeyState.of(writes.key(), value);
+        this.state = KeyState.of(host.writes().key(), value);
     }
 
     KeyState state() {
@@ -43,6 +46,7 @@ final class FollowedKey {
 
     void granted(long leaseId) {
         state = state.granted(leaseId);
+        isAttachingInDoubt = false;
     }
 
     void leaseLost(String reason) {
@@ -50,9 +54,27 @@ final class FollowedKey {
         reports.leaseLost(reason);
     }
 
-    /** Returns the request that writes the key. */
-    ApiCall<Answer> write(Put put) {
-        return mayRead ? writes.commit(state.write(put)) : writes.put(put);
+    /**
+     * Writes the key.
+     *
+     * @param calls for a plain put for which no caller waits
+     */
+    CompletableFuture<Answer> write(Put put, KeptLease lease, Optional<Calls> caller, Calls calls) {
+        isAttaching =
+                state.seen().filter(entry -> entry.leaseId() == lease.id()).isEmpty();
+        return mayRead
+                ? host.write(state.write(put), lease, caller)
+                : caller.orElse(calls).startInBackground(host.writes().put(put));
+    }
+
+    /** Whether a write may still be applied that does not need the key to be on the present lease. */
+    boolean mayArriveLate() {
+        return isAttaching || isAttachingInDoubt;
+    }
+
+    private void writeEnded(boolean hasLateCopy) {
+        isAttachingInDoubt |= isAttaching && hasLateCopy;
+        isAttaching = false;
     }
 
     /** Whether a write may have replaced a value, if it was applied. */
@@ -62,6 +84,7 @@ final class FollowedKey {
 
     /** etcd has answered a write. Returns whether it has the value now. */
     boolean answered(Put put, Answer answer) {
+        writeEnded(answer.isRepeated());
         if (answer.isWritten()) {
             see(state.written(put, answer.position().revision()), answer);
             return true;
@@ -75,19 +98,20 @@ final class FollowedKey {
 
     /** A write has failed. Returns whether to try a plain put now, which shows whether only reading is denied. */
     boolean writeFailed(Put put, Throwable failure) {
+        writeEnded(Outcomes.mayBeApplied(failure));
         if (Outcomes.mayBeApplied(failure)) {
             state = state.perhapsWritten(put.valueBytes());
         }
-        if (!Refusals.is(failure, Reason.PERMISSION_DENIED)) {
+        if (host.isShared() || !Refusals.is(failure, Reason.PERMISSION_DENIED)) {
             return false;
         }
         mayRead = !mayRead;
         return !mayRead;
     }
 
-    /** Returns the request that reads the key, if that is due. The caller has to send it. */
-    Optional<ApiCall<Answer>> dueRead() {
-        return watch.beginRead() ? Optional.of(writes.read()) : Optional.empty();
+    /** Returns whether a read is due. The caller has to send it. */
+    boolean beginRead() {
+        return watch.beginRead();
     }
 
     void read(Answer answer) {
@@ -96,7 +120,7 @@ final class FollowedKey {
     }
 
     void readFailed(Throwable failure) {
-        if (Refusals.is(failure, Reason.PERMISSION_DENIED)) {
+        if (!host.isShared() && Refusals.is(failure, Reason.PERMISSION_DENIED)) {
             cannotRead();
         } else {
             watch.failed();

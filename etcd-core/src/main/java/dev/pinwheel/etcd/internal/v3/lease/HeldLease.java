@@ -62,6 +62,11 @@ final class HeldLease implements Lease {
     }
 
     @Override
+    public boolean detach() {
+        return stop() && lease.isAlive() && services.leases().letExpire(lease);
+    }
+
+    @Override
     public void close() {
         if (stop()) {
             calls.engine().runtime().awaitEnd(services.leases().end(lease, calls));

@@ -6,41 +6,65 @@ import dev.pinwheel.etcd.WatchPosition;
 import dev.pinwheel.etcd.internal.engine.BackgroundWork;
 import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.engine.Steps;
-import dev.pinwheel.etcd.internal.observe.UnclosedResources;
 import dev.pinwheel.etcd.internal.v3.V3Names;
+import dev.pinwheel.etcd.internal.v3.kv.KvOperations;
 import dev.pinwheel.etcd.v3.kv.Put;
 import dev.pinwheel.etcd.v3.lease.Leases.Registration;
 import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 
 /** A registration as the application has it. Thread-safe. */
 final class HeldRegistration implements Registration {
     private final KeptKey key;
-    private final UnclosedResources.Tracking tracking;
+    private final Runnable whenClosed;
+
+    @SuppressWarnings("UnusedVariable") // Stays open while the application has one of its keys.
+    private final @Nullable HeldSession session;
 
     /** Returns the step that registers a key for the application. */
     static Steps<Registration> register(LeaseServices services, Calls calls, String namespace, Put put, Duration ttl) {
-        if (put.keepsValue()) {
-            throw new IllegalArgumentException(
-                    put + " keeps the value, but a registration writes one; give it with Put.of");
-        }
-        if (put.leaseId() != 0 || put.keepsLease() || put.ttl().isPresent()) {
-            throw new IllegalArgumentException(
-                    put + " has a lease or a time to live, but register() grants the lease; pass a Put without one");
-        }
-        KeptKey key = new KeptKey(services, calls, namespace, put, Ttl.require(ttl));
+        KeyWrites writes = new KeyWrites(
+                KvOperations.of(namespace), require(put, "register").keyBytes());
+        KeyHost host = new SingleKey(services.leases(), calls, writes, Ttl.require(ttl));
+        KeptKey key = new KeptKey(services, calls, host, put, null);
         Throwable here = new Throwable("registered here");
         return new BackgroundWork<Void, HeldRegistration, Registration>(
                 key.toString(),
-                key::start,
+                () -> key.start(calls),
                 started -> Handover.of(() -> new HeldRegistration(services, key, here), key::discard),
                 HeldRegistration::discard,
                 held -> held,
                 Outcome.UNKNOWN);
     }
 
+    /** Returns a key of a session. It stays registered if the application drops it. */
+    static Registration in(HeldSession session, KeptKey key) {
+        return new HeldRegistration(session, key);
+    }
+
+    /** Checks that a put has nothing but a key and a value. */
+    static Put require(Put put, String method) {
+        if (put.keepsValue()) {
+            throw new IllegalArgumentException(
+                    put + " keeps the value, but a registration writes one; give it with Put.of");
+        }
+        if (put.leaseId() != 0 || put.keepsLease() || put.ttl().isPresent()) {
+            throw new IllegalArgumentException(put + " has a lease or a time to live, but " + method
+                    + "() grants the lease; pass a Put without one");
+        }
+        return put;
+    }
+
     private HeldRegistration(LeaseServices services, KeptKey key, Throwable openedHere) {
         this.key = key;
-        this.tracking = services.unclosed().track(this, "the " + key, key::discard, openedHere);
+        this.whenClosed = services.unclosed().track(this, "the " + key, key::discard, openedHere)::closed;
+        this.session = null;
+    }
+
+    private HeldRegistration(HeldSession session, KeptKey key) {
+        this.key = key;
+        this.whenClosed = () -> {};
+        this.session = session;
     }
 
     @Override
@@ -50,6 +74,11 @@ final class HeldRegistration implements Registration {
 
     @Override
     public void update(Bytes value) {
+        update(key, value);
+    }
+
+    /** Writes another value for the application, and waits for that. */
+    static void update(KeptKey key, Bytes value) {
         String what = "the update of the " + key;
         key.calls()
                 .observe(
@@ -65,13 +94,13 @@ final class HeldRegistration implements Registration {
 
     @Override
     public void close() {
-        tracking.closed();
+        whenClosed.run();
         key.runtime().awaitEnd(key.close());
     }
 
     /** Deletes the key in the background, because the application has never got the registration. */
     private void discard() {
-        tracking.closed();
+        whenClosed.run();
         key.discard();
     }
 

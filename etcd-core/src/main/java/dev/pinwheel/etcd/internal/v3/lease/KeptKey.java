@@ -2,6 +2,7 @@ package dev.pinwheel.etcd.internal.v3.lease;
 
 import dev.pinwheel.etcd.Bytes;
 import dev.pinwheel.etcd.Outcome;
+import dev.pinwheel.etcd.RefusedException;
 import dev.pinwheel.etcd.RefusedException.Reason;
 import dev.pinwheel.etcd.WatchPosition;
 import dev.pinwheel.etcd.internal.engine.Calls;
@@ -10,10 +11,7 @@ import dev.pinwheel.etcd.internal.runtime.Futures;
 import dev.pinwheel.etcd.internal.runtime.Mailbox;
 import dev.pinwheel.etcd.internal.runtime.Timer;
 import dev.pinwheel.etcd.internal.v3.Refusals;
-import dev.pinwheel.etcd.internal.v3.kv.KvOperations;
 import dev.pinwheel.etcd.internal.v3.lease.KeyWrites.Answer;
-import dev.pinwheel.etcd.internal.v3.watch.WatchedRange;
-import dev.pinwheel.etcd.v3.kv.KeyRange;
 import dev.pinwheel.etcd.v3.kv.Put;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -25,15 +23,20 @@ import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/** Keeps a key in etcd: does what its {@link KeyState} decides, with one request at a time. Thread-safe. */
+/**
+ * Keeps a key in etcd: does what its {@link KeyState} decides, with one request at a time. An exclusive key has a
+ * {@link Tenure}, and ends where a registration would write the key again or wait. Thread-safe.
+ */
 final class KeptKey {
     private final KeptLeases leases;
     private final RandomGenerator random;
     private final Calls calls;
+    private final KeyHost host;
     private final Put first;
-    private final Duration ttl;
+    private final @Nullable Tenure tenure;
     private final Mailbox steps = new Mailbox(this::broke);
-    private final CompletableFuture<Void> ended = new CompletableFuture<>();
+    private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
+    private volatile boolean isGivenUp;
 
     // Only the steps use the fields below.
     private final Queue<KeyChange> changes = new ArrayDeque<>();
@@ -46,23 +49,28 @@ final class KeptKey {
     private boolean isClosed;
 
     /** Writes nothing yet. */
-    KeptKey(LeaseServices services, Calls calls, String namespace, Put put, Duration ttl) {
+    KeptKey(LeaseServices services, Calls calls, KeyHost host, Put put, @Nullable Tenure tenure) {
         this.leases = services.leases();
         this.random = services.random();
         this.calls = calls;
+        this.host = host;
         this.first = put;
-        this.ttl = ttl;
+        this.tenure = tenure;
         this.retries = new Retries("writing the " + this + " again", calls, random);
-        this.reports = new KeyReports(calls.engine().events(), put.keyBytes());
-        KeyWrites writes = new KeyWrites(KvOperations.of(namespace), put.keyBytes());
-        WatchedRange range = writes.operations().watched(KeyRange.key(put.keyBytes()), calls);
-        this.key =
-                new FollowedKey(writes, put.valueBytes(), new KeyWatch(services, range, steps, this::advance), reports);
+        this.reports = new KeyReports(host, put.keyBytes());
+        KeyWatch watch = new KeyWatch(services, host.writes().watched(calls), host.isShared(), steps, this::advance);
+        this.key = new FollowedKey(host, put.valueBytes(), watch, reports);
+        if (host.isShared()) {
+            retries.logNothing(); // The session limits what its keys log.
+        }
+        if (tenure != null) {
+            Futures.onSuccess(tenure.loss(), reason -> discard());
+        }
     }
 
     /** Writes the key for the first time. If that fails or is cancelled, the registration ends. */
-    CompletableFuture<Void> start() {
-        CompletableFuture<Void> written = update(first.valueBytes(), calls);
+    CompletableFuture<Void> start(Calls within) {
+        CompletableFuture<Void> written = update(first.valueBytes(), within);
         Futures.whenDone(written, (done, failure) -> {
             if (written.isCancelled()) {
                 discard();
@@ -94,8 +102,19 @@ final class KeptKey {
         return key.position();
     }
 
+    /** Whether the key is neither given up nor lost for good. Calls nothing that can block. */
+    boolean isOpen() {
+        return !isGivenUp && (tenure == null || tenure.lossReason().isEmpty());
+    }
+
     private void advance() {
-        if (isClosed || request != null) {
+        if (isClosed || (tenure != null && tenure.endsWith(key.state()))) {
+            return;
+        }
+        if (lease != null && !key.state().needsWrite()) {
+            host.settled(lease);
+        }
+        if (request != null) {
             return;
         }
         while (!changes.isEmpty() && changes.element().done().isDone()) {
@@ -105,17 +124,17 @@ final class KeptKey {
         if (change == null && !reports.wasRegistered()) {
             return; // The first write was cancelled.
         }
-        Calls within = change == null ? calls : change.retries().calls();
+        Optional<Calls> caller =
+                Optional.ofNullable(change).map(waiting -> waiting.retries().calls());
         if (lease == null) {
-            send(leases.grant(within, ttl), this::granted, failure -> fail(failure, change));
+            send(host.lease(caller), this::granted, failure -> fail(failure, change));
         } else if (change != null || key.state().needsWrite()) {
-            write(lease, within, change);
-        } else {
-            key.dueRead()
-                    .ifPresent(read -> send(calls.startInBackground(read), key::read, failure -> {
-                        key.readFailed(failure);
-                        advance();
-                    }));
+            write(lease, caller, change);
+        } else if (key.beginRead()) {
+            send(host.read(), key::read, failure -> {
+                key.readFailed(failure);
+                advance();
+            });
         }
     }
 
@@ -131,7 +150,7 @@ final class KeptKey {
                         onAnswer.accept(answer);
                         advance();
                     } else if (answer instanceof KeptLease unused) {
-                        leases.discard(unused);
+                        host.discard(unused);
                     }
                 }));
     }
@@ -139,7 +158,12 @@ final class KeptKey {
     private void granted(KeptLease granted) {
         lease = granted;
         key.granted(granted.id());
-        Futures.onSuccess(granted.loss(), reason -> steps.execute(() -> lost(granted, reason)));
+        host.follow(granted, this);
+    }
+
+    /** A lease is lost that the key may have. */
+    void leaseLost(KeptLease which, String reason) {
+        steps.execute(() -> lost(which, reason));
     }
 
     /** Goes on even if the loss is known: when it was noticed, a write may have been under way. */
@@ -151,21 +175,26 @@ final class KeptKey {
         advance();
     }
 
-    private void write(KeptLease with, Calls within, @Nullable KeyChange change) {
-        Put put = Put.of(first.keyBytes(), change == null ? key.state().value() : change.value())
+    private void write(KeptLease with, Optional<Calls> caller, @Nullable KeyChange change) {
+        Put put = Put.of(host.writes().key(), change == null ? key.state().value() : change.value())
                 .withLease(with.id());
         if (change != null) {
             change.sending();
         }
         send(
-                within.startInBackground(key.write(put)),
+                key.write(put, with, caller, calls),
                 answer -> answered(put, answer, change),
                 failure -> writeFailed(put, with, failure, change));
     }
 
     private void answered(Put put, Answer answer, @Nullable KeyChange change) {
         retries.succeeded();
-        if (key.answered(put, answer) && change != null) {
+        boolean hasValue = key.answered(put, answer);
+        if (tenure != null && !reports.wasRegistered() && !tenure.begin(key.state(), lease, answer.position())) {
+            KeyChange claim = changes.remove();
+            end(waiting -> closed());
+            claim.done().complete(null);
+        } else if (hasValue && change != null) {
             reports.registered();
             change.done().complete(null);
         } else if (change != null) {
@@ -183,6 +212,9 @@ final class KeptKey {
             with.endedByEtcd();
             lost(with, "etcd has ended its lease");
         } else {
+            if (change == null && failure instanceof RefusedException) {
+                host.refused(with, failure);
+            }
             fail(failure, change);
         }
     }
@@ -209,30 +241,42 @@ final class KeptKey {
         next = leases.after(pause.orElse(Duration.ZERO), () -> steps.execute(this::advance));
     }
 
-    /** If the write may have replaced a value, a revocation would leave neither the old nor the new one. */
     private void failToStart(KeyChange change, Throwable failure) {
         if (lease != null && change.outcome() == Outcome.UNKNOWN && key.mayHaveReplaced()) {
-            leases.letExpire(lease);
+            host.letExpire(lease);
         }
         end(waiting -> failure);
     }
 
+    /** Ends the key because its session has failed. */
+    void abort(Throwable thrown) {
+        steps.execute(() -> endBroken(thrown));
+    }
+
     private void broke(Throwable thrown) {
         Futures.log(thrown);
+        endBroken(thrown);
+    }
+
+    private void endBroken(Throwable thrown) {
         if (!isClosed) {
+            if (tenure != null) {
+                tenure.lose("the client has failed: " + thrown);
+            }
             end(change -> Outcomes.broken("the " + this, thrown, change.outcome()));
             reports.ended(Outcomes.broken("the " + this, thrown, Outcome.NOT_APPLIED));
         }
     }
 
-    /** Deletes the key. The result completes when a member has answered, or the deadline for calls has passed. */
-    CompletableFuture<Void> close() {
+    /** Deletes the key. Returns the result of {@link KeyHost#release}. */
+    CompletableFuture<Boolean> close() {
         discard();
         return ended;
     }
 
     /** Deletes the key in the background. */
     void discard() {
+        giveUp();
         steps.execute(() -> {
             if (!isClosed) {
                 end(change -> closed());
@@ -240,8 +284,15 @@ final class KeptKey {
         });
     }
 
-    /** A write that is under way needs the lease, so it cannot outlast the revocation. */
+    private void giveUp() {
+        isGivenUp = true;
+        if (tenure != null) {
+            tenure.close();
+        }
+    }
+
     private void end(Function<KeyChange, Throwable> reason) {
+        giveUp();
         isClosed = true;
         KeptLease last = lease;
         lease = null;
@@ -252,24 +303,25 @@ final class KeptKey {
                 request.cancel(false);
             }
         } finally {
-            if (last == null) {
-                ended.complete(null);
-            } else {
-                Futures.whenDone(leases.end(last, calls), (isGone, failure) -> ended.complete(null));
-            }
+            Futures.whenDone(
+                    host.release(last, key.state(), key.mayArriveLate()),
+                    (wasThere, failure) -> ended.complete(failure != null || wasThere));
             changes.forEach(change -> change.fail(reason.apply(change)));
             changes.clear();
         }
     }
 
-    private IllegalStateException closed() {
-        return new IllegalStateException(this + " is closed; register the key again");
+    private RuntimeException closed() {
+        if (tenure == null) {
+            return new IllegalStateException(this + " is closed; register the key again");
+        }
+        return reports.wasRegistered() ? tenure.exception(Outcome.NOT_APPLIED) : SessionKeys.closed();
     }
 
     /** Returns how messages call the registration. */
     @Override
     public String toString() {
-        return "registration of " + first.keyBytes();
+        return tenure == null ? "registration of " + first.keyBytes() : tenure.toString();
     }
 
     ClientRuntime runtime() {

@@ -179,10 +179,15 @@ public final class KeptLeases implements KeyLeases {
         }
     }
 
-    /** Stops the renewals of a lease that may have keys which must not be deleted early. */
-    void letExpire(KeptLease lease) {
-        kept.remove(lease);
-        lease.end();
+    /**
+     * Stops the renewals of a lease that may have keys which must not be deleted early. Returns false if it had ended.
+     */
+    boolean letExpire(KeptLease lease) {
+        boolean isFirst = lease.end();
+        if (isFirst) {
+            kept.remove(lease); // Otherwise its loss has to find it there, to revoke it.
+        }
+        return isFirst;
     }
 
     @Override

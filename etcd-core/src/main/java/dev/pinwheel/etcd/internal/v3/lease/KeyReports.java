@@ -1,7 +1,6 @@
 package dev.pinwheel.etcd.internal.v3.lease;
 
 import dev.pinwheel.etcd.Bytes;
-import dev.pinwheel.etcd.internal.observe.ClientEvents;
 import dev.pinwheel.etcd.internal.v3.lease.KeyState.Finding;
 import java.lang.System.Logger.Level;
 import org.jspecify.annotations.Nullable;
@@ -11,13 +10,20 @@ final class KeyReports {
     private static final System.Logger LOG = System.getLogger("dev.pinwheel.etcd");
     private static final String AGAIN = "; it is written again as soon as possible";
 
-    private final ClientEvents events;
+    /** Gets the reports. */
+    interface Audience {
+        void lost(String reason);
+
+        void restored();
+    }
+
+    private final Audience audience;
     private final Bytes key;
     private @Nullable Finding reported; // Null until the key was written for the first time.
     private boolean hasWarned;
 
-    KeyReports(ClientEvents events, Bytes key) {
-        this.events = events;
+    KeyReports(Audience audience, Bytes key) {
+        this.audience = audience;
         this.key = key;
     }
 
@@ -48,7 +54,7 @@ final class KeyReports {
     /** The registration has ended without being closed. */
     void ended(Throwable reason) {
         if (reported != null) {
-            events.registrationLost(key, reason.getMessage() + "; register the key again");
+            audience.lost(reason.getMessage() + "; register the key again");
         }
     }
 
@@ -66,14 +72,14 @@ final class KeyReports {
         boolean isNews = reported == Finding.CURRENT || (finding == Finding.TAKEN && reported != Finding.TAKEN);
         if (reported != null && isNews) {
             reported = finding;
-            events.registrationLost(key, reason);
+            audience.lost(reason);
         }
     }
 
     private void restored() {
         if (reported != null && reported != Finding.CURRENT) {
             reported = Finding.CURRENT;
-            events.registrationRestored(key);
+            audience.restored();
         }
     }
 }

@@ -18,6 +18,7 @@ final class KeyWatch {
 
     private final LeaseServices services;
     private final WatchedRange range;
+    private final boolean isAligned;
     private final Executor steps;
     private final Runnable whenDue;
 
@@ -31,11 +32,13 @@ final class KeyWatch {
     /**
      * Watches nothing yet.
      *
+     * @param isAligned whether the regular reads are due at the same time as those of other keys, and so share requests
      * @param whenDue runs as a step when a read may have become due
      */
-    KeyWatch(LeaseServices services, WatchedRange range, Executor steps, Runnable whenDue) {
+    KeyWatch(LeaseServices services, WatchedRange range, boolean isAligned, Executor steps, Runnable whenDue) {
         this.services = services;
         this.range = range;
+        this.isAligned = isAligned;
         this.steps = steps;
         this.whenDue = whenDue;
     }
@@ -51,7 +54,7 @@ final class KeyWatch {
     /** A response has shown the key at this position. */
     void seenAt(WatchPosition position) {
         known = position.revision();
-        readAfter(LONGEST_WAIT);
+        readRegularly();
         if (watch == null) {
             watch = new Changes(position);
         }
@@ -59,7 +62,7 @@ final class KeyWatch {
 
     /** The read or the watch has failed. */
     void failed() {
-        readAfter(Retries.pause(++failures, services.random()));
+        readAfter(Retries.pause(++failures, services.random()), false);
     }
 
     /** The user may not read the key. That can change. */
@@ -67,7 +70,7 @@ final class KeyWatch {
         stop();
         isDue = false;
         changed = 0;
-        readAfter(LONGEST_WAIT);
+        readRegularly();
     }
 
     void stop() {
@@ -78,13 +81,18 @@ final class KeyWatch {
         }
     }
 
-    private void readAfter(Duration pause) {
+    private void readRegularly() {
+        long elapsed = isAligned ? Math.floorMod(services.timer().runtime().nanoTime(), LONGEST_WAIT.toNanos()) : 0;
+        readAfter(LONGEST_WAIT.minusNanos(elapsed), true);
+    }
+
+    private void readAfter(Duration pause, boolean isRegular) {
         next.cancel();
         next = services.timer()
                 .after(
                         pause,
                         () -> steps.execute(() -> {
-                            failures = pause.equals(LONGEST_WAIT) ? 0 : failures;
+                            failures = isRegular ? 0 : failures;
                             isDue = true;
                             whenDue.run();
                         }));

@@ -3,7 +3,9 @@ package dev.pinwheel.etcd.internal.v3.lease;
 import dev.pinwheel.etcd.Bytes;
 import dev.pinwheel.etcd.WatchPosition;
 import dev.pinwheel.etcd.internal.engine.ApiCall;
+import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.v3.kv.KvOperations;
+import dev.pinwheel.etcd.internal.v3.watch.WatchedRange;
 import dev.pinwheel.etcd.v3.kv.Get;
 import dev.pinwheel.etcd.v3.kv.KeyRange;
 import dev.pinwheel.etcd.v3.kv.KeyValue;
@@ -21,7 +23,19 @@ record KeyWrites(KvOperations operations, Bytes key) {
      * @param entry the key, unless this attempt has written it
      * @param isRepeated whether an earlier attempt may have written it
      */
-    record Answer(boolean isWritten, Optional<KeyValue> entry, WatchPosition position, boolean isRepeated) {}
+    record Answer(boolean isWritten, Optional<KeyValue> entry, WatchPosition position, boolean isRepeated) {
+
+        /** Reads the result of a transaction whose other branch begins with a read of the key. */
+        static Answer of(Txn.Result result, WatchPosition position, boolean isRepeated) {
+            Optional<KeyValue> entry =
+                    result.succeeded() ? Optional.empty() : result.get(0).first();
+            return new Answer(result.succeeded(), entry, position, isRepeated);
+        }
+    }
+
+    WatchedRange watched(Calls calls) {
+        return operations.watched(KeyRange.key(key), calls);
+    }
 
     ApiCall<Answer> read() {
         return operations
@@ -34,9 +48,7 @@ record KeyWrites(KvOperations operations, Bytes key) {
         ApiCall<Txn.Result> commit = operations.commitRepeatably(write);
         return new ApiCall<>(commit.request(), (request, response) -> {
             Txn.Result result = commit.reader().read(request, response);
-            Optional<KeyValue> entry =
-                    result.succeeded() ? Optional.empty() : result.get(0).first();
-            return new Answer(result.succeeded(), entry, result.position(), response.isRepeated());
+            return Answer.of(result, result.position(), response.isRepeated());
         });
     }
 

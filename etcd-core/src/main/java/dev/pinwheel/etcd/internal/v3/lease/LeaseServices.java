@@ -2,6 +2,7 @@ package dev.pinwheel.etcd.internal.v3.lease;
 
 import dev.pinwheel.etcd.internal.observe.UnclosedResources;
 import dev.pinwheel.etcd.internal.runtime.Timer;
+import dev.pinwheel.etcd.internal.v3.kv.GuardKeys;
 import dev.pinwheel.etcd.internal.v3.watch.Watches;
 import java.util.random.RandomGenerator;
 
@@ -12,4 +13,5 @@ public record LeaseServices(
         Timer timer,
         LossNotices notices,
         UnclosedResources unclosed,
-        RandomGenerator random) {}
+        RandomGenerator random,
+        GuardKeys guards) {}

@@ -6,7 +6,8 @@
  * {@link dev.pinwheel.etcd.internal.v3.lease.Renewals} sends the renewals of many leases together.
  *
  * <p>{@link dev.pinwheel.etcd.internal.v3.lease.KeyState} decides when a registration writes its key, and
- * {@link dev.pinwheel.etcd.internal.v3.lease.KeptKey} does it.
+ * {@link dev.pinwheel.etcd.internal.v3.lease.KeptKey} does it. In a
+ * {@link dev.pinwheel.etcd.internal.v3.lease.KeptSession}, many of them share one lease.
  */
 @NullMarked
 package dev.pinwheel.etcd.internal.v3.lease;

@@ -1,0 +1,27 @@
+package dev.pinwheel.etcd.v3.lease;
+
+import dev.pinwheel.etcd.Bytes;
+import dev.pinwheel.etcd.v3.lock.Lock;
+
+/**
+ * A key that only this process has, from {@link Session#claim}. Closing deletes it. Thread-safe.
+ *
+ * <p>It is lost if its session loses the lease, or if another process deletes or overwrites it. Unlike a registration,
+ * it is never written again then: claim it anew, which gives a higher fencing token.
+ *
+ * <p>{@link dev.pinwheel.etcd.v3.kv.Kv#guardedBy} compares the key's create revision, which is the fencing token, and
+ * its lease. So etcd also refuses guarded writes after another process has overwritten the key, unless that write has
+ * kept the lease.
+ */
+public interface ExclusiveKey extends Lock {
+
+    /**
+     * Writes another text to the key. No attempt of an earlier update can overwrite it.
+     *
+     * @throws dev.pinwheel.etcd.LockLostException if the key is lost or closed
+     */
+    void update(String value);
+
+    /** Writes other bytes to the key, as {@link #update(String)} does. */
+    void update(Bytes value);
+}

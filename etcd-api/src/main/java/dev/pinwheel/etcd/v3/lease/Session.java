@@ -1,0 +1,106 @@
+package dev.pinwheel.etcd.v3.lease;
+
+import dev.pinwheel.etcd.CheckReturnValue;
+import dev.pinwheel.etcd.v3.kv.Put;
+import dev.pinwheel.etcd.v3.lease.Leases.Registration;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * One lease for many keys. After a loss, the client gets a new lease and writes the registered keys again. Thread-safe.
+ *
+ * <pre>{@code
+ * try (Session session = etcd.leases().openSession(Duration.ofSeconds(10))) {
+ *     session.onState(state -> System.out.println("the session is " + state));
+ *     session.register(Put.of("services/orders/7", "10.0.0.7:8080"));
+ *     session.register(Put.of("services/billing/7", "10.0.0.7:8081"));
+ *     serve();
+ * }
+ * }</pre>
+ *
+ * <p>The user needs the right to read and write the keys. If a key is closed after a write that had no response, the
+ * client keeps a late copy of that write out with a small key below the {@code exactlyOncePrefix}, which ends with the
+ * lease and must not be deleted before. A user without the right to that prefix gets one warning, and the session gives
+ * up its lease in that case.
+ *
+ * <p>Keep a reference to it, or to one of its keys: the client closes a session that the application can no longer
+ * reach.
+ */
+public interface Session extends AutoCloseable {
+
+    /** What a session can promise about its keys. */
+    enum State {
+        /**
+         * The lease is certain to exist. After a loss, each registered key has been written again, unless another
+         * process has it or the user may no longer write it.
+         */
+        ALIVE,
+        /**
+         * The lease may have ended, and all exclusive keys are lost. The client works on a new lease, and on writing
+         * the registered keys again.
+         */
+        LOST,
+        /** The session or its client was closed. */
+        CLOSED
+    }
+
+    /**
+     * Keeps a key in etcd as {@link Leases#register} does, but on the lease of this session. The key stays until the
+     * registration or the session is closed, also if the application drops the result.
+     *
+     * <p>While the session has no lease, this waits for one until the deadline for calls. If it fails, the client
+     * deletes what it may have written.
+     *
+     * @param put the key and its first value, without a lease
+     * @throws IllegalArgumentException if {@code put} has a lease or a time to live of its own
+     * @throws IllegalStateException if the session has this key already, or is closed
+     */
+    Registration register(Put put);
+
+    /**
+     * Creates a key as soon as no other process has it. Waits as long as it takes, also while the cluster is not
+     * available. Unlike the contenders for a lock, waiting processes have no order.
+     *
+     * @param put the key and its first value, without a lease
+     * @throws dev.pinwheel.etcd.RefusedException with the reason {@code ALREADY_EXISTS} if the key exists without a
+     *     lease, because it would never expire
+     * @throws IllegalArgumentException if {@code put} has a lease or a time to live of its own
+     * @throws IllegalStateException if the session is closed
+     */
+    @CheckReturnValue
+    ExclusiveKey claim(Put put);
+
+    /**
+     * Creates a key as {@link #claim} does, but waits only for some time. A last try begins when the time is up, and
+     * may take until the deadline for calls.
+     *
+     * @param atMost zero to try once. After a restart, a little more than the time to live outlasts the key of the
+     *     crashed process
+     * @return the key; empty if it is still taken, also by this session. If the cluster was not available at the end,
+     *     this throws an exception instead
+     * @throws IllegalArgumentException if the time is negative
+     */
+    @CheckReturnValue
+    Optional<ExclusiveKey> tryClaim(Put put, Duration atMost);
+
+    /** Returns the state. It becomes {@code LOST} in time even without a connection: before etcd can end the lease. */
+    State state();
+
+    /**
+     * Tells {@code listener} the present state, and then each change, in order.
+     *
+     * <p>The listener runs on a thread of the client. It may block, which delays only its own next call. It is not
+     * called after the client was closed.
+     */
+    void onState(Consumer<State> listener);
+
+    /**
+     * Closes all keys, and revokes the lease. Closing twice does nothing.
+     *
+     * <p>If no member responds, this returns within the deadline for calls. The client goes on trying until it is
+     * closed, and the lease ends by itself.
+     */
+    @Override
+    void close();
+}

@@ -1,0 +1,204 @@
+package dev.pinwheel.etcd.internal.v3.lease;
+
+import dev.pinwheel.etcd.Outcome;
+import dev.pinwheel.etcd.RefusedException;
+import dev.pinwheel.etcd.RefusedException.Reason;
+import dev.pinwheel.etcd.internal.runtime.Futures;
+import dev.pinwheel.etcd.internal.runtime.Mailbox;
+import dev.pinwheel.etcd.internal.runtime.Timer;
+import dev.pinwheel.etcd.v3.kv.Put;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Waits for an exclusive key. Each try is a key of the session that ends if another one is in its way. The next try
+ * begins when that one has changed. Thread-safe.
+ */
+final class Claim {
+
+    /** A key that was created. */
+    record Won(SessionKey key, Tenure tenure) {
+
+        void discard() {
+            key.kept().discard();
+        }
+    }
+
+    private final KeptSession session;
+    private final Put put;
+    private final Mailbox steps = new Mailbox(this::broke);
+    private final CompletableFuture<Optional<Won>> result = new CompletableFuture<>();
+    private volatile @Nullable Won trying;
+
+    // Only the steps use the fields below.
+    private final KeyWatch watch;
+    private final Retries retries;
+    private @Nullable SessionKey ownKey; // The key of this session that is in the way.
+    private Timer.Task limit = Timer.Task.NEVER;
+    private Timer.Task next = Timer.Task.NEVER;
+    private boolean isTimeUp;
+    private boolean isInDoubt;
+
+    Claim(KeptSession session, Put put) {
+        this.session = session;
+        this.put = put;
+        this.watch = new KeyWatch(
+                session.services(),
+                session.writesOf(put.keyBytes()).watched(session.calls()),
+                false,
+                steps,
+                this::tryIfChanged);
+        this.retries =
+                new Retries(toString(), session.calls(), session.services().random());
+    }
+
+    /** Returns the key, or nothing if the time is up. Cancelling the result ends the wait, and leaves no key. */
+    CompletableFuture<Optional<Won>> start(Optional<Duration> atMost) {
+        session.claims().add(this);
+        Futures.whenDone(result, (won, failure) -> {
+            giveUpTry(); // At once, because the caller may claim the key again.
+            steps.execute(this::stop);
+        });
+        steps.execute(() -> {
+            atMost.ifPresent(this::limitTo);
+            tryNow();
+        });
+        return result;
+    }
+
+    private void limitTo(Duration time) {
+        retries.logNothing();
+        isTimeUp = time.isZero();
+        if (!isTimeUp) {
+            limit = session.services()
+                    .timer()
+                    .after(
+                            time,
+                            () -> steps.execute(() -> {
+                                isTimeUp = true;
+                                tryNow();
+                            }));
+        }
+    }
+
+    private void tryIfChanged() {
+        if (trying == null && watch.beginRead()) {
+            tryNow();
+        }
+    }
+
+    private void tryNow() {
+        if (trying != null || result.isDone()) {
+            return;
+        }
+        next.cancel();
+        Tenure tenure = new Tenure(put.keyBytes());
+        Won attempt = new Won(new SessionKey(session, put, tenure), tenure);
+        Optional<SessionKey> own;
+        try {
+            own = session.keys().add(attempt.key());
+        } catch (IllegalStateException closed) {
+            fail(closed);
+            return;
+        }
+        if (own.isEmpty()) {
+            trying = attempt;
+            Futures.whenDone(
+                    attempt.key().kept().start(session.calls()),
+                    (done, failure) -> steps.execute(() -> tried(attempt, failure)));
+        } else if (isTimeUp) {
+            result.complete(Optional.empty());
+        } else {
+            ownKey = own.get();
+        }
+    }
+
+    private void tried(Won attempt, @Nullable Throwable failure) {
+        trying = null;
+        if (result.isDone()) {
+            attempt.discard();
+            return;
+        }
+        Optional<Tenure.Obstacle> obstacle = attempt.tenure().obstacle();
+        if (failure != null) {
+            failed(failure);
+        } else if (obstacle.isPresent()) {
+            waitFor(obstacle.get());
+        } else if (!result.complete(Optional.of(attempt))) {
+            attempt.discard();
+        }
+    }
+
+    private void waitFor(Tenure.Obstacle obstacle) {
+        if (obstacle.entry().leaseId() == 0) {
+            fail(new RefusedException(
+                    Reason.ALREADY_EXISTS,
+                    put.keyBytes() + " cannot be claimed: it exists without a lease, so it never expires; delete it, or"
+                            + " claim another key"));
+        } else if (isTimeUp) {
+            result.complete(Optional.empty());
+        } else {
+            retries.succeeded();
+            watch.seenAt(obstacle.position());
+            tryIfChanged();
+        }
+    }
+
+    private void failed(Throwable failure) {
+        isInDoubt |= Outcomes.mayBeApplied(failure);
+        if (isTimeUp || !session.calls().isOutage(failure)) {
+            fail(failure);
+        } else {
+            next = session.services().leases().after(retries.pauseAfter(failure), () -> steps.execute(this::tryNow));
+        }
+    }
+
+    /** A key of the session is removed. */
+    void keyLeft(SessionKey key) {
+        if (key.name().equals(put.keyBytes())) {
+            steps.execute(() -> {
+                if (key.equals(ownKey)) {
+                    tryNow();
+                }
+            });
+        }
+    }
+
+    /** A try that is under way ends with the session, and tells its own outcome. */
+    void sessionClosed() {
+        steps.execute(this::tryNow);
+    }
+
+    private void fail(Throwable failure) {
+        result.completeExceptionally(isInDoubt ? Outcomes.unknown(failure) : failure);
+    }
+
+    private void broke(Throwable thrown) {
+        if (!result.completeExceptionally(Outcomes.broken(toString(), thrown, Outcome.UNKNOWN))) {
+            Futures.log(thrown);
+        }
+    }
+
+    private void stop() {
+        session.claims().remove(this);
+        limit.cancel();
+        next.cancel();
+        watch.stop();
+        giveUpTry();
+    }
+
+    private void giveUpTry() {
+        Won attempt = trying;
+        if (attempt != null) {
+            attempt.discard();
+        }
+    }
+
+    /** Returns how messages call the claim. */
+    @Override
+    public String toString() {
+        return "the claim of " + put.keyBytes();
+    }
+}

@@ -1,0 +1,141 @@
+package dev.pinwheel.etcd.internal.v3.lease;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.pinwheel.etcd.Outcome;
+import dev.pinwheel.etcd.internal.engine.BackgroundWork;
+import dev.pinwheel.etcd.internal.engine.Calls;
+import dev.pinwheel.etcd.internal.engine.Steps;
+import dev.pinwheel.etcd.internal.observe.UnclosedResources;
+import dev.pinwheel.etcd.internal.runtime.Mailbox;
+import dev.pinwheel.etcd.internal.v3.V3Names;
+import dev.pinwheel.etcd.v3.kv.Put;
+import dev.pinwheel.etcd.v3.lease.ExclusiveKey;
+import dev.pinwheel.etcd.v3.lease.Leases.Registration;
+import dev.pinwheel.etcd.v3.lease.Session;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
+
+/** A session as the application has it. Thread-safe. */
+final class HeldSession implements Session {
+    private final KeptSession session;
+    private final UnclosedResources.Tracking tracking;
+
+    /** Only this object keeps them, for the reason that {@link LossActions} gives. */
+    @SuppressWarnings("ModifiedButNotUsed")
+    private final List<Consumer<State>> listeners = new CopyOnWriteArrayList<>();
+
+    /**
+     * Returns the step that opens a session for the application.
+     *
+     * @param calls for the later work of the session
+     * @param opening for the first grant
+     */
+    static Steps<Session> open(LeaseServices services, Calls calls, Calls opening, String namespace, Duration ttl) {
+        Throwable here = new Throwable("opened here");
+        return BackgroundWork.acquiring(
+                "the grant of a lease",
+                () -> services.leases().grantInTime(opening, ttl),
+                lease -> Handover.of(
+                        () -> new HeldSession(new KeptSession(services, calls, namespace, ttl, lease), here),
+                        () -> services.leases().discard(lease)),
+                HeldSession::discard,
+                held -> held);
+    }
+
+    private HeldSession(KeptSession session, Throwable openedHere) {
+        this.session = session;
+        this.tracking = session.services().unclosed().track(this, "a session", session::discard, openedHere);
+    }
+
+    KeptSession kept() {
+        return session;
+    }
+
+    @Override
+    public Registration register(Put put) {
+        return session.calls().observe(V3Names.LEASE_REGISTER, put, on -> {
+            SessionKey key = new SessionKey(session, HeldRegistration.require(put, "register"), null);
+            return on.await(new BackgroundWork<Void, KeptKey, Registration>(
+                    key.kept().toString(),
+                    () -> start(key, on),
+                    started -> key.kept(),
+                    KeptKey::discard,
+                    kept -> HeldRegistration.in(this, kept),
+                    Outcome.UNKNOWN));
+        });
+    }
+
+    private CompletableFuture<Void> start(SessionKey key, Calls within) {
+        if (session.keys().add(key).isPresent()) {
+            throw new IllegalStateException(
+                    "the session has " + key.name() + " already; update that key, or close it first");
+        }
+        return key.kept().start(within);
+    }
+
+    @Override
+    public ExclusiveKey claim(Put put) {
+        return claim(HeldRegistration.require(put, "claim"), Optional.empty()).orElseThrow();
+    }
+
+    @Override
+    public Optional<ExclusiveKey> tryClaim(Put put, Duration atMost) {
+        if (atMost.isNegative()) {
+            throw new IllegalArgumentException("atMost is " + atMost + "; give zero to try once, or a longer time");
+        }
+        return claim(HeldRegistration.require(put, "tryClaim"), Optional.of(atMost));
+    }
+
+    private Optional<ExclusiveKey> claim(Put put, Optional<Duration> atMost) {
+        Claim claim = new Claim(session, put);
+        Throwable here = new Throwable("claimed here");
+        return session.calls()
+                .await(new BackgroundWork<Optional<Claim.Won>, Optional<HeldExclusiveKey>, Optional<ExclusiveKey>>(
+                        claim.toString(),
+                        () -> claim.start(atMost),
+                        result -> result.map(
+                                won -> Handover.of(() -> new HeldExclusiveKey(this, won, here), won::discard)),
+                        held -> held.ifPresent(HeldExclusiveKey::discard),
+                        held -> held.map(key -> key),
+                        Outcome.UNKNOWN));
+    }
+
+    @Override
+    public State state() {
+        return session.state();
+    }
+
+    @Override
+    public void onState(Consumer<State> listener) {
+        requireNonNull(listener, "listener");
+        Mailbox inOrder = Mailbox.sharing(
+                session.services().notices()::run,
+                session.calls().engine().runtime(),
+                session.events()::callbackFailed);
+        Consumer<State> delivery = state -> inOrder.execute(() -> listener.accept(state));
+        listeners.add(delivery);
+        session.listen(delivery);
+    }
+
+    @Override
+    public void close() {
+        tracking.closed();
+        session.calls().engine().runtime().awaitEnd(session.close());
+    }
+
+    /** Ends the session in the background, because the application has never got it. */
+    private void discard() {
+        tracking.closed();
+        session.discard();
+    }
+
+    @Override
+    public String toString() {
+        return "session (" + state() + ")";
+    }
+}

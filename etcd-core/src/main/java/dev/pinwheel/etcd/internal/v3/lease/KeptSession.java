@@ -1,0 +1,206 @@
+package dev.pinwheel.etcd.internal.v3.lease;
+
+import dev.pinwheel.etcd.Bytes;
+import dev.pinwheel.etcd.internal.engine.Calls;
+import dev.pinwheel.etcd.internal.observe.ClientEvents;
+import dev.pinwheel.etcd.internal.runtime.Futures;
+import dev.pinwheel.etcd.internal.runtime.Mailbox;
+import dev.pinwheel.etcd.internal.runtime.OrderedSet;
+import dev.pinwheel.etcd.internal.v3.kv.KvOperations;
+import dev.pinwheel.etcd.internal.v3.wire.Namespace;
+import dev.pinwheel.etcd.v3.lease.Session.State;
+import java.lang.System.Logger.Level;
+import java.lang.ref.WeakReference;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+
+/** What the keys of a session share, and the state that follows from its lease and its keys. Thread-safe. */
+final class KeptSession {
+    private static final System.Logger LOG = System.getLogger("dev.pinwheel.etcd");
+
+    private final LeaseServices services;
+    private final Calls calls;
+    private final Namespace namespace;
+    private final KvOperations operations = KvOperations.of(""); // Fences belong to no namespace.
+    private final Mailbox steps = new Mailbox(this::broke);
+    private final SessionKeys keys = new SessionKeys();
+    private final Set<Claim> claims = new OrderedSet<>();
+    private final SessionLease lease;
+    private final KeyBatches batches;
+    private final SessionLog log;
+    private final String fences;
+    private final AtomicLong lastFence = new AtomicLong();
+    private final AtomicBoolean mayFence = new AtomicBoolean(true);
+    private final CompletableFuture<Void> ended = new CompletableFuture<>();
+    private volatile State state = State.ALIVE;
+
+    // Only the steps use the fields below.
+    private final Set<SessionKey> missing = new OrderedSet<>();
+    private final List<WeakReference<Consumer<State>>> listeners = new ArrayList<>();
+
+    /** Takes over the first lease. */
+    KeptSession(LeaseServices services, Calls calls, String namespace, Duration ttl, KeptLease first) {
+        this.services = services;
+        this.calls = calls;
+        this.namespace = Namespace.of(namespace);
+        this.batches = new KeyBatches(calls, this::broke);
+        this.log = new SessionLog(calls.engine().runtime());
+        this.fences = services.guards().prefix().utf8() + Long.toHexString(first.id()) + "/";
+        this.lease = new SessionLease(this, steps, ttl);
+        steps.execute(() -> lease.keep(first));
+    }
+
+    LeaseServices services() {
+        return services;
+    }
+
+    Calls calls() {
+        return calls;
+    }
+
+    ClientEvents events() {
+        return calls.engine().events();
+    }
+
+    SessionLease lease() {
+        return lease;
+    }
+
+    SessionKeys keys() {
+        return keys;
+    }
+
+    /** Returns the claims that wait, which end with the session. */
+    Set<Claim> claims() {
+        return claims;
+    }
+
+    KeyBatches batches() {
+        return batches;
+    }
+
+    SessionLog log() {
+        return log;
+    }
+
+    KeyWrites writesOf(Bytes key) {
+        return new KeyWrites(operations, namespace.outside(key));
+    }
+
+    String newFence() {
+        return fences + lastFence.incrementAndGet();
+    }
+
+    boolean mayFence() {
+        return mayFence.get();
+    }
+
+    void cannotFence() {
+        if (mayFence.getAndSet(false)) {
+            LOG.log(
+                    Level.WARNING,
+                    "a session has to give up its lease if a key is closed after a write without a response; to avoid"
+                            + " that, run: etcdctl role grant-permission --prefix ROLE readwrite "
+                            + services.guards().prefix().utf8());
+        }
+    }
+
+    State state() {
+        State now = state == State.ALIVE && !lease.isAlive() ? State.LOST : state;
+        return isClosed() ? State.CLOSED : now;
+    }
+
+    boolean isClosed() {
+        return keys.isClosed();
+    }
+
+    /** Tells a listener of each state for as long as the caller keeps it: it may refer to the application's session. */
+    void listen(Consumer<State> listener) {
+        steps.execute(() -> {
+            listeners.add(new WeakReference<>(listener));
+            listener.accept(state);
+        });
+    }
+
+    /** The lease is lost. Runs as a step. */
+    void lost(KeptLease last, String reason) {
+        List<SessionKey> all = keys.all();
+        missing.clear();
+        all.stream().filter(key -> key.kept().isOpen()).forEach(missing::add);
+        become(State.LOST);
+        all.forEach(key -> key.kept().leaseLost(last, reason));
+    }
+
+    /** A key has done on this lease what it can. */
+    void settled(SessionKey key, KeptLease on) {
+        if (state == State.LOST) {
+            steps.execute(() -> {
+                if (lease.is(on) && missing.remove(key)) {
+                    checkRestored();
+                }
+            });
+        }
+    }
+
+    /** A key has ended. */
+    void left(SessionKey key) {
+        steps.execute(() -> {
+            missing.remove(key);
+            checkRestored();
+        });
+    }
+
+    /** Runs as a step. */
+    void checkRestored() {
+        if (state == State.LOST && missing.isEmpty() && lease.isAlive() && !isClosed()) {
+            LOG.log(Level.INFO, "a session is alive again, with a new lease");
+            become(State.ALIVE);
+        }
+    }
+
+    private void become(State next) {
+        if (state != next) {
+            state = next;
+            listeners.forEach(listener -> Optional.ofNullable(listener.get()).ifPresent(known -> known.accept(next)));
+        }
+    }
+
+    private void broke(Throwable thrown) {
+        Futures.log(thrown);
+        keys.all().forEach(key -> key.kept().abort(thrown));
+        discard();
+    }
+
+    /** Ends the session. The result completes when a member has answered, or the deadline for calls has passed. */
+    CompletableFuture<Void> close() {
+        discard();
+        return ended;
+    }
+
+    /** Ends the session in the background. */
+    void discard() {
+        keys.close();
+        steps.execute(() -> {
+            if (state != State.CLOSED) {
+                end();
+            }
+        });
+    }
+
+    private void end() {
+        try {
+            become(State.CLOSED);
+            keys.all().forEach(key -> key.kept().discard());
+            claims.forEach(Claim::sessionClosed);
+        } finally {
+            Futures.whenDone(lease.close(), (isGone, failure) -> ended.complete(null));
+        }
+    }
+}

@@ -1,0 +1,174 @@
+package dev.pinwheel.etcd.internal.v3.lease;
+
+import dev.pinwheel.etcd.RefusedException;
+import dev.pinwheel.etcd.internal.engine.ApiCall;
+import dev.pinwheel.etcd.internal.engine.Calls;
+import dev.pinwheel.etcd.internal.engine.Steps;
+import dev.pinwheel.etcd.internal.runtime.Futures;
+import dev.pinwheel.etcd.internal.runtime.Mailbox;
+import dev.pinwheel.etcd.internal.v3.kv.KvOperations;
+import dev.pinwheel.etcd.internal.v3.lease.KeyWrites.Answer;
+import dev.pinwheel.etcd.v3.kv.Get;
+import dev.pinwheel.etcd.v3.kv.KeyRange;
+import dev.pinwheel.etcd.v3.kv.Operation;
+import dev.pinwheel.etcd.v3.kv.OperationResult;
+import dev.pinwheel.etcd.v3.kv.Put;
+import dev.pinwheel.etcd.v3.kv.Txn;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends the requests of a session's keys for which no caller waits. One transaction is under way at a time, and the
+ * next one carries the requests that have come meanwhile. So a session with many keys cannot flood the cluster.
+ * Thread-safe.
+ */
+final class KeyBatches {
+    /** etcd accepts 128 operations, and counts those of a nested transaction on top. */
+    private static final int MOST_KEYS = 100;
+
+    private static final int MOST_BYTES = 256 * 1024;
+
+    /** One key's part of a transaction. A read has no lease. */
+    private static final class Request {
+        final Operation part;
+        final Steps<Answer> alone;
+        final @Nullable KeptLease lease;
+        final int size;
+        final CompletableFuture<Answer> answer = new CompletableFuture<>();
+        boolean mustBeAlone;
+        boolean isInDoubt;
+
+        Request(Operation part, Steps<Answer> alone, @Nullable KeptLease lease, int size) {
+            this.part = part;
+            this.alone = alone;
+            this.lease = lease;
+            this.size = size;
+        }
+
+        void succeed(Answer with) {
+            answer.complete(
+                    new Answer(with.isWritten(), with.entry(), with.position(), with.isRepeated() || isInDoubt));
+        }
+
+        void fail(Throwable failure) {
+            answer.completeExceptionally(isInDoubt ? Outcomes.unknown(failure) : failure);
+        }
+    }
+
+    private final KvOperations operations = KvOperations.of("");
+    private final Calls calls;
+    private final Mailbox steps;
+
+    // Only the steps use the fields below.
+    private final Deque<Request> writes = new ArrayDeque<>();
+    private final Deque<Request> reads = new ArrayDeque<>();
+    private boolean isSending;
+    private boolean hasWrittenLast;
+
+    /** Takes keys with all their namespaces. */
+    KeyBatches(Calls calls, Consumer<Throwable> broke) {
+        this.calls = calls;
+        this.steps = new Mailbox(broke);
+    }
+
+    /**
+     * Commits a transaction whose other branch begins with a read of the key.
+     *
+     * @param alone commits it by itself
+     */
+    CompletableFuture<Answer> write(Txn txn, Steps<Answer> alone, KeptLease lease) {
+        int size = txn.conditions().get(0).range().start().length() * 4
+                + (txn.thenBranch().get(0) instanceof Put put ? put.valueBytes().length() : 0);
+        return add(writes, new Request(txn, alone, lease, size));
+    }
+
+    /** Reads a key whose value has about this size. */
+    CompletableFuture<Answer> read(KeyWrites key, int size) {
+        Get get = Get.range(KeyRange.key(key.key()));
+        return add(reads, new Request(get, key.read(), null, key.key().length() + size));
+    }
+
+    private CompletableFuture<Answer> add(Deque<Request> queue, Request request) {
+        steps.execute(() -> {
+            queue.add(request);
+            next();
+        });
+        return request.answer;
+    }
+
+    /** Reads and writes take turns: a read may show that an exclusive key is lost. */
+    private void next() {
+        while (!isSending && !(writes.isEmpty() && reads.isEmpty())) {
+            hasWrittenLast = reads.isEmpty() || (!writes.isEmpty() && !hasWrittenLast);
+            Deque<Request> queue = hasWrittenLast ? writes : reads;
+            List<Request> batch = take(queue);
+            if (!batch.isEmpty()) {
+                isSending = true;
+                Futures.whenDone(
+                        calls.startInBackground(
+                                batch.size() == 1 ? batch.get(0).alone.map(List::of) : all(batch)),
+                        (answers, failure) -> steps.execute(() -> ended(queue, batch, answers, failure)));
+            }
+        }
+    }
+
+    private static List<Request> take(Deque<Request> queue) {
+        List<Request> batch = new ArrayList<>();
+        long bytes = 0;
+        while (!queue.isEmpty() && batch.size() < MOST_KEYS) {
+            Request next = queue.element();
+            if (!batch.isEmpty() && (batch.get(0).mustBeAlone || bytes + next.size > MOST_BYTES)) {
+                break;
+            }
+            queue.remove();
+            if (next.lease != null && !next.lease.isAlive()) {
+                next.fail(LeaseOperations.missing(next.lease.id()));
+            } else if (!next.answer.isDone()) {
+                batch.add(next);
+                bytes += next.size;
+            }
+        }
+        return batch;
+    }
+
+    private Steps<List<Answer>> all(List<Request> batch) {
+        ApiCall<Txn.Result> commit = batch.get(0).lease == null
+                ? operations.read(batch.stream().map(read -> (Get) read.part).toArray(Get[]::new))
+                : operations.commitRepeatably(
+                        Txn.when().then(batch.stream().map(write -> write.part).toArray(Operation[]::new)));
+        return new ApiCall<>(commit.request(), (request, response) -> {
+            Txn.Result whole = commit.reader().read(request, response);
+            List<Answer> answers = new ArrayList<>();
+            for (OperationResult part : whole.results()) {
+                answers.add(
+                        part instanceof Txn.Result write
+                                ? Answer.of(write, whole.position(), response.isRepeated())
+                                : new Answer(false, ((Get.Result) part).first(), whole.position(), false));
+            }
+            return answers;
+        });
+    }
+
+    private void ended(Deque<Request> queue, List<Request> batch, List<Answer> answers, @Nullable Throwable failure) {
+        isSending = false;
+        for (int i = batch.size() - 1; i >= 0; i--) {
+            Request request = batch.get(i);
+            if (failure == null) {
+                request.succeed(answers.get(i));
+            } else if (failure instanceof RefusedException && batch.size() > 1) {
+                // One of the keys may be the reason, or a lower limit of the cluster.
+                request.mustBeAlone = true;
+                request.isInDoubt = Outcomes.mayBeApplied(failure);
+                queue.addFirst(request);
+            } else {
+                request.fail(failure);
+            }
+        }
+        next();
+    }
+}

@@ -1,0 +1,59 @@
+package dev.pinwheel.etcd.internal.v3.lease;
+
+import dev.pinwheel.etcd.internal.engine.Calls;
+import dev.pinwheel.etcd.internal.v3.lease.KeyWrites.Answer;
+import dev.pinwheel.etcd.v3.kv.Txn;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Gives a {@link KeptKey} its leases, and sends its requests: {@link SingleKey} with leases of its own, and
+ * {@link SessionKey} with those of a session.
+ */
+interface KeyHost extends KeyReports.Audience {
+
+    /** Returns the requests for the key. */
+    KeyWrites writes();
+
+    /**
+     * Whether other keys have the same lease. Such a key needs the right to read, and is checked together with them.
+     */
+    boolean isShared();
+
+    /**
+     * Returns a lease that the client keeps alive.
+     *
+     * @param caller has the deadline, if a caller waits
+     */
+    CompletableFuture<KeptLease> lease(Optional<Calls> caller);
+
+    /** Calls {@link KeptKey#leaseLost} when the lease is lost. */
+    void follow(KeptLease lease, KeptKey key);
+
+    /** Sends {@link KeyState#write}. */
+    CompletableFuture<Answer> write(Txn write, KeptLease lease, Optional<Calls> caller);
+
+    /** Reads the key. */
+    CompletableFuture<Answer> read();
+
+    /** The key needs no write on this lease. */
+    default void settled(KeptLease lease) {}
+
+    /** etcd has refused to write the key again. */
+    default void refused(KeptLease lease, Throwable refusal) {}
+
+    /** The lease came after the key was closed. */
+    default void discard(KeptLease lease) {}
+
+    /** The first write has failed, but may have replaced a value. */
+    default void letExpire(KeptLease lease) {}
+
+    /**
+     * Removes the key, so that no write under way can bring it back. The result completes when a member has answered,
+     * or the deadline for calls has passed. It is false if etcd has shown that the key was lost before.
+     *
+     * @param mayArriveLate whether a write may still be applied that does not need the key to be on the lease
+     */
+    CompletableFuture<Boolean> release(@Nullable KeptLease lease, KeyState state, boolean mayArriveLate);
+}

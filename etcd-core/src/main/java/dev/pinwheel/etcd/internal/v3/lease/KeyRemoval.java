@@ -1,0 +1,147 @@
+package dev.pinwheel.etcd.internal.v3.lease;
+
+import dev.pinwheel.etcd.Bytes;
+import dev.pinwheel.etcd.EtcdException;
+import dev.pinwheel.etcd.RefusedException;
+import dev.pinwheel.etcd.RefusedException.Reason;
+import dev.pinwheel.etcd.internal.engine.Calls;
+import dev.pinwheel.etcd.internal.runtime.Futures;
+import dev.pinwheel.etcd.internal.v3.Refusals;
+import dev.pinwheel.etcd.internal.v3.lease.KeyWrites.Answer;
+import dev.pinwheel.etcd.v3.kv.Condition;
+import dev.pinwheel.etcd.v3.kv.Delete;
+import dev.pinwheel.etcd.v3.kv.Get;
+import dev.pinwheel.etcd.v3.kv.KeyRange;
+import dev.pinwheel.etcd.v3.kv.KeyValue;
+import dev.pinwheel.etcd.v3.kv.Put;
+import dev.pinwheel.etcd.v3.kv.Txn;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Deletes a closed key from the lease of its session. Tries again until a member has answered or the lease has ended.
+ * Has one request at a time, whose end starts the next step.
+ */
+final class KeyRemoval {
+    private final KeptSession session;
+    private final KeyWrites writes;
+    private final KeptLease lease;
+    private final Optional<String> fence;
+    private final Runnable whenGone;
+    private final Calls first;
+    private final CompletableFuture<Boolean> result = new CompletableFuture<>();
+    private int failures;
+    private boolean hasWarned;
+
+    /**
+     * Sends nothing yet.
+     *
+     * @param fence the key to create, if a late write has to be kept out
+     */
+    KeyRemoval(KeptSession session, KeyWrites writes, KeptLease lease, Optional<String> fence, Runnable whenGone) {
+        this.session = session;
+        this.writes = writes;
+        this.lease = lease;
+        this.fence = fence;
+        this.whenGone = whenGone;
+        this.first = session.calls().asOne();
+    }
+
+    /** Returns why a session gives up its lease if it cannot create a fence. */
+    static String withoutFence(Bytes key) {
+        return "its session has given it up, because etcd denies the user another way to remove " + key + " for good";
+    }
+
+    /** Returns the result of {@link KeyHost#release}. */
+    CompletableFuture<Boolean> start(Optional<KeyValue> seen) {
+        if (isOnLease(seen) || fence.isPresent()) {
+            send(seen.map(KeyValue::modRevision).orElse(0L));
+        } else {
+            end(true);
+        }
+        return result;
+    }
+
+    private boolean isOnLease(Optional<KeyValue> entry) {
+        return entry.filter(found -> found.leaseId() == lease.id()).isPresent();
+    }
+
+    private void send(long revision) {
+        if (!lease.isAlive()) {
+            end(true);
+            return;
+        }
+        Txn txn = deletion(revision);
+        Futures.whenDone(
+                failures == 0
+                        ? first.startInBackground(writes.commit(txn))
+                        : session.batches().write(txn, writes.commit(txn), lease),
+                (answer, failure) -> {
+                    if (failure == null) {
+                        answered(answer, revision);
+                    } else {
+                        failed(failure, revision);
+                    }
+                },
+                this::broke);
+    }
+
+    /** Compares the revision, so that a late copy cannot delete the key after the session has written it anew. */
+    private Txn deletion(long revision) {
+        KeyRange key = KeyRange.key(writes.key());
+        Put[] fences = fence.map(name -> Put.of(name, "").withLease(lease.id())).stream()
+                .toArray(Put[]::new);
+        return Txn.when(
+                        Condition.modRevision(key).is(revision),
+                        Condition.lease(key).is(lease.id()))
+                .then(Delete.range(key))
+                .then(fences)
+                .otherwise(Get.range(key))
+                .otherwise(fences);
+    }
+
+    private void answered(Answer answer, long revision) {
+        if (!isOnLease(answer.entry())) {
+            end(answer.isWritten() || answer.isRepeated());
+        } else if (answer.entry().orElseThrow().modRevision() == revision) {
+            throw new IllegalStateException("the server denies that the key is unchanged, but shows the same key");
+        } else {
+            send(answer.entry().orElseThrow().modRevision());
+        }
+    }
+
+    private void failed(Throwable failure, long revision) {
+        if (Refusals.is(failure, Reason.LEASE_NOT_FOUND)) {
+            lease.endedByEtcd();
+        } else if (Refusals.is(failure, Reason.PERMISSION_DENIED)) {
+            lease.lose(withoutFence(writes.key()));
+        } else if (failure instanceof RefusedException && !hasWarned) {
+            hasWarned = true;
+            session.log()
+                    .warn("deleting " + writes.key() + " fails, and is repeated until it succeeds: "
+                            + failure.getMessage());
+        }
+        if (failure instanceof IllegalStateException) {
+            end(true); // The client is closed.
+        } else if (failure instanceof EtcdException) {
+            result.complete(true);
+            session.services()
+                    .leases()
+                    .after(Retries.shortPause(++failures), () -> Futures.guard(() -> send(revision), this::broke));
+        } else {
+            broke(failure);
+        }
+    }
+
+    /** The key must not stay for as long as the session. */
+    private void broke(Throwable thrown) {
+        Futures.log(thrown);
+        lease.lose("the client has failed: " + thrown);
+        end(true);
+    }
+
+    private void end(boolean wasThere) {
+        whenGone.run();
+        result.complete(wasThere);
+    }
+}

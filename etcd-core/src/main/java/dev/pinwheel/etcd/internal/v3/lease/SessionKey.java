@@ -1,0 +1,190 @@
+package dev.pinwheel.etcd.internal.v3.lease;
+
+import dev.pinwheel.etcd.Bytes;
+import dev.pinwheel.etcd.RefusedException.Reason;
+import dev.pinwheel.etcd.internal.engine.BackgroundWork;
+import dev.pinwheel.etcd.internal.engine.Calls;
+import dev.pinwheel.etcd.internal.engine.Steps;
+import dev.pinwheel.etcd.internal.runtime.Futures;
+import dev.pinwheel.etcd.internal.v3.Refusals;
+import dev.pinwheel.etcd.internal.v3.lease.KeyWrites.Answer;
+import dev.pinwheel.etcd.v3.kv.Condition;
+import dev.pinwheel.etcd.v3.kv.Operation;
+import dev.pinwheel.etcd.v3.kv.Put;
+import dev.pinwheel.etcd.v3.kv.Txn;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The host of one key of a session. Thread-safe.
+ *
+ * <p>The lease outlives the key, so a late copy of a write could create the key again after it was closed. Each write
+ * therefore requires that another key, the <i>fence</i>, is absent. {@link KeyRemoval} creates the fence if needed.
+ */
+final class SessionKey implements KeyHost {
+    private final KeptSession session;
+    private final Bytes name;
+    private final KeyWrites writes;
+    private final String fence;
+    private final boolean isExclusive;
+    private final int size;
+    private final KeptKey kept;
+    private final CompletableFuture<Void> gone = new CompletableFuture<>();
+    private volatile CompletableFuture<Void> earlier = CompletableFuture.completedFuture(null);
+    private volatile boolean isFenced = true;
+    private volatile boolean hasWarned;
+
+    /** Writes nothing yet. A key without a tenure is a registration. */
+    SessionKey(KeptSession session, Put put, @Nullable Tenure tenure) {
+        this.session = session;
+        this.name = put.keyBytes();
+        this.writes = session.writesOf(name);
+        this.fence = session.newFence();
+        this.isExclusive = tenure != null;
+        this.size = put.valueBytes().length();
+        this.kept = new KeptKey(session.services(), session.calls(), this, put, tenure);
+    }
+
+    Bytes name() {
+        return name;
+    }
+
+    KeptKey kept() {
+        return kept;
+    }
+
+    /** Completes when neither this key nor an earlier one of its name will change etcd again. */
+    CompletableFuture<Void> gone() {
+        return gone;
+    }
+
+    /**
+     * Lets the first write wait until an earlier key of this name is removed: the removal would delete this one, too.
+     */
+    void comeAfter(SessionKey other) {
+        earlier = other.gone;
+    }
+
+    @Override
+    public KeyWrites writes() {
+        return writes;
+    }
+
+    @Override
+    public boolean isShared() {
+        return true;
+    }
+
+    @Override
+    public CompletableFuture<KeptLease> lease(Optional<Calls> caller) {
+        CompletableFuture<KeptLease> lease = new CompletableFuture<>();
+        Futures.onSuccess(earlier, done -> session.lease().give(lease, caller.isPresent()));
+        if (caller.isEmpty() || lease.isDone()) {
+            return lease;
+        }
+        String what = "the wait of the session for " + (earlier.isDone() ? "a lease" : "the deletion of " + name);
+        return caller.get().startInBackground(BackgroundWork.bounded(what, () -> lease));
+    }
+
+    /** The session tells of later losses. A stage of the lease's future would keep each closed key in memory. */
+    @Override
+    public void follow(KeptLease lease, KeptKey key) {
+        lease.lossReason().ifPresent(reason -> key.leaseLost(lease, reason));
+    }
+
+    @Override
+    public CompletableFuture<Answer> write(Txn write, KeptLease lease, Optional<Calls> caller) {
+        boolean mayFence = session.mayFence();
+        Txn txn = mayFence ? fenced(write) : write;
+        if (!mayFence) {
+            isFenced = false;
+        }
+        Steps<Answer> alone = writes.commit(txn).then(Steps::done, failure -> {
+            if (mayFence && Refusals.is(failure, Reason.PERMISSION_DENIED) && !Outcomes.mayBeApplied(failure)) {
+                return withoutFence(write);
+            }
+            throw failure;
+        });
+        return caller.isPresent()
+                ? caller.get().startInBackground(alone)
+                : session.batches().write(txn, alone, lease);
+    }
+
+    private Txn fenced(Txn write) {
+        return Txn.when(Stream.concat(write.conditions().stream(), Stream.of(Condition.missing(fence)))
+                        .toArray(Condition[]::new))
+                .then(write.thenBranch().toArray(Operation[]::new))
+                .otherwise(write.otherwiseBranch().toArray(Operation[]::new));
+    }
+
+    /** Shows whether only the fence is denied. */
+    private Steps<Answer> withoutFence(Txn write) {
+        isFenced = false;
+        return writes.commit(write).map(answer -> {
+            session.cannotFence();
+            return answer;
+        });
+    }
+
+    @Override
+    public CompletableFuture<Answer> read() {
+        return session.batches().read(writes, size);
+    }
+
+    @Override
+    public void settled(KeptLease lease) {
+        hasWarned = false;
+        session.settled(this, lease);
+    }
+
+    @Override
+    public void refused(KeptLease lease, Throwable refusal) {
+        if (!hasWarned) {
+            hasWarned = true;
+            session.log()
+                    .warn("writing " + name + " again fails, and is repeated until it succeeds: "
+                            + refusal.getMessage());
+        }
+        if (Refusals.is(refusal, Reason.PERMISSION_DENIED)) {
+            session.settled(this, lease); // The other keys need not wait for an administrator.
+        }
+    }
+
+    @Override
+    public CompletableFuture<Boolean> release(@Nullable KeptLease lease, KeyState state, boolean mayArriveLate) {
+        session.left(this);
+        if (lease == null || session.isClosed()) {
+            removed();
+            return CompletableFuture.completedFuture(true);
+        }
+        if (mayArriveLate && !isFenced) {
+            lease.lose(KeyRemoval.withoutFence(name));
+        }
+        Optional<String> needed = mayArriveLate ? Optional.of(fence) : Optional.empty();
+        return new KeyRemoval(session, writes, lease, needed, this::removed).start(state.seen());
+    }
+
+    private void removed() {
+        Futures.onSuccess(earlier, done -> {
+            session.keys().remove(this);
+            gone.complete(null);
+            session.claims().forEach(claim -> claim.keyLeft(this));
+        });
+    }
+
+    @Override
+    public void lost(String reason) {
+        if (!isExclusive) {
+            session.events().registrationLost(name, reason, session.log().hasRoom());
+        }
+    }
+
+    @Override
+    public void restored() {
+        if (!isExclusive) {
+            session.events().registrationRestored(name, session.log().hasRoom());
+        }
+    }
+}

@@ -1,0 +1,137 @@
+package dev.pinwheel.etcd.internal.v3.lease;
+
+import dev.pinwheel.etcd.EtcdException;
+import dev.pinwheel.etcd.Outcome;
+import dev.pinwheel.etcd.internal.engine.Calls;
+import dev.pinwheel.etcd.internal.runtime.Futures;
+import dev.pinwheel.etcd.internal.runtime.Timer;
+import dev.pinwheel.etcd.internal.v3.kv.Restatements;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The lease of a session. After a loss, asks for a new one until it has it. Only the steps of the session call it,
+ * except for {@link #give} and {@link #isAlive}.
+ */
+final class SessionLease {
+    private final KeptSession session;
+    private final Executor steps;
+    private final KeptLeases leases;
+    private final Calls calls;
+    private final Duration ttl;
+    private final Retries retries;
+    private final List<CompletableFuture<KeptLease>> callers = new ArrayList<>();
+    private final List<CompletableFuture<KeptLease>> others = new ArrayList<>();
+    private volatile @Nullable KeptLease lease;
+    private @Nullable CompletableFuture<KeptLease> grant;
+    private Timer.Task next = Timer.Task.NEVER;
+
+    SessionLease(KeptSession session, Executor steps, Duration ttl) {
+        this.session = session;
+        this.steps = steps;
+        this.leases = session.services().leases();
+        this.calls = session.calls();
+        this.ttl = ttl;
+        this.retries = new Retries(
+                "the grant of a new lease for a session",
+                calls,
+                session.services().random());
+    }
+
+    boolean isAlive() {
+        KeptLease now = lease;
+        return now != null && now.isAlive();
+    }
+
+    boolean is(KeptLease other) {
+        return lease == other;
+    }
+
+    /** Takes over a lease. */
+    void keep(KeptLease granted) {
+        lease = granted;
+        Futures.onSuccess(granted.loss(), reason -> steps.execute(this::noticeLoss));
+    }
+
+    /**
+     * Completes a future with the lease, now or when there is one. A closed session ends its keys instead.
+     *
+     * @param isForCaller whether to end the pause between two grants, and to pass the failure of the next one on
+     */
+    void give(CompletableFuture<KeptLease> wanted, boolean isForCaller) {
+        steps.execute(() -> {
+            noticeLoss();
+            if (lease != null) {
+                wanted.complete(lease);
+            } else if (isForCaller) {
+                callers.add(wanted);
+                ask();
+            } else {
+                others.add(wanted);
+            }
+        });
+    }
+
+    private void noticeLoss() {
+        KeptLease last = lease;
+        if (last != null && !last.isAlive()) {
+            lease = null;
+            session.lost(last, last.lossReason().orElse("its lease has ended"));
+            ask();
+        }
+    }
+
+    private void ask() {
+        if (grant == null && lease == null && !session.isClosed()) {
+            next.cancel();
+            grant = leases.grant(calls, ttl);
+            Futures.whenDone(grant, (granted, failure) -> steps.execute(() -> answered(granted, failure)));
+        }
+    }
+
+    private void answered(KeptLease granted, @Nullable Throwable failure) {
+        grant = null;
+        if (session.isClosed()) {
+            if (failure == null) {
+                leases.discard(granted);
+            }
+        } else if (failure == null) {
+            retries.succeeded();
+            keep(granted);
+            session.checkRestored();
+            take(callers).forEach(wanted -> wanted.complete(granted));
+            take(others).forEach(wanted -> wanted.complete(granted));
+        } else if (failure instanceof EtcdException known) {
+            next = leases.after(retries.pauseAfter(failure), () -> steps.execute(this::ask));
+            String reason = "the session has no lease: " + Restatements.headline(known);
+            take(callers)
+                    .forEach(wanted ->
+                            wanted.completeExceptionally(Restatements.of(known, reason, Outcome.NOT_APPLIED)));
+        } else if (failure instanceof IllegalStateException) {
+            session.discard(); // The client is closed.
+        } else {
+            throw Futures.unchecked(failure);
+        }
+    }
+
+    private static <T> List<T> take(List<T> waiting) {
+        List<T> all = List.copyOf(waiting);
+        waiting.clear();
+        return all;
+    }
+
+    /** Revokes the lease. The result completes when a member has answered, or the deadline for calls has passed. */
+    CompletableFuture<Boolean> close() {
+        KeptLease last = lease;
+        lease = null;
+        next.cancel();
+        if (grant != null) {
+            grant.cancel(false);
+        }
+        return last == null ? CompletableFuture.completedFuture(false) : leases.end(last, calls);
+    }
+}

@@ -1,0 +1,46 @@
+package dev.pinwheel.etcd.internal.v3.lease;
+
+import dev.pinwheel.etcd.internal.runtime.ClientRuntime;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+
+/** Limits the lines about single keys of a session: a lost lease would cause two for each. Thread-safe. */
+final class SessionLog {
+    private static final System.Logger LOG = System.getLogger("dev.pinwheel.etcd");
+    private static final int MOST_LINES = 10;
+    private static final Duration PERIOD = Duration.ofMinutes(1);
+
+    private final ClientRuntime runtime;
+
+    // This object's monitor guards the fields below.
+    private long since;
+    private int lines;
+
+    SessionLog(ClientRuntime runtime) {
+        this.runtime = runtime;
+    }
+
+    void warn(String line) {
+        if (hasRoom()) {
+            LOG.log(Level.WARNING, line);
+        }
+    }
+
+    /** Counts a line, and returns whether to log it. */
+    boolean hasRoom() {
+        int line = count();
+        if (line == MOST_LINES + 1) {
+            LOG.log(Level.INFO, "more keys of a session are affected; the log leaves them out for up to a minute");
+        }
+        return line <= MOST_LINES;
+    }
+
+    private synchronized int count() {
+        long now = runtime.nanoTime();
+        if (lines == 0 || now - since > PERIOD.toNanos()) {
+            since = now;
+            lines = 0;
+        }
+        return ++lines;
+    }
+}

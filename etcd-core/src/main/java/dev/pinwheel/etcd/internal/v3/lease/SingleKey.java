@@ -1,0 +1,68 @@
+package dev.pinwheel.etcd.internal.v3.lease;
+
+import dev.pinwheel.etcd.internal.engine.Calls;
+import dev.pinwheel.etcd.internal.runtime.Futures;
+import dev.pinwheel.etcd.internal.v3.lease.KeyWrites.Answer;
+import dev.pinwheel.etcd.v3.kv.Txn;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** The host of a registration that has its leases to itself. Thread-safe. */
+record SingleKey(KeptLeases leases, Calls calls, KeyWrites writes, Duration ttl) implements KeyHost {
+
+    @Override
+    public boolean isShared() {
+        return false;
+    }
+
+    @Override
+    public CompletableFuture<KeptLease> lease(Optional<Calls> caller) {
+        return leases.grant(caller.orElse(calls), ttl);
+    }
+
+    @Override
+    public void follow(KeptLease lease, KeptKey key) {
+        Futures.onSuccess(lease.loss(), reason -> key.leaseLost(lease, reason));
+    }
+
+    @Override
+    public CompletableFuture<Answer> write(Txn write, KeptLease lease, Optional<Calls> caller) {
+        return caller.orElse(calls).startInBackground(writes.commit(write));
+    }
+
+    @Override
+    public CompletableFuture<Answer> read() {
+        return calls.startInBackground(writes.read());
+    }
+
+    @Override
+    public void discard(KeptLease lease) {
+        leases.discard(lease);
+    }
+
+    /** A revocation would leave neither the old nor the new value. */
+    @Override
+    public void letExpire(KeptLease lease) {
+        leases.letExpire(lease);
+    }
+
+    /** A write that is under way needs the lease, so it cannot outlast the revocation. */
+    @Override
+    public CompletableFuture<Boolean> release(@Nullable KeptLease lease, KeyState state, boolean mayArriveLate) {
+        return lease == null
+                ? CompletableFuture.completedFuture(true)
+                : leases.end(lease, calls).thenApply(isGone -> true);
+    }
+
+    @Override
+    public void lost(String reason) {
+        calls.engine().events().registrationLost(writes.key(), reason, true);
+    }
+
+    @Override
+    public void restored() {
+        calls.engine().events().registrationRestored(writes.key(), true);
+    }
+}

@@ -1,0 +1,152 @@
+package dev.pinwheel.etcd.tests.simulation;
+
+import static dev.pinwheel.etcd.tests.simulation.Judge.Promise.BELIEFS_ARE_TRUE;
+import static dev.pinwheel.etcd.tests.simulation.Judge.Promise.EVERYTHING_RETURNS;
+import static dev.pinwheel.etcd.tests.simulation.Judge.Promise.NOTHING_IS_UNDONE;
+import static dev.pinwheel.etcd.tests.simulation.Judge.Promise.NOTHING_REMAINS;
+import static dev.pinwheel.etcd.tests.simulation.Judge.Promise.OUTCOMES_ARE_TRUE;
+
+import dev.pinwheel.etcd.tests.simulation.ClaimUsages.Claimed;
+import dev.pinwheel.etcd.tests.simulation.Journal.Holding;
+import dev.pinwheel.etcd.tests.simulation.Past.Change;
+import dev.pinwheel.etcd.tests.simulation.Past.Entry;
+import dev.pinwheel.etcd.tests.simulation.Past.Origin;
+import dev.pinwheel.etcd.v3.kv.KeyValue;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+
+/** Checks one claim. No two holders overlap if each has created the key, and stops believing before it is gone. */
+final class ClaimRules {
+
+    /** How long a report may take while the cluster works. */
+    private static final Duration SOON = Duration.ofSeconds(3);
+
+    private final Judge judge;
+    private final Journal journal;
+    private final Claimed claimed;
+    private final Call opening;
+    private final List<Change> changes;
+
+    private ClaimRules(Judge judge, Claimed claimed) {
+        this.judge = judge;
+        this.journal = judge.journal;
+        this.claimed = claimed;
+        this.opening = claimed.key.opening();
+        this.changes = judge.past
+                .changes()
+                .filter(change -> change.key().equals(claimed.key.key))
+                .toList();
+    }
+
+    static void check(Judge judge) {
+        judge.journal.notes(Claimed.class).forEach(claimed -> new ClaimRules(judge, claimed).checkAll());
+    }
+
+    private void checkAll() {
+        claimed.held.ifPresent(this::checkReports);
+        if (judge.knowsPastOf(opening)) {
+            checkResult();
+            checkWrites();
+            checkEnd();
+            claimed.held.ifPresent(this::checkTenure);
+        }
+    }
+
+    private void checkReports(Holding held) {
+        Duration due = held.doubted.time().plus(SOON).plus(journal.delayOf(opening.client));
+        boolean isOpen = claimed.key.closing.isAfter(due)
+                && journal.closingOf(opening.client).isAfter(due);
+        require(!held.isBelievedAfter(held.doubted.time()), BELIEFS_ARE_TRUE, "an exclusive key was taken back");
+        require(held.lossReports == 1 || (held.lossReports == 0 && !isOpen), BELIEFS_ARE_TRUE, "onLost ran not once");
+    }
+
+    private void checkResult() {
+        require(
+                !opening.hasGivenUp
+                        || judge.past
+                                .between(opening.start.revision(), opening.end.revision())
+                                .anyMatch(revision -> at(revision)
+                                        .filter(entry -> claimed.isRefused == (entry.leaseId() == 0))
+                                        .isPresent()),
+                OUTCOMES_ARE_TRUE,
+                "a claim has given up a free key");
+        boolean waits = opening.start.isBefore(journal.recovered) && !opening.end.isBefore(journal.releasing);
+        require(
+                !waits
+                        || at(journal.current.revision()).isPresent()
+                        || at(journal.releasing.revision()).isPresent(),
+                EVERYTHING_RETURNS,
+                "a claim waits for a free key");
+    }
+
+    private void checkWrites() {
+        for (Change change : changes) {
+            int index = claimed.key.indexOf(change.value());
+            if (change.entry().isPresent() && index >= 0) {
+                int before = claimed.key.indexOf(change.previous().map(KeyValue::value));
+                require(
+                        change.previous().isEmpty() ? index == 0 : before >= 0 && before < index,
+                        NOTHING_IS_UNDONE,
+                        "an exclusive key has replaced another process's value, or a later one");
+                require(
+                        !claimed.key.writes.get(index).isDenied(),
+                        OUTCOMES_ARE_TRUE,
+                        "an exclusive key was written, and reported as not applied");
+            }
+        }
+    }
+
+    private void checkEnd() {
+        Moment end = opening.hasReturned() && !opening.hasGivenUp ? claimed.key.closing : opening.end;
+        Moment due = end.isBefore(journal.recovered) ? journal.releasing : journal.released;
+        Optional<KeyValue> last =
+                at(due.revision()).filter(entry -> !SessionRules.isExcused(judge, entry, opening.start));
+        require(
+                journal.wasClosedInTrouble(opening.client) || !end.isBefore(due) || !isOwn(last),
+                NOTHING_REMAINS,
+                "an exclusive key remains");
+    }
+
+    private void checkTenure(Holding held) {
+        require(
+                at(held.id)
+                        .filter(entry -> entry.createRevision() == held.id && isOwn(Optional.of(entry)))
+                        .isPresent(),
+                BELIEFS_ARE_TRUE,
+                "the fencing token is not the creation of the key");
+        changes.stream()
+                .filter(change -> change.revision() > held.id && !isOwn(change.entry()))
+                .findFirst()
+                .ifPresent(end -> checkAfter(held, end));
+    }
+
+    private void checkAfter(Holding held, Change change) {
+        Entry end = judge.past.entryOf(change);
+        boolean isSurprise = end.origin() == Origin.OTHERS || change.entry().isPresent();
+        Duration knowable = isSurprise
+                ? Collections.max(List.of(journal.recovered.time(), end.time().plus(SOON)))
+                : end.time();
+        require(!held.isBelievedAfter(knowable), BELIEFS_ARE_TRUE, "a lost exclusive key was believed to be held");
+        for (Call write : claimed.guarded) {
+            require(
+                    judge.past.entriesThatMayBe(write.parts.get(0)).stream()
+                            .allMatch(entry -> entry.revision() < end.revision()),
+                    BELIEFS_ARE_TRUE,
+                    "a guarded write was applied without its exclusive key");
+        }
+    }
+
+    private Optional<KeyValue> at(long revision) {
+        return Optional.ofNullable(judge.past.at(revision).get(claimed.key.key));
+    }
+
+    private boolean isOwn(Optional<KeyValue> entry) {
+        return entry.isPresent() && claimed.key.indexOf(entry.map(KeyValue::value)) >= 0;
+    }
+
+    private void require(boolean holds, Judge.Promise promise, String rule) {
+        judge.require(holds, promise, rule, claimed, changes);
+    }
+}

@@ -1,0 +1,120 @@
+package dev.pinwheel.etcd.tests.simulation;
+
+import dev.pinwheel.etcd.Bytes;
+import dev.pinwheel.etcd.LockLostException;
+import dev.pinwheel.etcd.RefusedException;
+import dev.pinwheel.etcd.tests.simulation.Journal.Holding;
+import dev.pinwheel.etcd.tests.simulation.Journal.Registered;
+import dev.pinwheel.etcd.tests.simulation.SessionUsages.Opened;
+import dev.pinwheel.etcd.v3.kv.Put;
+import dev.pinwheel.etcd.v3.kv.Txn;
+import dev.pinwheel.etcd.v3.lease.ExclusiveKey;
+import dev.pinwheel.etcd.v3.lease.Session;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Exclusive keys. They have the names of registrations, which overwrite them. */
+final class ClaimUsages {
+
+    /** One claim. Its writes are those of the key, and the holding has the fencing token. */
+    static final class Claimed {
+        final Registered key;
+        final List<Call> guarded = new ArrayList<>();
+        Optional<Holding> held = Optional.empty();
+        boolean isRefused;
+
+        Claimed(Registered key) {
+            this.key = key;
+        }
+
+        @Override
+        public String toString() {
+            return key + held.map(holding -> ", " + holding).orElse("");
+        }
+    }
+
+    private ClaimUsages() {}
+
+    /** The sweep gives the first a rival, and the second more guards and other kinds of writes. */
+    static List<Usage> all() {
+        return List.of(Usage.other("claim", ClaimUsages::claim), Usage.write("claimAndWrite", ClaimUsages::claim));
+    }
+
+    private static void claim(Actor actor) {
+        SessionUsages.inSession(actor, (session, opened) -> claim(actor, session, opened));
+    }
+
+    private static void claim(Actor actor, Session session, Opened opened) {
+        String name = Keys.service(actor.random.nextInt());
+        if (actor.random.nextInt(3) == 0) {
+            Put crashed = Put.of(actor.view.key(name), actor.run.newValue()).withTtl(Duration.ofSeconds(2));
+            actor.attempt(actor.begin("putIfAbsent", 3), () -> {
+                var unused = actor.etcd().kv().putIfAbsent(crashed);
+            });
+        }
+        actor.goOnAfter(() -> claimOnce(actor, session, opened, name, Duration.ZERO));
+        actor.goOnAfter(() -> claimOnce(actor, session, opened, name, actor.holdingTime()));
+        actor.rest(actor.holdingTime());
+    }
+
+    private static void claimOnce(Actor actor, Session session, Opened opened, String name, Duration time) {
+        int form = actor.random.nextInt(3);
+        Claimed claimed = actor.journal.note(new Claimed(new Registered(View.ROOT + name)));
+        Call call = LeaseUsages.announce(
+                actor, claimed.key, form == 2 ? actor.begin("claim", 0) : actor.begin("tryClaim", 2));
+        Put put = Put.of(actor.view.key(name), call.announces.orElseThrow());
+        Optional<ExclusiveKey> result = actor.make(call, () -> {
+            try {
+                return form == 2
+                        ? Optional.of(session.claim(put))
+                        : session.tryClaim(put, Duration.ofSeconds(form * 3L));
+            } catch (RefusedException refused) {
+                if (refused.reason() != RefusedException.Reason.ALREADY_EXISTS) {
+                    throw refused;
+                }
+                claimed.isRefused = true;
+                return Optional.empty();
+            }
+        });
+        call.hasGivenUp = result.isEmpty();
+        result.ifPresent(key -> {
+            try {
+                note(actor, opened, claimed, key);
+                use(actor, claimed, key, time);
+            } finally {
+                claimed.key.closing = actor.run.now();
+                actor.close(actor.begin("close", 1), key, key::close);
+            }
+        });
+    }
+
+    private static void note(Actor actor, Opened opened, Claimed claimed, ExclusiveKey key) {
+        try {
+            Holding held = new Holding(claimed.key.opening(), key.fencingToken(), Duration.ZERO, key::isHeld);
+            held.since = actor.run.now();
+            claimed.held = Optional.of(held);
+            key.onLost(() -> held.lossReports++);
+            SessionUsages.sampleUntilClosed(actor, opened, () -> {
+                if (!claimed.key.closing.hasCome()) {
+                    held.ask(actor.run.now());
+                }
+            });
+        } catch (LockLostException lost) {
+            throw new Actor.Stop();
+        }
+    }
+
+    private static void use(Actor actor, Claimed claimed, ExclusiveKey key, Duration time) {
+        Call update = LeaseUsages.announce(actor, claimed.key, actor.begin("update", 3));
+        String value = update.announces.orElseThrow();
+        actor.attempt(update, time.isZero() ? () -> key.update(value) : () -> key.update(Bytes.utf8(value)));
+        Put put = Put.of(actor.dataKey(), actor.run.newValue());
+        Call write = actor.begin("put", 1);
+        write.parts = List.of(Txn.when().then(put));
+        claimed.guarded.add(write);
+        actor.attempt(write, () -> actor.kv().guardedBy(key).put(put));
+        actor.rest(time);
+    }
+}

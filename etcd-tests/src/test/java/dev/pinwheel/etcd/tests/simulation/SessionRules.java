@@ -1,0 +1,161 @@
+package dev.pinwheel.etcd.tests.simulation;
+
+import static dev.pinwheel.etcd.tests.simulation.Judge.Promise.BELIEFS_ARE_TRUE;
+import static dev.pinwheel.etcd.tests.simulation.Judge.Promise.EVERYTHING_RETURNS;
+import static dev.pinwheel.etcd.tests.simulation.Judge.Promise.NOTHING_IS_UNDONE;
+import static dev.pinwheel.etcd.tests.simulation.Judge.Promise.NOTHING_REMAINS;
+
+import dev.pinwheel.etcd.tests.simulation.Journal.Registered;
+import dev.pinwheel.etcd.tests.simulation.Past.Change;
+import dev.pinwheel.etcd.tests.simulation.Past.Origin;
+import dev.pinwheel.etcd.tests.simulation.SessionUsages.Detached;
+import dev.pinwheel.etcd.tests.simulation.SessionUsages.Opened;
+import dev.pinwheel.etcd.tests.simulation.SessionUsages.Sample;
+import dev.pinwheel.etcd.v3.kv.KeyValue;
+import dev.pinwheel.etcd.v3.lease.Session.State;
+import java.util.List;
+import java.util.Optional;
+
+/** Checks what sessions add to {@link RegistrationRules}: their state, and keys that end before their lease. */
+final class SessionRules {
+
+    /** Another program has deleted keys, perhaps a fence. The past does not show those. */
+    record AnyKeyDeleted(Moment moment) {}
+
+    private final Judge judge;
+    private final Journal journal;
+
+    private SessionRules(Judge judge) {
+        this.judge = judge;
+        this.journal = judge.journal;
+    }
+
+    static void check(Judge judge) {
+        SessionRules rules = new SessionRules(judge);
+        judge.journal.notes(Opened.class).forEach(rules::check);
+        for (Detached lease : judge.journal.notes(Detached.class)) {
+            judge.require(
+                    judge.past
+                            .endOfLease(lease.id())
+                            .filter(end -> end.origin() == Origin.REVOCATION)
+                            .isEmpty(),
+                    NOTHING_IS_UNDONE,
+                    "a detached lease was revoked",
+                    lease);
+        }
+    }
+
+    /**
+     * Returns whether a late write had help that the client cannot prevent: its fence may have been deleted, or a late
+     * grant has brought its lease back.
+     */
+    static boolean isExcused(Judge judge, KeyValue written, Moment closing) {
+        return judge.journal.notes(AnyKeyDeleted.class).stream()
+                        .map(AnyKeyDeleted::moment)
+                        .anyMatch(moment -> !moment.isBefore(closing) && moment.revision() < written.modRevision())
+                || judge.past
+                        .endOfLease(written.leaseId())
+                        .filter(end -> end.revision() < written.modRevision())
+                        .isPresent();
+    }
+
+    private void check(Opened session) {
+        for (int i = 1; i < session.heard.size(); i++) {
+            State before = session.heard.get(i - 1).state();
+            judge.require(
+                    before != session.heard.get(i).state() && before != State.CLOSED,
+                    BELIEFS_ARE_TRUE,
+                    "a listener hears a state that is no change",
+                    session);
+        }
+        if (journal.lasted(session.opening, session.closing)) {
+            judge.require(
+                    isAliveInTheEnd(session.samples) && isAliveInTheEnd(session.heard),
+                    EVERYTHING_RETURNS,
+                    "a session is not alive again",
+                    session);
+        }
+        if (judge.knowsPastOf(session.opening)) {
+            for (Registered key : session.keys) {
+                List<Change> changes = judge.past
+                        .changes()
+                        .filter(change -> change.key().equals(key.key))
+                        .toList();
+                checkAlive(session, key, changes);
+                checkEnd(session, key, changes);
+            }
+        }
+    }
+
+    private boolean isAliveInTheEnd(List<Sample> samples) {
+        return samples.stream()
+                .filter(sample -> sample.moment().isBefore(journal.releasing))
+                .reduce((earlier, later) -> later)
+                .filter(last -> last.state() == State.ALIVE)
+                .isPresent();
+    }
+
+    /** From the end of its lease until a key is back, the session must not count as alive. */
+    private void checkAlive(Opened session, Registered key, List<Change> changes) {
+        for (int i = 0; i < changes.size(); i++) {
+            Change change = changes.get(i);
+            Origin origin = judge.past.entryOf(change).origin();
+            long next = i + 1 < changes.size() ? changes.get(i + 1).revision() : Long.MAX_VALUE;
+            if (isOwn(key, change.previous()) && (origin == Origin.EXPIRY || origin == Origin.REVOCATION)) {
+                judge.require(
+                        session.samples.stream()
+                                .filter(sample -> sample.state() == State.ALIVE)
+                                .map(Sample::moment)
+                                .filter(moment -> key.opening().end.isBefore(moment) && moment.isBefore(key.closing))
+                                .noneMatch(
+                                        moment -> moment.revision() >= change.revision() && moment.revision() < next),
+                        BELIEFS_ARE_TRUE,
+                        "a session counts as alive without its key",
+                        session,
+                        change);
+            }
+        }
+    }
+
+    private void checkEnd(Opened session, Registered key, List<Change> changes) {
+        Optional<Change> deletion = changes.stream()
+                .filter(change -> change.entry().isEmpty() && isOwn(key, change.previous()))
+                .filter(change -> judge.past.entryOf(change).origin() == Origin.WRITE)
+                .findFirst();
+        deletion.ifPresent(deleted -> {
+            judge.require(
+                    !key.closing.isAfter(judge.past.entryOf(deleted).sentAt()),
+                    NOTHING_IS_UNDONE,
+                    "a session has deleted a key that is open",
+                    key,
+                    deleted);
+            judge.require(
+                    changes.stream()
+                            .noneMatch(change -> change.revision() > deleted.revision() && stays(key, change.entry())),
+                    NOTHING_IS_UNDONE,
+                    "a closed key came back",
+                    key,
+                    changes);
+        });
+        boolean isClosedEarly =
+                key.closing.isBefore(journal.recovered) && key.opening().end.isBefore(journal.recovered);
+        Moment due = isClosedEarly ? journal.releasing : journal.released;
+        judge.require(
+                journal.wasClosedInTrouble(session.opening.client)
+                        || !stays(
+                                key,
+                                Optional.ofNullable(
+                                        judge.past.at(due.revision()).get(key.key))),
+                NOTHING_REMAINS,
+                "a closed key of a session remains",
+                key);
+    }
+
+    private boolean stays(Registered key, Optional<KeyValue> entry) {
+        return isOwn(key, entry) && !isExcused(judge, entry.orElseThrow(), key.closing);
+    }
+
+    private static boolean isOwn(Registered key, Optional<KeyValue> entry) {
+        return entry.isPresent() && key.indexOf(entry.map(KeyValue::value)) >= 0;
+    }
+}

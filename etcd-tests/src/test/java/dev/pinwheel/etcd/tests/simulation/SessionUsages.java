@@ -1,0 +1,121 @@
+package dev.pinwheel.etcd.tests.simulation;
+
+import dev.pinwheel.etcd.Bytes;
+import dev.pinwheel.etcd.tests.simulation.Journal.Registered;
+import dev.pinwheel.etcd.v3.kv.Put;
+import dev.pinwheel.etcd.v3.lease.Lease;
+import dev.pinwheel.etcd.v3.lease.Leases.Registration;
+import dev.pinwheel.etcd.v3.lease.Session;
+import dev.pinwheel.etcd.v3.lease.Session.State;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BiConsumer;
+
+/** Sessions with registered keys, and leases that are handed over. */
+final class SessionUsages {
+
+    /** A result of {@code state()}. */
+    record Sample(State state, Moment moment) {}
+
+    /** A session, with what the application has seen of it. */
+    static final class Opened {
+        final Call opening;
+        final List<Registered> keys = new ArrayList<>();
+        final List<Sample> samples = new ArrayList<>();
+        final List<Sample> heard = new ArrayList<>();
+        Moment closing = Moment.NEVER;
+
+        Opened(Call opening) {
+            this.opening = opening;
+        }
+
+        @Override
+        public String toString() {
+            return "session of " + opening + ", heard " + heard + ", closed at " + closing;
+        }
+    }
+
+    /** A lease of which {@code detach} has said that it was handed over. */
+    record Detached(long id, Call opening) {}
+
+    private SessionUsages() {}
+
+    static List<Usage> all() {
+        return List.of(
+                Usage.other(
+                        "session", actor -> inSession(actor, (session, opened) -> register(actor, session, opened))),
+                Usage.other("detach", SessionUsages::detach));
+    }
+
+    /** Opens a session, runs the work, and closes the session. */
+    static void inSession(Actor actor, BiConsumer<Session, Opened> work) {
+        Call opening = actor.begin("openSession", 1);
+        Session session = actor.make(opening, () -> actor.etcd().leases().openSession(actor.ttl()));
+        Opened opened = actor.journal.note(new Opened(opening));
+        session.onState(state -> {
+            opened.heard.add(new Sample(state, actor.run.now()));
+            Throwing.when(opened.heard.size() % 2 == 0, opened.heard.size());
+        });
+        sampleUntilClosed(actor, opened, () -> opened.samples.add(new Sample(session.state(), actor.run.now())));
+        try {
+            work.accept(session, opened);
+        } finally {
+            opened.closing = actor.run.now();
+            opened.keys.stream().filter(key -> !key.closing.hasCome()).forEach(key -> key.closing = opened.closing);
+            actor.close(actor.begin("close", 1), session, session::close);
+        }
+    }
+
+    /** Asks a question ten times a second. */
+    static void sampleUntilClosed(Actor actor, Opened opened, Runnable question) {
+        if (!opened.closing.hasCome() && !actor.journal.released.hasCome()) {
+            question.run();
+            actor.run.stage.after(Duration.ofMillis(100), () -> sampleUntilClosed(actor, opened, question));
+        }
+    }
+
+    /**
+     * Keeps three keys, so that the client can write them together. Closes one for good, and one to register it anew.
+     */
+    private static void register(Actor actor, Session session, Opened opened) {
+        String own = "sessions/" + actor.run.newValue() + "/";
+        int service = actor.random.nextInt();
+        for (String name : List.of(own + "brief", own + "again", Keys.service(service))) {
+            actor.goOnAfter(() -> keep(actor, session, opened, name, name.startsWith(own)));
+        }
+        for (String name : List.of(own + "again", Keys.service(service + 1))) {
+            actor.goOnAfter(() -> keep(actor, session, opened, name, false));
+        }
+        actor.rest(actor.random.nextInt(4) == 0 ? actor.holdingTime() : Duration.ofHours(1));
+    }
+
+    private static void keep(Actor actor, Session session, Opened opened, String name, boolean closes) {
+        Registered key = new Registered(View.ROOT + name);
+        actor.journal.registrations.add(key);
+        opened.keys.add(key);
+        Call opening = LeaseUsages.announce(actor, key, actor.begin("register", 3));
+        Put put = Put.of(actor.view.key(name), opening.announces.orElseThrow());
+        key.closing = opening.start; // A session deletes what a failed call has written.
+        Registration registration = actor.make(opening, () -> session.register(put));
+        key.closing = Moment.NEVER;
+        if (actor.random.nextBoolean()) {
+            Call update = LeaseUsages.announce(actor, key, actor.begin("update", 3));
+            actor.attempt(update, () -> registration.update(Bytes.utf8(update.announces.orElseThrow())));
+        }
+        if (closes) {
+            key.closing = actor.run.now();
+            actor.close(actor.begin("close", 1), registration, registration::close);
+        }
+    }
+
+    private static void detach(Actor actor) {
+        Call opening = actor.begin("grant", 1);
+        Lease lease = actor.make(opening, () -> actor.etcd().leases().grant(actor.ttl()));
+        actor.rest(actor.holdingTime());
+        if (actor.call("detach", 1, lease::detach)) {
+            actor.journal.note(new Detached(lease.id(), opening));
+        }
+        actor.close(actor.begin("close", 1), lease, lease::close);
+    }
+}
