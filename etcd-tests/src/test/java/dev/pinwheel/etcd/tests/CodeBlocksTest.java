@@ -17,15 +17,16 @@ import java.util.stream.Stream;
 import javax.tools.JavaCompiler;
 import javax.tools.StandardJavaFileManager;
 import javax.tools.ToolProvider;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.FieldSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Every Java code block of the documentation compiles, if the variables exist that it uses. */
 class CodeBlocksTest {
-    private static final Path SPRING_BOOT = Path.of("../docs/start/spring-boot.md");
+    private static final List<Path> SPRING_PAGES =
+            List.of(Path.of("../docs/start/spring-boot.md"), Path.of("../docs/start/spring-cloud.md"));
     private static final JavaCompiler COMPILER = ToolProvider.getSystemJavaCompiler();
     // Shared, because each one would read all jars again.
     private static final StandardJavaFileManager FILES = COMPILER.getStandardFileManager(null, null, null);
@@ -97,7 +98,7 @@ class CodeBlocksTest {
             return Stream.concat(
                     Stream.of(Path.of("../README.md")),
                     docs.filter(page -> page.toString().endsWith(".md"))
-                            .filter(page -> !page.equals(SPRING_BOOT))
+                            .filter(page -> !SPRING_PAGES.contains(page))
                             .sorted())
                     .toList()
                     .stream();
@@ -123,8 +124,9 @@ class CodeBlocksTest {
     }
 
     /** These blocks need Spring, so bin/consumers compiles and runs them. */
-    @Test
-    void everyBlockForSpringBoot_isCodeThatRuns() throws IOException {
+    @ParameterizedTest
+    @FieldSource("SPRING_PAGES")
+    void everyBlockForSpringBoot_isCodeThatRuns(Path page) throws IOException {
         StringBuilder sources = new StringBuilder();
         for (String folder : List.of("../etcd-examples/spring-boot/src", "../consumers/spring-boot")) {
             try (Stream<Path> files = Files.walk(Path.of(folder))) {
@@ -134,7 +136,7 @@ class CodeBlocksTest {
             }
         }
 
-        assertThat(BLOCK.matcher(Files.readString(SPRING_BOOT)).results().map(block -> block.group(1)))
+        assertThat(BLOCK.matcher(Files.readString(page)).results().map(block -> block.group(1)))
                 .isNotEmpty()
                 .allSatisfy(block -> assertThat(sources).containsIgnoringWhitespaces(block));
     }
