@@ -16,6 +16,8 @@
     <pinwheel.version>0.3.0-SNAPSHOT</pinwheel.version>
     <!-- 4.3.3 for Spring Boot 3.5, and 5.0.5 for 4.0 and 4.1. -->
     <spring-cloud.version>5.1.0</spring-cloud.version>
+    <!-- 6.10.0 for Spring Boot 3.5. -->
+    <shedlock.version>7.10.1</shedlock.version>
   </properties>
 
   <dependencies>
@@ -29,6 +31,12 @@
       <groupId>org.springframework.cloud</groupId>
       <artifactId>spring-cloud-starter-loadbalancer</artifactId>
       <version>${spring-cloud.version}</version>
+    </dependency>
+    <!-- Lets only one instance run a scheduled job. -->
+    <dependency>
+      <groupId>net.javacrumbs.shedlock</groupId>
+      <artifactId>shedlock-spring</artifactId>
+      <version>${shedlock.version}</version>
     </dependency>
     <dependency>
       <groupId>org.springframework.boot</groupId>

@@ -15,7 +15,7 @@ class ClusterController {
     private final EtcdClient etcd;
     private final DiscoveryClient discovery;
 
-    record Cluster(List<String> instances, Optional<String> leader, Optional<String> lastReport) {}
+    record Cluster(List<String> instances, Optional<String> lastReport) {}
 
     ClusterController(EtcdClient etcd, DiscoveryClient discovery) {
         this.etcd = etcd;
@@ -28,7 +28,6 @@ class ClusterController {
                 discovery.getInstances("shop").stream()
                         .map(ServiceInstance::getInstanceId)
                         .toList(),
-                etcd.elections().leader(ReportJob.ELECTION),
                 etcd.kv().get(ReportJob.LAST_REPORT).map(KeyValue::value));
     }
 }

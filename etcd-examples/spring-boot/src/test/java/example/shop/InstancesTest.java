@@ -6,9 +6,7 @@ import static org.awaitility.Awaitility.await;
 import dev.pinwheel.etcd.embedded.EmbeddedEtcd;
 import dev.pinwheel.etcd.embedded.EmbeddedMember;
 import dev.pinwheel.etcd.v3.EtcdClient;
-import dev.pinwheel.etcd.v3.kv.KeyRange;
-import dev.pinwheel.etcd.v3.watch.WatchEvent;
-import dev.pinwheel.etcd.v3.watch.Watcher;
+import dev.pinwheel.etcd.v3.kv.Kv;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.SpringApplication;
@@ -22,26 +20,17 @@ class InstancesTest {
     private final EmbeddedEtcd cluster = EmbeddedEtcd.start(3);
 
     @Test
-    void leaderStops_otherInstanceRunsTheJob() {
-        try (ConfigurableApplicationContext first = start();
-                EtcdClient etcd =
-                        EtcdClient.builder().endpoints(cluster.endpoints()).build()) {
-            String leader = address(first);
-            await().until(() -> get(first, "/cluster").contains(leader + " at "));
-            try (ConfigurableApplicationContext second = start();
-                    Watcher reports = etcd.kv().watch(KeyRange.key(ReportJob.LAST_REPORT))) {
-                await().until(() -> get(first, "/cluster").contains(address(second)));
-                for (int i = 0; i < 5; i++) {
-                    assertThat(((WatchEvent.Put) reports.next()).entry().value())
-                            .startsWith(leader);
-                }
+    void twoInstances_runTheJobOnce() {
+        String atLeast = "--report.lock-at-least=30s";
+        try (ConfigurableApplicationContext first = start("--report.cron=-", atLeast);
+                ConfigurableApplicationContext second = start("--report.cron=* * * * * *", atLeast)) {
+            Kv kv = first.getBean(EtcdClient.class).kv();
+            await().until(() -> kv.get(ReportJob.LAST_REPORT).isPresent());
 
-                first.close();
+            first.getBean(ReportJob.class).report();
 
-                await().untilAsserted(() -> assertThat(get(second, "/cluster"))
-                        .contains(address(second) + " at ")
-                        .doesNotContain(leader));
-            }
+            assertThat(kv.get(ReportJob.LAST_REPORT).orElseThrow().version()).isOne();
+            await().untilAsserted(() -> assertThat(get(first, "/cluster")).contains(address(first), address(second)));
         }
     }
 
@@ -87,8 +76,6 @@ class InstancesTest {
         String[] common = {
             "--server.port=0",
             "--server.address=127.0.0.1",
-            "--instance.host=127.0.0.1",
-            "--report.interval=100ms",
             "--management.endpoint.env.show-values=always",
             "--pinwheel.etcd.endpoints=" + StringUtils.collectionToCommaDelimitedString(cluster.endpoints())
         };
