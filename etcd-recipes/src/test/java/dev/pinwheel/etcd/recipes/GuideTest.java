@@ -82,10 +82,9 @@ class GuideTest extends WithCluster {
         // recipes.md begins
         Worker worker = Recipes.of(etcd).shards("task-workers", 16, shard -> {
             Kv kv = etcd.kv().guardedBy(shard);
+            Get tasks = Get.prefix("tasks/" + shard.number() + "/").limit(100);
             while (!Thread.interrupted()) {
-                for (KeyValue task : kv.get(
-                                Get.prefix("tasks/" + shard.number() + "/").limit(100))
-                        .entries()) {
+                for (KeyValue task : kv.get(tasks).entries()) {
                     Put result = Put.of("results/" + task.key(), "done: " + task.value());
                     Txn complete = Txn.when(Condition.unchanged(task)).then(Delete.key(task.key()), result);
                     System.out.println(task.key() + (kv.commit(complete).succeeded() ? " is done" : " has changed"));
