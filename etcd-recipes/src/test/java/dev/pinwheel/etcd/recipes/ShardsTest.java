@@ -64,6 +64,21 @@ class ShardsTest extends WithCluster {
     }
 
     @Test
+    void foreignKey_inPlaceOfAnOwner_stopsOnlyThatShard() throws Exception {
+        try (Worker worker = recipes.shards("a", 2, this::idle)) {
+            List<Shard> shards = List.of(started.take(), started.take());
+            int before = cluster.journal().entries(TRANSACTIONS).size();
+
+            other.kv().put("a/owners/1", "data");
+            eventually(() -> cluster.journal().entries(TRANSACTIONS).size() >= before + 2);
+            assertThat(shards).allMatch(shard -> shard.isHeld() == (shard.number() == 0));
+            other.kv().delete("a/owners/1");
+
+            assertThat(started.take().number()).isOne();
+        }
+    }
+
+    @Test
     void job_thatThrows_isReportedAndStartsAgain() throws Exception {
         IllegalStateException failure = new IllegalStateException("on purpose");
         try (Worker worker = recipes.shards("a", 1, shard -> {

@@ -1,6 +1,7 @@
 package dev.pinwheel.etcd.recipes.internal;
 
 import dev.pinwheel.etcd.EtcdException;
+import dev.pinwheel.etcd.RefusedException;
 import dev.pinwheel.etcd.WatchPosition;
 import dev.pinwheel.etcd.provider.RecipeSupport;
 import dev.pinwheel.etcd.provider.RecipeSupport.OwnLease;
@@ -34,12 +35,12 @@ final class Membership {
     private final ShardKeys keys;
     private final Shard.Job job;
     private final OwnLease lease;
-    private final Mirror mirror;
     private final Map<Integer, OwnedShard> shards = new ConcurrentSkipListMap<>();
     private volatile CompletableFuture<Void> change = new CompletableFuture<>();
     private volatile boolean isLeaving;
 
     // Only the worker's thread uses the fields below.
+    private Mirror mirror;
     private @Nullable WatchPosition written;
     private List<KeyValue> entries = List.of();
     private ShardPlan plan;
@@ -139,7 +140,26 @@ final class Membership {
         Txn.Result result = context.etcd().kv().commit(Txn.when().then(writes));
         written = result.position();
         if (result.results().stream().noneMatch(write -> ((Txn.Result) write).succeeded())) {
-            context.await(change, LONGEST_WAIT, keys); // The mirror is behind, or a foreign key is in the way.
+            explainNoEffect(result.position(), pauses);
+        }
+    }
+
+    /** Usually another write was faster. If the mirror shows none, repeating at once would fail again and again. */
+    @SuppressWarnings("ReferenceEquality") // Each change makes another list.
+    private void explainNoEffect(WatchPosition position, RecipeSupport.Pauses pauses) {
+        mirror.await(position);
+        if (mirror.entries() != entries) {
+            return;
+        }
+        Optional<RefusedException> foreign = keys.foreignKey(entries);
+        if (foreign.isPresent()) {
+            pause(pauses.after(foreign.get()));
+        } else {
+            Mirror wrong = mirror; // Some versions of etcd lose events.
+            mirror = context.etcd().kv().mirror(keys.all());
+            wrong.close();
+            mirror.onChange(changed -> wake());
+            pause(pauses.after(new IllegalStateException("the watch has missed a change")));
         }
     }
 

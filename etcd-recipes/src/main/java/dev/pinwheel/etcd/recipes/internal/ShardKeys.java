@@ -13,6 +13,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * The keys of a group of workers: {@code NAME/workers/LEASE} with the count, and {@code NAME/owners/NUMBER}. All keys
@@ -56,12 +57,17 @@ record ShardKeys(String name, int count) {
     }
 
     void requireNoForeignKey(List<KeyValue> entries) {
-        for (KeyValue entry : entries) {
-            if (!StoredKeys.isOfItsLease(workers(), entry)
-                    && StoredKeys.numberOf(owners(), entry).isEmpty()) {
-                throw StoredKeys.foreign(this, entry);
-            }
-        }
+        foreignKey(entries).ifPresent(refusal -> {
+            throw refusal;
+        });
+    }
+
+    Optional<RefusedException> foreignKey(List<KeyValue> entries) {
+        return entries.stream()
+                .filter(entry -> !StoredKeys.isOfItsLease(workers(), entry))
+                .filter(entry -> StoredKeys.numberOf(owners(), entry).isEmpty())
+                .findFirst()
+                .map(entry -> StoredKeys.foreign(this, entry));
     }
 
     Txn claim(int shard, long lease) {

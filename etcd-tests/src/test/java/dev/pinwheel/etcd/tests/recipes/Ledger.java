@@ -20,7 +20,7 @@ public final class Ledger {
     static final String SHARED = "shared";
     static final int PERMITS = 3;
 
-    private static final Pattern RESOURCE = Pattern.compile("reentrant|readWrite|permit[0-2]|shard[0-7]");
+    private static final Pattern RESOURCE = Pattern.compile("\\d+/(reentrant|readWrite|permit[0-2])|shard[0-7]");
 
     private final Map<String, Long> highest = new HashMap<>();
     private final Map<String, Long> highestAlone = new HashMap<>();
@@ -45,7 +45,7 @@ public final class Ledger {
         if (isAlone) {
             highestAlone.merge(resource, token, Math::max);
         }
-        String kind = isAlone ? resource.replaceAll("\\d", "") : "read";
+        String kind = isAlone ? resource.replaceAll("[\\d/]", "") : "read";
         holds.computeIfAbsent(kind, unused -> new HashSet<>()).add(resource + " " + token);
     }
 

@@ -15,15 +15,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /** 100 workers share 1,024 shards on three real members. */
 @Tag("real-etcd")
 @Tag("slow")
+@Timeout(value = 20, unit = TimeUnit.MINUTES) // Each step has its own limit.
 class ManyWorkersTest {
     private static final int SHARDS = 1024;
 

@@ -22,7 +22,6 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
@@ -31,8 +30,10 @@ import org.junit.jupiter.api.Timeout;
 
 /** Three processes use all recipes on three real members, while one after the other is stopped or killed. */
 @Tag("real-etcd")
+@Timeout(value = 1, unit = TimeUnit.HOURS) // Each step has its own limit.
 class ProcessesUnderFaultsTest {
-    private static final int HOLDS_BETWEEN_FAULTS = 1000;
+    /** One lock passes from hand to hand, which is too slow for many holds. */
+    private static final int GROUPS = 8;
 
     @AutoClose
     private final RealEtcd cluster = RealEtcd.startVersion(V3Clients.VERSION, 3);
@@ -53,14 +54,13 @@ class ProcessesUnderFaultsTest {
     @Test
     @Tag("slow")
     void someHolds_haveNoViolation() throws Exception {
-        assertNoViolation(2 * HOLDS_BETWEEN_FAULTS + 100);
+        assertNoViolation(2000, 300);
     }
 
     @Test
     @Tag("full")
-    @Timeout(value = 1, unit = TimeUnit.HOURS)
     void manyHolds_haveNoViolation() throws Exception {
-        assertNoViolation(50_000);
+        assertNoViolation(50_000, 2000);
     }
 
     @Test
@@ -71,8 +71,8 @@ class ProcessesUnderFaultsTest {
         assertThat(ledger.violations()).anyMatch(violation -> violation.contains("after the token"));
     }
 
-    private void assertNoViolation(int holds) throws Exception {
-        run(true, HOLDS_BETWEEN_FAULTS, () -> ledger.holds() >= holds);
+    private void assertNoViolation(int holds, int holdsBetweenFaults) throws Exception {
+        run(true, holdsBetweenFaults, () -> ledger.holds() >= holds && faults >= 2);
 
         assertThat(ledger.violations()).isEmpty();
         assertThat(ledger.kinds()).containsExactlyInAnyOrder("reentrant", "read", "readWrite", "permit", "shard");
@@ -95,6 +95,7 @@ class ProcessesUnderFaultsTest {
                 break;
             }
             disturb(faults++, isGuarded);
+            System.out.println("ProcessesUnderFaultsTest: " + ledger + ", " + faults + " faults so far");
         }
         assertThat(reading).isNotDone();
         System.out.println("ProcessesUnderFaultsTest: " + ledger + ", " + faults + " faults");
@@ -116,8 +117,7 @@ class ProcessesUnderFaultsTest {
     }
 
     private boolean hasKeys(Process process) {
-        return Stream.of("shards/", "semaphore/", "readWrite/")
-                .flatMap(prefix -> etcd.kv().get(Get.prefix(prefix)).entries().stream())
+        return etcd.kv().get(Get.range(KeyRange.all())).entries().stream()
                 .anyMatch(entry -> entry.value().startsWith(process.pid() + "@"));
     }
 
@@ -127,6 +127,7 @@ class ProcessesUnderFaultsTest {
                 "-XX:TieredStopAtLevel=1",
                 "-XX:+UseSerialGC",
                 "-Detcd.v3.transport=" + V3Clients.TRANSPORT,
+                "-Dgroups=" + GROUPS,
                 "-cp",
                 System.getProperty("java.class.path"),
                 Workload.class.getName(),

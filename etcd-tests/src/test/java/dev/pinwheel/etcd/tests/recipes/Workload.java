@@ -13,6 +13,7 @@ import dev.pinwheel.etcd.v3.lock.Lock;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
@@ -23,7 +24,6 @@ import java.util.function.Consumer;
 public final class Workload {
     private static final Duration WORK = Duration.ofMillis(1);
     private static final Duration BETWEEN_WRITES_OF_A_JOB = Duration.ofSeconds(1);
-    private static final int THREADS_OF_A_RECIPE = 2;
 
     private final EtcdClient etcd;
     private final Recipes recipes;
@@ -41,14 +41,14 @@ public final class Workload {
         this.sleep = sleep;
     }
 
-    /** Starts the threads, and returns the worker for shards. */
-    public Worker start(Consumer<Runnable> spawn) {
-        for (int i = 0; i < THREADS_OF_A_RECIPE; i++) {
-            spawn.accept(() -> repeat(this::reentrant));
-            spawn.accept(() -> repeat(this::permit));
+    /** Starts the threads for so many locks and semaphores of each kind, and returns the worker for shards. */
+    public Worker start(int groups, Consumer<Runnable> spawn) {
+        List<Consumer<String>> holds =
+                List.of(this::reentrant, this::reentrant, this::permit, this::permit, this::read, this::write);
+        for (int i = 0; i < groups; i++) {
+            String group = i + "/";
+            holds.forEach(hold -> spawn.accept(() -> repeat(() -> hold.accept(group))));
         }
-        spawn.accept(() -> repeat(this::read));
-        spawn.accept(() -> repeat(this::write));
         return recipes.shards("shards", 8, shard -> {
             while (!Thread.currentThread().isInterrupted()) {
                 note("shard" + shard.number(), shard, shard.fencingToken(), Ledger.ALONE);
@@ -73,33 +73,34 @@ public final class Workload {
     }
 
     @SuppressWarnings("LockNotBeforeTry") // Nothing stands between the inner pair.
-    private void reentrant() {
-        EtcdReentrantLock lock = recipes.reentrantLock("reentrant");
+    private void reentrant(String group) {
+        EtcdReentrantLock lock = recipes.reentrantLock(group + "reentrant");
         lock.lock();
         try {
             lock.lock();
             lock.unlock();
-            use("reentrant", lock.held(), Ledger.ALONE);
+            use(group + "reentrant", lock.held(), Ledger.ALONE);
         } finally {
             lock.unlock();
         }
     }
 
-    private void permit() {
-        try (Permit permit = recipes.semaphore("semaphore", Ledger.PERMITS).acquire()) {
-            use("permit" + permit.number(), permit, Ledger.ALONE);
+    private void permit(String group) {
+        try (Permit permit =
+                recipes.semaphore(group + "semaphore", Ledger.PERMITS).acquire()) {
+            use(group + "permit" + permit.number(), permit, Ledger.ALONE);
         }
     }
 
-    private void read() {
-        try (Lock lock = recipes.readWriteLock("readWrite").acquireRead()) {
-            use("readWrite", lock, Ledger.SHARED);
+    private void read(String group) {
+        try (Lock lock = recipes.readWriteLock(group + "readWrite").acquireRead()) {
+            use(group + "readWrite", lock, Ledger.SHARED);
         }
     }
 
-    private void write() {
-        try (Lock lock = recipes.readWriteLock("readWrite").acquireWrite()) {
-            use("readWrite", lock, Ledger.ALONE);
+    private void write(String group) {
+        try (Lock lock = recipes.readWriteLock(group + "readWrite").acquireWrite()) {
+            use(group + "readWrite", lock, Ledger.ALONE);
         }
     }
 
@@ -126,7 +127,7 @@ public final class Workload {
                 .build();
         etcd.kv().get("warm-up");
         new Workload(etcd, Boolean.parseBoolean(arguments[0]), time -> LockSupport.parkNanos(time.toNanos()))
-                .start(task -> new Thread(task).start());
+                .start(Integer.getInteger("groups"), task -> new Thread(task).start());
         System.out.println("ready");
         System.in.readAllBytes();
         Runtime.getRuntime().halt(0);

@@ -116,7 +116,7 @@ class ManyHoldsTest {
             Workload workload = new Workload(etcd, isGuarded, world::sleep);
             clients.add(etcd);
             workloads.put(name, workload);
-            world.spawn(name, () -> workload.start(task -> world.spawn(name, Executors.callable(task))));
+            world.spawn(name, () -> workload.start(1, task -> world.spawn(name, Executors.callable(task))));
             return name;
         }
 
