@@ -139,8 +139,8 @@ class ArchitectureTest {
                                 // OkHttp 4 and 5 have their version in different places.
                                 .doNotHaveSimpleName("OkHttpVersion")
                                 .and()
-                                // Creates copies of beans, as Spring does.
-                                .doNotHaveSimpleName("AffectedBeans")
+                                // Checks new values on the application's beans, as Spring would inject them.
+                                .resideOutsideOfPackage(ROOT + ".spring.internal.reload")
                                 .should()
                                 .callMethodWhere(
                                         target(owner(belongToAnyOf(Method.class, Constructor.class, Field.class))))
