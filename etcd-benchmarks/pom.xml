@@ -23,6 +23,10 @@
     </dependency>
     <dependency>
       <groupId>dev.pinwheel.etcd</groupId>
+      <artifactId>etcd-recipes</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.pinwheel.etcd</groupId>
       <artifactId>etcd-micrometer</artifactId>
     </dependency>
     <dependency>

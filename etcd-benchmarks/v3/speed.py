@@ -19,9 +19,11 @@ from statistics import median
 
 from cluster import BUILD, HERE
 
-OPERATIONS = ["get", "put", "range", "watch", "first", "memory"]
+LOCKS = ["lock", "write-lock", "read-write-lock"]
+OPERATIONS = ["get", "put", "range", *LOCKS, "watch", "first", "memory"]
 DRIVERS = ["jdk", "raw-apache", "apache", "raw-okhttp", "okhttp", "raw-jetty", "jetty", "jetcd", "clientv3"]
 CALLERS = ["1", "8", "64"]
+CONTENDERS = ["1", "10"]
 COLD_STARTS = 5
 
 Turn = collections.namedtuple("Turn", "rate p50 p99 errors server_cpu server_calls")
@@ -86,7 +88,10 @@ def work_of(endpoint):
 
 def take_turns(names, operations, callers, options):
     """Returns the turns by client, and by operation with its number of callers."""
-    rounds = options.warmup + options.rounds
+    # Locks make fewer calls in a round, so a JVM needs more rounds to compile them. Go needs only its sessions.
+    has_locks = operations[0] in LOCKS
+    warmup = options.warmup * (3 if has_locks else 1)
+    rounds = warmup + options.rounds
     turns = {name: collections.defaultdict(list) for name in names}
     with server() as endpoint, contextlib.ExitStack() as running:
         drivers = {name: running.enter_context(Driver(name, endpoint, operations * rounds, callers, options.seconds))
@@ -94,15 +99,17 @@ def take_turns(names, operations, callers, options):
         for number in range(rounds):
             for column in map(", ".join, itertools.product(operations, callers)):
                 for name in random.sample(names, len(names)):
+                    if has_locks and name.startswith("clientv3") and number < warmup - 1:
+                        continue
                     turn = drivers[name].turn()
-                    if number >= options.warmup:
+                    if number >= warmup:
                         turns[name][column].append(turn)
             print(f"round {number + 1} of {rounds}", file=sys.stderr)
     return turns
 
 
-def measure_calls(names, operations, options):
-    turns = take_turns(names, operations, CALLERS, options)
+def measure_calls(names, operations, callers, what, options):
+    turns = take_turns(names, operations, callers, options)
 
     def table(heading, cell):
         print_table(heading, {name: {column: cell(runs) for column, runs in turns[name].items()} for name in names})
@@ -111,7 +118,7 @@ def measure_calls(names, operations, options):
         return {column: f"{median(one.rate / max(1, other.rate) for one, other in zip(runs, turns[base][column])):.2f}"
                 for column, runs in turns[name].items()}
 
-    table("calls per second", lambda runs: f"{median(run.rate for run in runs):,.0f}")
+    table(f"{what} per second", lambda runs: f"{median(run.rate for run in runs):,.0f}")
     print_table("multiple of clientv3", {name: ratios(name, "clientv3") for name in names if "clientv3" in names})
     print_table("multiple of the bare stack", {name: ratios(name, f"raw-{name}") for name in names if f"raw-{name}" in names})
     table("99th percentile, µs", lambda runs: f"{median(run.p99 for run in runs):,.0f}")
@@ -167,12 +174,15 @@ def main():
                         help=f"default: {','.join(DRIVERS)}; clientv3:expert sends a timeout and asks for a leader")
     parser.add_argument("--operations", type=names, default=OPERATIONS, help="default: " + ",".join(OPERATIONS))
     parser.add_argument("--rounds", type=int, default=15)
-    parser.add_argument("--warmup", type=int, default=7, help="rounds that do not count")
+    parser.add_argument("--warmup", type=int, default=7, help="rounds that do not count; three times as many for locks")
     parser.add_argument("--seconds", type=float, default=0.25, help="the length of a turn")
     options = parser.parse_args()
     clients = [name for name in options.drivers if not name.startswith("raw-")]
-    if calls := [operation for operation in options.operations if operation not in ("watch", "first", "memory")]:
-        measure_calls(options.drivers, calls, options)
+    if calls := [operation for operation in options.operations if operation not in (*LOCKS, "watch", "first", "memory")]:
+        measure_calls(options.drivers, calls, CALLERS, "calls", options)
+    if locks := [operation for operation in options.operations if operation in LOCKS]:
+        # jetcd has only the server's Lock service.
+        measure_calls([name for name in clients if not name.startswith("jetcd")], locks, CONTENDERS, "acquisitions", options)
     if "watch" in options.operations:
         measure_watches(clients, options)
     if "first" in options.operations:

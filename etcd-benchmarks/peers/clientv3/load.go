@@ -35,6 +35,13 @@ func measure(ctx context.Context, timeout time.Duration, client *clientv3.Client
 			}
 		}
 	}
+	repeat(operation, concurrency, warmUp, seconds, func(_, number int) error {
+		return limited(ctx, timeout, client, operation, key(number))
+	})
+}
+
+// repeat lets each caller make one call after the other, and reports them.
+func repeat(operation string, concurrency int, warmUp, seconds float64, call func(caller, number int) error) {
 	begin, end := window(warmUp, seconds)
 	latencies := make([][]time.Duration, concurrency)
 	failures := make([]int, concurrency)
@@ -46,7 +53,7 @@ func measure(ctx context.Context, timeout time.Duration, client *clientv3.Client
 				if start.After(end) {
 					return
 				}
-				if err := limited(ctx, timeout, client, operation, key(number)); err != nil {
+				if err := call(caller, number); err != nil {
 					failures[caller]++
 				} else if start.After(begin) {
 					latencies[caller] = append(latencies[caller], time.Since(start))

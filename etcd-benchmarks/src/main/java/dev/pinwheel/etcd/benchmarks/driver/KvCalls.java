@@ -13,6 +13,9 @@ import dev.pinwheel.etcd.v3.kv.OnceOption;
 import dev.pinwheel.etcd.v3.kv.Put;
 import dev.pinwheel.etcd.v3.lease.Lease;
 import dev.pinwheel.etcd.v3.watch.WatchOptions;
+import dev.pinwheel.etcd.recipes.EtcdReadWriteLock;
+import dev.pinwheel.etcd.recipes.Recipes;
+import dev.pinwheel.etcd.v3.lock.Lock;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -33,6 +36,15 @@ interface KvCalls extends WatchLoad.Client, AutoCloseable {
     /** Writes exactly once, perhaps together with other threads. */
     default void putJoined(String key, String value) {
         putOnce(key, value);
+    }
+
+    default Lock lock(String name) {
+        throw new IllegalStateException(
+                "the bare HTTP stacks have no locks; give --variant jdk, apache, okhttp or jetty");
+    }
+
+    default Lock readWriteLock(String name, boolean isWriter) {
+        return lock(name);
     }
 
     @Override
@@ -98,6 +110,17 @@ interface KvCalls extends WatchLoad.Client, AutoCloseable {
         @Override
         public void putJoined(String key, String value) {
             joined.put(key, value);
+        }
+
+        @Override
+        public Lock lock(String name) {
+            return client.locks().acquire(name);
+        }
+
+        @Override
+        public Lock readWriteLock(String name, boolean isWriter) {
+            EtcdReadWriteLock lock = Recipes.of(client).readWriteLock(name);
+            return isWriter ? lock.acquireWrite() : lock.acquireRead();
         }
 
         @Override

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.util.List;
+import java.util.UUID;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
@@ -33,6 +34,12 @@ record KvLoad(Operation operation, int concurrency, Duration time, Duration warm
         PUT_JOINED,
         /** Reads all 1,000 keys. */
         RANGE,
+        /** Acquires and releases a lock that all callers share. */
+        LOCK,
+        /** Does the same with the writers' side of a read-write lock. */
+        WRITE_LOCK,
+        /** Does the same with a read-write lock, nine of ten times as a reader. */
+        READ_WRITE_LOCK,
         /** Writes a key that many watches observe; see {@link WatchLoad}. */
         WATCH,
         /** Keeps many watches and leases; see {@link WatchLoad}. */
@@ -69,6 +76,7 @@ record KvLoad(Operation operation, int concurrency, Duration time, Duration warm
     Results measure(KvCalls kv) throws InterruptedException {
         Results results = new Results();
         Results early = new Results();
+        String lock = "/locks/" + UUID.randomUUID(); // etcd would go through the deleted keys of earlier turns.
         long from = System.nanoTime() + warmUp.toNanos();
         long end = from + time.toNanos();
         ExecutorService callers = Executors.newFixedThreadPool(concurrency);
@@ -77,7 +85,7 @@ record KvLoad(Operation operation, int concurrency, Duration time, Duration warm
             callers.execute(() -> {
                 int number = worker * KEYS / concurrency;
                 for (long begin = System.nanoTime(); begin - end < 0; begin = System.nanoTime()) {
-                    call(kv, NAMES.get(number++ % KEYS), begin - from < 0 ? early : results, worker, begin);
+                    call(kv, lock, number++, begin - from < 0 ? early : results, worker, begin);
                 }
             });
         }
@@ -88,13 +96,17 @@ record KvLoad(Operation operation, int concurrency, Duration time, Duration warm
         return results;
     }
 
-    private void call(KvCalls kv, String key, Results results, int worker, long begin) {
+    private void call(KvCalls kv, String lock, int number, Results results, int worker, long begin) {
+        String key = NAMES.get(number % KEYS);
         try {
             switch (operation) {
                 case GET -> expect(1, kv.get(Get.key(key)));
                 case PUT -> kv.put(key, VALUE);
                 case PUT_ONCE -> kv.putOnce(key, VALUE);
                 case PUT_JOINED -> kv.putJoined(key, VALUE);
+                case LOCK -> kv.lock(lock).close();
+                case WRITE_LOCK -> kv.readWriteLock(lock, true).close();
+                case READ_WRITE_LOCK -> kv.readWriteLock(lock, (worker + number) % 10 == 0).close();
                 case WATCH, MEMORY, GROWTH, FIRST ->
                     throw new IllegalArgumentException(
                             "--compare cannot measure " + Options.nameOf(operation) + "; use --bench");

@@ -21,4 +21,16 @@ class KvLoadsTest {
                     .matches("bench first 1 [1-9]\\d*;(bench watch 5 \\d+ \\d+ \\d+ 0;){2}bench memory 5 [1-9]\\d*");
         }
     }
+
+    @Test
+    void locks_areAcquiredWithoutAFailure() {
+        try (EmbeddedEtcd cluster = EmbeddedEtcd.start(1)) {
+            Run run = Run.of(
+                    ("--api v3 --variant jdk --endpoints " + cluster.endpoints().get(0)
+                                    + " --bench lock,write-lock,read-write-lock --concurrency 3 --seconds .3 --warmup 0")
+                            .split(" "));
+            assertThat(run.err()).isEmpty();
+            assertThat(run.out()).hasSize(3).allMatch(line -> line.matches("bench \\S*lock 3 [1-9]\\d* \\d+ \\d+ 0"));
+        }
+    }
 }
