@@ -113,8 +113,14 @@ public record Calls(CallOptions options, Supplier<Optional<Deadline>> deadlines,
 
     /** Starts work of the client itself, as {@link #onEngine} does. If the client is closed, the future fails. */
     public <T> CompletableFuture<T> startInBackground(Steps<T> work) {
+        return startInBackground(work, Optional.empty());
+    }
+
+    /** Starts work in the same way. If this is the thread that waits for it, it runs the first exchange (T2.8). */
+    public <T> CompletableFuture<T> startInBackground(Steps<T> work, Optional<Caller> waiting) {
         try {
-            return onEngine().start(work);
+            Optional<Caller> forExchanges = engine().settings().callerRuns() ? waiting : Optional.empty();
+            return with(options.on(Runnable::run, forExchanges)).start(work);
         } catch (IllegalStateException closed) {
             return CompletableFuture.failedFuture(closed);
         }

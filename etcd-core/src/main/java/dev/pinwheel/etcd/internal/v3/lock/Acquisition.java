@@ -7,6 +7,7 @@ import dev.pinwheel.etcd.DeadlineExceededException;
 import dev.pinwheel.etcd.EtcdException;
 import dev.pinwheel.etcd.RefusedException.Reason;
 import dev.pinwheel.etcd.internal.engine.Calls;
+import dev.pinwheel.etcd.internal.runtime.Caller;
 import dev.pinwheel.etcd.internal.runtime.Deadline;
 import dev.pinwheel.etcd.internal.runtime.Futures;
 import dev.pinwheel.etcd.internal.runtime.Mailbox;
@@ -39,6 +40,7 @@ final class Acquisition {
     private final Bytes value;
     private final Duration ttl;
     private final Optional<WaitLimit> limit;
+    private final Optional<Caller> waiting;
     private final CompletableFuture<Optional<Holding>> result = new CompletableFuture<>();
     private final Mailbox steps = new Mailbox(this::broke);
     private final Retries retries;
@@ -51,7 +53,8 @@ final class Acquisition {
     private boolean hasHadLease;
     private Timer.Task timeout = Timer.Task.NEVER;
 
-    private Acquisition(Queues queues, LockQueue queue, Bytes value, Duration ttl, Optional<Duration> atMost) {
+    private Acquisition(Queues queues, LockQueue queue, Bytes value, Duration ttl, Optional<Duration> atMost, Optional<Caller> waiting) {
+        this.waiting = waiting;
         this.queues = queues;
         this.queue = queue;
         this.value = value;
@@ -69,11 +72,12 @@ final class Acquisition {
      * Enters a queue.
      *
      * @param atMost how long to wait for others; empty for as long as it takes
+     * @param waiting the thread of a blocking call. With an idle lease, it sends the entry itself
      * @return empty if the time is up. Cancelling it leaves the queue
      */
     static CompletableFuture<Optional<Holding>> start(
-            Queues queues, LockQueue queue, Bytes value, Duration ttl, Optional<Duration> atMost) {
-        Acquisition acquisition = new Acquisition(queues, queue, value, ttl, atMost);
+            Queues queues, LockQueue queue, Bytes value, Duration ttl, Optional<Duration> atMost, Optional<Caller> waiting) {
+        Acquisition acquisition = new Acquisition(queues, queue, value, ttl, atMost, waiting);
         CompletableFuture<Optional<Holding>> result = acquisition.result;
         queues.services().open().waitsUntil(result);
         Futures.whenDone(result, (held, failure) -> {
@@ -113,7 +117,7 @@ final class Acquisition {
             leave();
             request(takeLease(), this::granted);
         } else if (task instanceof Contender.Enter) {
-            request(queues.write(queue, lease(), value), this::arrived);
+            request(queues.write(queue, lease(), value, waiting), this::arrived);
         } else if (task instanceof Contender.Look) {
             request(queues.look(queue, lease().id(), state.entered()), this::arrived);
         } else if (task instanceof Contender.Wait wait) {

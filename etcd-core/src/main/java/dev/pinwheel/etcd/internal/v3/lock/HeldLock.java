@@ -9,7 +9,6 @@ import dev.pinwheel.etcd.internal.v3.kv.Guard;
 import dev.pinwheel.etcd.internal.v3.lease.LeaseServices;
 import dev.pinwheel.etcd.internal.v3.lease.LossActions;
 import dev.pinwheel.etcd.v3.lock.Lock;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /** A lock as the application has it. Thread-safe. */
@@ -109,9 +108,7 @@ final class HeldLock implements Lock, Guard {
         actions.close();
         OpenLocks open = queues.services().open();
         boolean seemedHeld = open.remove(holding);
-        CompletableFuture<Boolean> release = queues.release(holding);
-        queues.calls().engine().runtime().awaitEnd(release);
-        boolean wasHeld = release.join();
+        boolean wasHeld = queues.release(holding);
         if (seemedHeld && !wasHeld) {
             open.reportLoss(holding);
         }

@@ -5,6 +5,7 @@ import dev.pinwheel.etcd.internal.engine.ApiCall;
 import dev.pinwheel.etcd.internal.engine.BackgroundWork;
 import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.engine.Steps;
+import dev.pinwheel.etcd.internal.runtime.Caller;
 import dev.pinwheel.etcd.internal.v3.kv.KvOperations;
 import dev.pinwheel.etcd.internal.v3.lease.Handover;
 import dev.pinwheel.etcd.internal.v3.lease.KeptLeases;
@@ -58,13 +59,13 @@ record Queues(LockServices services, Calls calls, String namespace, KvOperations
             Optional<Duration> atMost,
             Function<Optional<HeldLock>, T> result) {
         Throwable here = new Throwable("acquired here");
-        return BackgroundWork.acquiring(
+        return options -> BackgroundWork.acquiring(
                 (queue.kind() == LockQueue.Kind.LOCK ? "the wait for the " : "the campaign for the ") + queue,
-                () -> Acquisition.start(this, queue, Bytes.utf8(value), ttl, atMost),
+                () -> Acquisition.start(this, queue, Bytes.utf8(value), ttl, atMost, options.caller()),
                 place -> place.map(
                         holding -> Handover.of(() -> new HeldLock(this, holding, here), () -> discard(holding))),
                 held -> held.ifPresent(HeldLock::discard),
-                result);
+                result).start(options);
     }
 
     KeptLeases leases() {
@@ -79,15 +80,16 @@ record Queues(LockServices services, Calls calls, String namespace, KvOperations
     }
 
     /** Writes the key of a contender, and finds its place. */
-    CompletableFuture<Place> write(LockQueue queue, LeaseUse lease, Bytes value) {
+    CompletableFuture<Place> write(LockQueue queue, LeaseUse lease, Bytes value, Optional<Caller> waiting) {
         ApiCall<Txn.Result> enter = operations.commitRepeatably(queue.enter(lease.id(), value));
-        return calls.startInBackground(new ApiCall<>(enter.request(), (request, response) -> {
+        ApiCall<Place> entered = new ApiCall<>(enter.request(), (request, response) -> {
             Txn.Result result = enter.reader().read(request, response);
             if (!result.succeeded() || response.isRepeated()) {
                 lease.retire();
             }
             return queue.entered(result);
-        }));
+        });
+        return calls.startInBackground(entered, waiting);
     }
 
     /** Finds the place of a contender that has entered at a revision. */
@@ -103,8 +105,13 @@ record Queues(LockServices services, Calls calls, String namespace, KvOperations
         return KeyDeletion.of(services, calls.onEngine(), operations, key, created, revision);
     }
 
-    /** Gives up a place. Returns whether it was held until now, as far as that is known. */
-    CompletableFuture<Boolean> release(Holding holding) {
+    /** Gives up a place, also if interrupted. Returns whether it was held until now, as far as that is known. */
+    boolean release(Holding holding) {
+        Caller caller = new Caller(Runnable::run, calls.engine().runtime());
+        return caller.await(release(holding, caller));
+    }
+
+    private CompletableFuture<Boolean> release(Holding holding, Caller waiting) {
         boolean wasHeld = holding.isHeld();
         holding.keyDeletion().cancel(false); // From now on, its deletion is no loss.
         Calls together = calls.asOne();
@@ -120,7 +127,7 @@ record Queues(LockServices services, Calls calls, String namespace, KvOperations
             }
             return isDeleted || response.isRepeated();
         });
-        return leases().inThisCluster(together.startInBackground(left))
+        return leases().inThisCluster(together.startInBackground(left, Optional.of(waiting)))
                 .exceptionally(unanswered -> {
                     lease.retire();
                     return true;
