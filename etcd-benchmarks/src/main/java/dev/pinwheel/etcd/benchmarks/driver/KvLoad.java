@@ -106,7 +106,8 @@ record KvLoad(Operation operation, int concurrency, Duration time, Duration warm
                 case PUT_JOINED -> kv.putJoined(key, VALUE);
                 case LOCK -> kv.lock(lock).close();
                 case WRITE_LOCK -> kv.readWriteLock(lock, true).close();
-                case READ_WRITE_LOCK -> kv.readWriteLock(lock, (worker + number) % 10 == 0).close();
+                case READ_WRITE_LOCK ->
+                    kv.readWriteLock(lock, (worker + number) % 10 == 0).close();
                 case WATCH, MEMORY, GROWTH, FIRST ->
                     throw new IllegalArgumentException(
                             "--compare cannot measure " + Options.nameOf(operation) + "; use --bench");

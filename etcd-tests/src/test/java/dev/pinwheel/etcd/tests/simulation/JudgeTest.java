@@ -121,6 +121,14 @@ class JudgeTest {
         assertFinds(Promise.NOTHING_REMAINS, "acquire", journal -> journal.released = journal.holdings.get(0).since);
     }
 
+    @Test
+    void key_withoutAContender_isFound() {
+        assertFinds(
+                Promise.NOTHING_REMAINS,
+                "acquireAgain",
+                journal -> journal.holdings.forEach(held -> held.closing = held.since));
+    }
+
     private static void assertFinds(Promise promise, String usage, Consumer<Journal> forgery) {
         List<Step> steps = new ArrayList<>();
         for (int key = 0; key < 6; key++) {

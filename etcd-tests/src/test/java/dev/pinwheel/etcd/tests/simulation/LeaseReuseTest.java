@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.pinwheel.etcd.ClientListener;
 import dev.pinwheel.etcd.LockLostException;
 import dev.pinwheel.etcd.embedded.state.v3.KeyValue;
+import dev.pinwheel.etcd.recipes.Recipes;
 import dev.pinwheel.etcd.tests.simulation.world.Mishap;
 import dev.pinwheel.etcd.tests.simulation.world.Request;
 import dev.pinwheel.etcd.tests.simulation.world.World;
@@ -173,6 +174,24 @@ class LeaseReuseTest {
 
             world.sleep(Duration.ofSeconds(9)); // A renewal finds that the other one has ended.
             assertThat(losses).isEmpty();
+        });
+    }
+
+    @Test
+    void recipes_shareThePool_andReplaceARevokedLease() {
+        run((world, client) -> {
+            long lease = leaseOf(world, client.locks());
+            Recipes recipes = Recipes.of(client);
+            recipes.semaphore("permits", 1).acquire().close();
+            recipes.readWriteLock("file").acquireWrite().close();
+            assertThat(world.remains().leases()).containsExactly(lease);
+
+            world.cluster().revoke(lease);
+
+            recipes.readWriteLock("file")
+                    .tryAcquireRead(Duration.ZERO)
+                    .orElseThrow()
+                    .close();
         });
     }
 

@@ -53,7 +53,13 @@ final class Acquisition {
     private boolean hasHadLease;
     private Timer.Task timeout = Timer.Task.NEVER;
 
-    private Acquisition(Queues queues, LockQueue queue, Bytes value, Duration ttl, Optional<Duration> atMost, Optional<Caller> waiting) {
+    private Acquisition(
+            Queues queues,
+            LockQueue queue,
+            Bytes value,
+            Duration ttl,
+            Optional<Duration> atMost,
+            Optional<Caller> waiting) {
         this.waiting = waiting;
         this.queues = queues;
         this.queue = queue;
@@ -76,7 +82,12 @@ final class Acquisition {
      * @return empty if the time is up. Cancelling it leaves the queue
      */
     static CompletableFuture<Optional<Holding>> start(
-            Queues queues, LockQueue queue, Bytes value, Duration ttl, Optional<Duration> atMost, Optional<Caller> waiting) {
+            Queues queues,
+            LockQueue queue,
+            Bytes value,
+            Duration ttl,
+            Optional<Duration> atMost,
+            Optional<Caller> waiting) {
         Acquisition acquisition = new Acquisition(queues, queue, value, ttl, atMost, waiting);
         CompletableFuture<Optional<Holding>> result = acquisition.result;
         queues.services().open().waitsUntil(result);

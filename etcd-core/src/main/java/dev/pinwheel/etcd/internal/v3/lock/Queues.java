@@ -60,12 +60,13 @@ record Queues(LockServices services, Calls calls, String namespace, KvOperations
             Function<Optional<HeldLock>, T> result) {
         Throwable here = new Throwable("acquired here");
         return options -> BackgroundWork.acquiring(
-                (queue.kind() == LockQueue.Kind.LOCK ? "the wait for the " : "the campaign for the ") + queue,
-                () -> Acquisition.start(this, queue, Bytes.utf8(value), ttl, atMost, options.caller()),
-                place -> place.map(
-                        holding -> Handover.of(() -> new HeldLock(this, holding, here), () -> discard(holding))),
-                held -> held.ifPresent(HeldLock::discard),
-                result).start(options);
+                        (queue.kind() == LockQueue.Kind.LOCK ? "the wait for the " : "the campaign for the ") + queue,
+                        () -> Acquisition.start(this, queue, Bytes.utf8(value), ttl, atMost, options.caller()),
+                        place -> place.map(holding ->
+                                Handover.of(() -> new HeldLock(this, holding, here), () -> discard(holding))),
+                        held -> held.ifPresent(HeldLock::discard),
+                        result)
+                .start(options);
     }
 
     KeptLeases leases() {
