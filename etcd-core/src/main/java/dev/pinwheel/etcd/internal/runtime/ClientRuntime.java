@@ -56,8 +56,13 @@ public interface ClientRuntime {
     /** Waits until a future has ended in any way. Returns false if the time is over before. */
     default boolean await(CompletableFuture<?> future, long nanos) throws InterruptedException {
         Sleepers sleepers = new Sleepers(this);
-        var unused = future.whenComplete((value, failure) -> sleepers.wakeAll());
-        return sleepers.await(future::isDone, nanos);
+        CompletableFuture<Void> over = new CompletableFuture<>();
+        var unused = CompletableFuture.anyOf(future, over).whenComplete((value, failure) -> sleepers.wakeAll());
+        try {
+            return sleepers.await(future::isDone, nanos);
+        } finally {
+            over.complete(null); // Otherwise a future that lasts would keep a stage for each wait.
+        }
     }
 
     /** Waits until a future has ended in any way. An interrupt does not end the wait, so the work must have a limit. */
