@@ -78,6 +78,9 @@ public interface RecipeSupport {
     /** Returns whether the client is closed, or is closing. */
     boolean isClosed();
 
+    /** Completes while the client closes, once no lock can be acquired. Its stages stay until then. */
+    CompletableFuture<?> closing();
+
     /** Tells the listeners what the application's code has thrown. */
     void callbackFailed(Throwable failure);
 

@@ -105,6 +105,27 @@ class ReentrantLockTest extends WithCluster {
     }
 
     @Test
+    void closingClient_endsTheWaitOfOtherThreads() throws Exception {
+        lock.lock();
+        CompletableFuture<Thread> thread = new CompletableFuture<>();
+        Future<?> waiter = threads.submit(() -> {
+            thread.complete(Thread.currentThread());
+            lock.lock();
+        });
+        eventually(() -> thread.get().getState() != Thread.State.RUNNABLE);
+
+        etcd.close();
+
+        for (Future<?> call : List.of(waiter, threads.submit(lock::lock))) {
+            assertThatThrownBy(() -> call.get(10, TimeUnit.SECONDS))
+                    .cause()
+                    .isInstanceOf(IllegalStateException.class)
+                    .hasMessageContaining("closed");
+        }
+        assertThatThrownBy(lock::unlock).isInstanceOf(LockLostException.class);
+    }
+
+    @Test
     void lock_afterALoss_throws() {
         lock.lock();
         other.kv().delete(Delete.prefix("app/"));

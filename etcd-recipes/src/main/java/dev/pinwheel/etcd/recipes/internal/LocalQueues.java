@@ -4,6 +4,7 @@ import dev.pinwheel.etcd.v3.lock.Lock;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -15,6 +16,25 @@ import org.jspecify.annotations.Nullable;
  */
 final class LocalQueues {
     private final Map<String, Deque<Place>> queues = new HashMap<>();
+    private boolean isClosed;
+
+    private LocalQueues() {}
+
+    /** Returns queues that hold no thread back once the client is closing, so that each gets the client's exception. */
+    static LocalQueues until(CompletableFuture<?> closing) {
+        LocalQueues queues = new LocalQueues();
+        var unused = closing.thenRun(queues::close);
+        return queues;
+    }
+
+    private void close() {
+        List<Place> all;
+        synchronized (this) {
+            isClosed = true;
+            all = queues.values().stream().flatMap(Deque::stream).toList();
+        }
+        all.forEach(place -> place.first.complete(null));
+    }
 
     /** The place of a thread in a queue. Only that thread uses the lock and the count. */
     static final class Place {
@@ -34,7 +54,7 @@ final class LocalQueues {
         synchronized (this) {
             Deque<Place> queue = queues.computeIfAbsent(name, unused -> new ArrayDeque<>());
             queue.add(place);
-            first = queue.element();
+            first = isClosed ? place : queue.element();
         }
         first.first.complete(null);
         return place;

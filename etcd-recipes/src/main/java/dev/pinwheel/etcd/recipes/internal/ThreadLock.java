@@ -31,7 +31,7 @@ final class ThreadLock implements EtcdReentrantLock {
     ThreadLock(Context context, String name) {
         this.support = context.support();
         this.locks = context.etcd().locks().withTtl(context.ttl());
-        this.queues = support.perClient(LocalQueues.class, LocalQueues::new);
+        this.queues = support.perClient(LocalQueues.class, () -> LocalQueues.until(support.closing()));
         this.name = name;
         this.fullName = support.namespace() + name;
     }

@@ -42,6 +42,7 @@ public final class KeptLeases implements KeyLeases {
     /** When to renew each lease for the first time: after an outage, all clients get new leases at the same time. */
     private final double firstRenewal;
 
+    private final CompletableFuture<Void> closing = new CompletableFuture<>();
     private volatile boolean isClosed;
 
     /** Keeps no lease yet. */
@@ -151,6 +152,11 @@ public final class KeptLeases implements KeyLeases {
         return isClosed;
     }
 
+    /** Completes during {@link #close}, once no contender can get a lease. What depends on it must not block. */
+    public CompletableFuture<Void> closing() {
+        return closing;
+    }
+
     /** Returns how many leases the client keeps alive, apart from idle ones. */
     public int count() {
         return (int) kept.stream().filter(lease -> !lease.isIdle()).count();
@@ -231,6 +237,7 @@ public final class KeptLeases implements KeyLeases {
         List<KeptLease> last = List.copyOf(kept);
         last.forEach(KeptLease::clientClosed);
         pauses.close();
+        closing.complete(null);
         awaitEnd(grants.ends(), LAST_GRANTS);
         CompletableFuture<Void> revoked =
                 revocations.finish(last.stream().map(KeptLease::id).toList(), together);

@@ -131,6 +131,11 @@ record RecipeServices(Queues queues) implements RecipeSupport {
     }
 
     @Override
+    public CompletableFuture<?> closing() {
+        return queues.leases().closing();
+    }
+
+    @Override
     public void callbackFailed(Throwable failure) {
         queues.calls().engine().events().callbackFailed(failure);
     }
