@@ -3,11 +3,43 @@ package dev.pinwheel.etcd.recipes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pinwheel.etcd.provider.RecipeSupport;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import org.junit.jupiter.api.Test;
 
 /** The time between the interrupt of a shard's job and its end, and between its end and its next start. */
 class EndingJobsTest extends WithCluster {
+
+    @Test
+    void job_ofAClosingWorker_learnsOfItsDeletedKey() throws Exception {
+        CompletableFuture<Shard> started = new CompletableFuture<>();
+        CompletableFuture<Void> saved = new CompletableFuture<>();
+        CompletableFuture<Void> lost = new CompletableFuture<>();
+        Worker worker = recipes.shards("a", 1, shard -> {
+            shard.onLost(() -> lost.complete(null));
+            started.complete(shard);
+            saved.join(); // An interrupt does not end it.
+        });
+        Shard shard = started.get();
+        try {
+            CompletableFuture<Thread> closing = new CompletableFuture<>();
+            Future<?> closed = threads.submit(() -> {
+                closing.complete(Thread.currentThread());
+                worker.close();
+            });
+            eventually(() -> closing.get().getState() != Thread.State.RUNNABLE);
+
+            other.kv().delete("a/owners/0");
+
+            assertThat(lost).succeedsWithin(Duration.ofSeconds(10));
+            assertThat(shard.isHeld()).isFalse();
+            assertThat(closed).isNotDone();
+        } finally {
+            saved.complete(null);
+        }
+        awaitKeys("a/", 0);
+    }
 
     /** A job that ends by itself waits for the same future once a second, for as long as it has its shard. */
     @Test

@@ -17,6 +17,7 @@ import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -218,29 +219,38 @@ final class Membership {
         return shard;
     }
 
-    /** Waits before a repetition. A job must learn of its deleted key meanwhile. */
+    /** Waits before a repetition. */
     private void pause(CompletableFuture<Void> over) {
         var unused = over.thenRun(this::wake);
         try {
-            while (true) {
-                change = new CompletableFuture<>();
-                if (over.isDone() || !goesOn()) {
-                    return;
-                }
-                readPlan();
-                context.await(change, LONGEST_WAIT, keys);
-            }
+            waitUntil(() -> over.isDone() || !goesOn());
         } finally {
             over.cancel(false);
+        }
+    }
+
+    /** A job must learn of its deleted key also while the worker waits. */
+    private void waitUntil(BooleanSupplier isOver) {
+        while (true) {
+            change = new CompletableFuture<>();
+            if (isOver.getAsBoolean()) {
+                return;
+            }
+            readPlan();
+            context.await(change, LONGEST_WAIT, keys);
         }
     }
 
     /** The lease stays alive while the jobs end, so no other worker starts theirs too early. */
     void leave() {
         shards.values().forEach(lease.isAlive() ? OwnedShard::stop : OwnedShard::lose);
-        shards.values().forEach(shard -> support.awaitEnd(shard.ended));
-        mirror.close();
-        lease.revoke(Optional.empty());
+        try {
+            waitUntil(() -> !lease.isAlive() || shards.values().stream().allMatch(shard -> shard.ended.isDone()));
+        } finally {
+            shards.values().forEach(shard -> support.awaitEnd(shard.ended));
+            mirror.close();
+            lease.revoke(Optional.empty());
+        }
     }
 
     private boolean goesOn() {
