@@ -24,6 +24,9 @@ import org.springframework.cloud.client.ServiceInstance;
  * etcd, and leaves at once when that key is deleted.
  */
 final class KnownInstances {
+    /** A mirror is confirmed every five seconds, and the election of a leader can delay that. */
+    static final Duration AGE_IN_OUTAGE = Duration.ofSeconds(8);
+
     private final EndpointFormat format;
     private final Duration grace;
     private final Consumer<String> warnings;
@@ -31,6 +34,7 @@ final class KnownInstances {
     private Map<Bytes, Known> stored = Map.of();
     private boolean isInOutage;
     private long outageEnd;
+    private long lastChangeInOutage;
 
     /** An entry, and its instance unless it is unreadable. */
     private record Known(KeyValue entry, Optional<ServiceInstance> instance) {}
@@ -43,7 +47,8 @@ final class KnownInstances {
 
     /** Notes that etcd is away, or was until this time in nanoseconds. */
     void outage(long now) {
-        if (!isInOutage) {
+        // etcd can return, deliver changes and leave again before it has confirmed the mirror.
+        if (!isInOutage || now - lastChangeInOutage > AGE_IN_OUTAGE.toNanos()) {
             beforeOutage.putAll(stored);
         }
         isInOutage = true;
@@ -66,6 +71,9 @@ final class KnownInstances {
             next.put(entry.keyBytes(), known);
             beforeOutage.computeIfPresent(
                     entry.keyBytes(), (key, old) -> old.entry().equals(entry) ? old : null);
+        }
+        if (isInOutage && !next.equals(stored)) {
+            lastChangeInOutage = outageEnd;
         }
         stored = next;
         Map<Bytes, Known> all = new TreeMap<>(beforeOutage);

@@ -3,7 +3,6 @@ package dev.pinwheel.etcd.spring.internal.discovery;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import dev.pinwheel.etcd.v3.kv.KeyRange;
 import dev.pinwheel.etcd.v3.watch.Mirror;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -24,9 +23,6 @@ final class ServiceDirectory implements AutoCloseable {
     private static final Log LOG = LogFactory.getLog(ServiceDirectory.class);
     private static final long PAUSE_MILLIS = 1_000;
     private static final long LONGEST_CLOSE_MILLIS = 5_000;
-
-    /** A mirror is confirmed every five seconds, and the election of a leader can delay that. */
-    private static final Duration AGE_IN_OUTAGE = Duration.ofSeconds(8);
 
     private final EtcdClient etcd;
     private final String prefix;
@@ -94,7 +90,7 @@ final class ServiceDirectory implements AutoCloseable {
         }
         while (!isClosed) {
             changes.drainPermits();
-            if (mirror.age().compareTo(AGE_IN_OUTAGE) > 0) {
+            if (mirror.age().compareTo(KnownInstances.AGE_IN_OUTAGE) > 0) {
                 known.outage(System.nanoTime());
             } else {
                 known.noOutage(System.nanoTime());

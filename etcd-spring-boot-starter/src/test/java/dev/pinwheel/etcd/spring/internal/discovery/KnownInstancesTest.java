@@ -58,6 +58,17 @@ class KnownInstancesTest {
     }
 
     @Test
+    void secondOutage_beforeTheMirrorIsConfirmed_keepsThoseThatHaveRegisteredAgain() {
+        at(0, A);
+        known.outage(10);
+        known.update(List.of(entry("a", 3), B));
+        long minuteLater = Duration.ofMinutes(1).toNanos();
+        known.outage(minuteLater);
+
+        assertThat(at(minuteLater + 1)).containsExactly("a", "b");
+    }
+
+    @Test
     void unreadableValue_writtenAgain_warnsOnceWithoutTheValue() {
         at(0, A, B);
 
