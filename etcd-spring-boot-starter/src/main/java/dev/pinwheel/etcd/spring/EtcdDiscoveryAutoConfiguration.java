@@ -11,6 +11,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingClas
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
+import org.springframework.context.annotation.Lazy;
 
 /**
  * Registers the application in etcd, and gives Spring Cloud the instances of all services. Needs
@@ -36,6 +37,7 @@ public final class EtcdDiscoveryAutoConfiguration {
     EtcdDiscoveryAutoConfiguration() {}
 
     @Bean
+    @Lazy(false)
     @ConditionalOnMissingClass("org.springframework.cloud.client.discovery.DiscoveryClient")
     @SuppressWarnings("DoNotCallSuggester") // Spring calls it to fail the start.
     InitializingBean etcdDiscoveryWithoutSpringCloud() {

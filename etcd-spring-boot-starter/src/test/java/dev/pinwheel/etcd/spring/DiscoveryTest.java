@@ -10,6 +10,7 @@ import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.springframework.boot.LazyInitializationBeanFactoryPostProcessor;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.test.context.FilteredClassLoader;
@@ -159,6 +160,7 @@ class DiscoveryTest extends DiscoveryFixture {
                 "etcdDiscoveryClient",
                 "etcdRegistrar");
         on.withClassLoader(new FilteredClassLoader("org.springframework.cloud"))
+                .withInitializer(context -> context.addBeanFactoryPostProcessor(new LazyInitializationBeanFactoryPostProcessor()))
                 .run(context -> assertThat(context).getFailure().hasMessageContaining("starter-loadbalancer"));
     }
 
