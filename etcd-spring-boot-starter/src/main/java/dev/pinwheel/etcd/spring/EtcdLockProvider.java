@@ -8,6 +8,7 @@ import dev.pinwheel.etcd.spring.internal.locks.JobRun;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import dev.pinwheel.etcd.v3.kv.Kv;
 import dev.pinwheel.etcd.v3.kv.Put;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.Set;
@@ -27,14 +28,17 @@ import net.javacrumbs.shedlock.support.Utils;
  * Keeps ShedLock's locks in etcd. It needs only ShedLock and a client, not Spring. Thread-safe.
  *
  * <p>A lock is one key, which names its owner and its end. As with ShedLock's other providers, the clocks of the
- * processes decide when it ends. A lease only removes the key later, because it is too coarse for more: it lasts 2 s or
- * longer, and begins again when etcd elects a leader.
+ * processes decide when it ends. A lease only removes the key a minute later, because it is too coarse for more: it
+ * lasts 2 s or longer, and begins again when etcd elects a leader.
  *
  * <p>The writes are {@linkplain Kv#exactlyOnce exactly-once}, so a late request cannot take a lock again. If etcd is
  * not available, the methods throw a {@link LockException}. If a lock then stays behind, this provider takes it again
  * after {@code lockAtLeastFor}, and others after {@code lockAtMostFor}.
  */
 public final class EtcdLockProvider implements ExtensibleLockProvider {
+    /** A call that has begun before the end of a lock must still find its key, or it would repeat the job. */
+    private static final Duration KEPT_FOR_SLOW_CALLS = Duration.ofMinutes(1);
+
     private final Kv kv;
     private final String prefix;
     private final String process = Utils.getHostname() + "/" + UUID.randomUUID() + "/";
@@ -88,10 +92,8 @@ public final class EtcdLockProvider implements ExtensibleLockProvider {
             // A shutdown interrupts the job, and must not leave its lock behind.
             boolean wasInterrupted = Thread.interrupted();
             try {
-                write(
-                        "release",
-                        endingAt(lockConfiguration.getLockAtLeastUntil()).keepLease(),
-                        this::isOwn);
+                Instant end = lockConfiguration.getUnlockTime();
+                write("release", lasting(end, end).keepLease(), this::isOwn);
             } finally {
                 running.remove(owner);
                 if (wasInterrupted) {
@@ -119,12 +121,12 @@ public final class EtcdLockProvider implements ExtensibleLockProvider {
         }
 
         private boolean keep(String verb, Predicate<Optional<JobRun>> condition) {
-            Put put = endingAt(lockConfiguration.getLockAtMostUntil());
-            return write(verb, put.withTtl(lockConfiguration.getLockAtMostFor().plusSeconds(1)), condition);
+            Put put = lasting(lockConfiguration.getLockAtLeastUntil(), lockConfiguration.getLockAtMostUntil());
+            return write(verb, put.withTtl(lockConfiguration.getLockAtMostFor().plus(KEPT_FOR_SLOW_CALLS)), condition);
         }
 
-        private Put endingAt(Instant end) {
-            return Put.of(key, new JobRun(lockConfiguration.getLockAtLeastUntil(), end, owner).toText());
+        private Put lasting(Instant atLeastUntil, Instant atMostUntil) {
+            return Put.of(key, new JobRun(atLeastUntil, atMostUntil, owner).toText());
         }
 
         /** Writes the lock and returns true if the condition holds for the stored one. */

@@ -18,6 +18,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.LockProvider;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
@@ -122,6 +123,22 @@ class LocksTest extends ApplicationFixture {
                         .key());
         await().untilAsserted(() ->
                 assertThat(events(second)).containsExactly("OnGrantedEvent", "OnRevokedEvent", "OnGrantedEvent"));
+    }
+
+    @Test
+    @Tag("slow")
+    void leaderThatIsCutOff_isRevokedWithoutWaitingForEtcd() {
+        sources.add(Candidate.class);
+        ApplicationContext leader = start(NAME, REGISTRY, "pinwheel.etcd.lock-registry.ttl=2s", "pinwheel.etcd.deadline=1m");
+        await().until(() -> events(leader).contains("OnGrantedEvent"));
+
+        member.pause();
+
+        try {
+            await().until(() -> events(leader).contains("OnRevokedEvent"));
+        } finally {
+            member.resume();
+        }
     }
 
     @Test

@@ -4,6 +4,7 @@ import static java.time.Duration.ZERO;
 import static java.time.Duration.ofMinutes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import dev.pinwheel.etcd.CallObserver;
 import dev.pinwheel.etcd.embedded.EmbeddedEtcd;
@@ -13,11 +14,13 @@ import dev.pinwheel.etcd.spring.EtcdLockProvider;
 import dev.pinwheel.etcd.tests.v3.V3Clients;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import dev.pinwheel.etcd.v3.kv.KeyValue;
+import dev.pinwheel.etcd.v3.kv.Put;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import net.javacrumbs.shedlock.core.ClockProvider;
 import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.LockProvider;
@@ -25,6 +28,7 @@ import net.javacrumbs.shedlock.core.SimpleLock;
 import net.javacrumbs.shedlock.support.LockException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The provider for ShedLock under faults, with a clock that the test sets. */
@@ -67,7 +71,7 @@ class LockProviderTest {
     void storedFormat_isWrittenAndRead() {
         SimpleLock lock = lock(first, ofMinutes(1)).orElseThrow();
         assertThat(stored().value()).matches("2026-01-01T12:01:00Z 2026-01-01T12:10:00Z \\S+");
-        assertThat(etcd.leases().times(stored().leaseId()).granted()).hasSeconds(601);
+        assertThat(etcd.leases().times(stored().leaseId()).granted()).hasMinutes(11);
         lock.unlock();
         assertThat(stored().value()).matches("2026-01-01T12:01:00Z 2026-01-01T12:01:00Z \\S+");
 
@@ -123,18 +127,53 @@ class LockProviderTest {
     @Test
     void slowCall_doesNotRepeatTheJobThatAnotherHasDone() {
         lock(first, ofMinutes(1)).orElseThrow().unlock();
-        try (EtcdClient slow = V3Clients.builder()
-                .endpoints(cluster.endpoints())
-                .observer(call -> {
-                    setMinute(2);
-                    return CallObserver.Observation.NONE;
-                })
-                .build()) {
+        try (EtcdClient slow = delayedBy(() -> setMinute(2))) {
             LockProvider late = new EtcdLockProvider(slow, "jobs/");
 
             assertThat(lock(late, ofMinutes(1))).isEmpty();
             assertThat(lock(late, ofMinutes(1))).isPresent();
         }
+    }
+
+    @Test
+    void callDuringAJob_doesNotRepeatIt_althoughItEndsBeforeTheRead() {
+        SimpleLock running = lock(first, ZERO).orElseThrow();
+        setMinute(1);
+        try (EtcdClient slow = delayedBy(() -> {
+            setMinute(2);
+            running.unlock();
+        })) {
+            assertThat(lock(new EtcdLockProvider(slow, "jobs/"), ZERO)).isEmpty();
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void callThatIsSlowerThanTheLock_doesNotRepeatTheJob() {
+        Duration time = Duration.ofSeconds(1);
+        LockConfiguration times = new LockConfiguration(START, "report", time, time);
+        try (EtcdClient slow = delayedBy(() -> {
+            first.lock(times).orElseThrow().unlock();
+            etcd.kv().put(Put.of("timer", "").withTtl(Duration.ofSeconds(3)));
+            await().until(() -> etcd.kv().get("timer").isEmpty());
+        })) {
+            assertThat(new EtcdLockProvider(slow, "jobs/").lock(times)).isEmpty();
+        }
+    }
+
+    /** Returns a client that runs an action before its first call. */
+    private EtcdClient delayedBy(Runnable action) {
+        AtomicBoolean isFirst = new AtomicBoolean(true);
+        return V3Clients.builder()
+                .endpoints(cluster.endpoints())
+                .observer(call -> {
+                    if (isFirst.getAndSet(false)) {
+                        action.run();
+                    }
+                    return CallObserver.Observation.NONE;
+                })
+                .deadline(ofMinutes(1))
+                .build();
     }
 
     @Test
