@@ -160,7 +160,8 @@ class DiscoveryTest extends DiscoveryFixture {
                 "etcdDiscoveryClient",
                 "etcdRegistrar");
         on.withClassLoader(new FilteredClassLoader("org.springframework.cloud"))
-                .withInitializer(context -> context.addBeanFactoryPostProcessor(new LazyInitializationBeanFactoryPostProcessor()))
+                .withInitializer(context ->
+                        context.addBeanFactoryPostProcessor(new LazyInitializationBeanFactoryPostProcessor()))
                 .run(context -> assertThat(context).getFailure().hasMessageContaining("starter-loadbalancer"));
     }
 

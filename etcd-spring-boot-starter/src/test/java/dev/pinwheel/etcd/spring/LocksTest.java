@@ -129,7 +129,8 @@ class LocksTest extends ApplicationFixture {
     @Tag("slow")
     void leaderThatIsCutOff_isRevokedWithoutWaitingForEtcd() {
         sources.add(Candidate.class);
-        ApplicationContext leader = start(NAME, REGISTRY, "pinwheel.etcd.lock-registry.ttl=2s", "pinwheel.etcd.deadline=1m");
+        ApplicationContext leader =
+                start(NAME, REGISTRY, "pinwheel.etcd.lock-registry.ttl=2s", "pinwheel.etcd.deadline=1m");
         await().until(() -> events(leader).contains("OnGrantedEvent"));
 
         member.pause();
