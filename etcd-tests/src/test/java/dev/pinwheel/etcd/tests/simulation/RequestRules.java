@@ -33,6 +33,15 @@ final class RequestRules {
                 }));
     }
 
+    /** Returns how many things can send requests without a call. A worker looks after each of its shards. */
+    private static int openThings(Journal journal) {
+        return journal.holdings.size()
+                + journal.watches.size()
+                + journal.registrations.size()
+                + journal.notes(RecipeHold.class).size()
+                + journal.notes(RecipeHold.Joined.class).size() * RecipeHold.SHARDS;
+    }
+
     /** The client can still be settling a call that has failed, and removing its leases. */
     private static void check(Judge judge, String client, Duration from, long count) {
         List<Call> calls = judge.journal.calls.stream()
@@ -42,7 +51,7 @@ final class RequestRules {
         long work = calls.stream()
                 .mapToLong(call -> Math.max(call.size, call.parts.size()))
                 .sum();
-        int open = judge.journal.holdings.size() + judge.journal.watches.size() + judge.journal.registrations.size();
+        int open = openThings(judge.journal);
         long refused = judge.past.withoutLeader.getOrDefault(client, List.of()).stream()
                 .filter(time -> time.toSeconds() == from.toSeconds())
                 .count();
