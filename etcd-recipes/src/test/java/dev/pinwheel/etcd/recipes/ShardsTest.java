@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pinwheel.etcd.LockLostException;
 import dev.pinwheel.etcd.RefusedException;
+import dev.pinwheel.etcd.embedded.fault.Fault;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -60,6 +61,18 @@ class ShardsTest extends WithCluster {
             assertThat(started.take().fencingToken()).isGreaterThan(token);
             assertThatThrownBy(() -> etcd.kv().guardedBy(old).put("x", "1")).isInstanceOf(LockLostException.class);
             eventually(() -> lostLocks.equals(List.of("a")));
+        }
+    }
+
+    @Test
+    void worker_thatLosesItsLeaseWhileItJoins_triesAgain() throws Exception {
+        cluster.faults()
+                .next(1)
+                .matching(TRANSACTIONS)
+                .inject(Fault.status(5, "etcdserver: requested lease not found"));
+
+        try (Worker worker = recipes.shards("a", 1, this::idle)) {
+            assertThat(started.take().isHeld()).isTrue();
         }
     }
 

@@ -3,6 +3,7 @@ package dev.pinwheel.etcd.recipes.internal;
 import static dev.pinwheel.etcd.provider.RecipeSupport.FOR_EVER;
 
 import dev.pinwheel.etcd.EtcdException;
+import dev.pinwheel.etcd.RefusedException;
 import dev.pinwheel.etcd.provider.RecipeSupport;
 import dev.pinwheel.etcd.recipes.Shard;
 import dev.pinwheel.etcd.recipes.Worker;
@@ -49,7 +50,9 @@ final class ShardWorker implements Worker {
             try {
                 return Membership.join(context, keys, job);
             } catch (EtcdException failure) {
-                if (!support.canPass(failure)) {
+                boolean isLeaseLost = failure instanceof RefusedException refused
+                        && refused.reason() == RefusedException.Reason.LEASE_NOT_FOUND;
+                if (!isLeaseLost && !support.canPass(failure)) {
                     throw failure;
                 }
                 pauseAfter(failure);

@@ -127,7 +127,11 @@ public final class Workload {
                 .build();
         etcd.kv().get("warm-up");
         new Workload(etcd, Boolean.parseBoolean(arguments[0]), time -> LockSupport.parkNanos(time.toNanos()))
-                .start(Integer.getInteger("groups"), task -> new Thread(task).start());
+                .start(Integer.getInteger("groups"), task -> {
+                    Thread thread = new Thread(task);
+                    thread.setDaemon(true); // If this method throws, the process has to end.
+                    thread.start();
+                });
         System.out.println("ready");
         System.in.readAllBytes();
         Runtime.getRuntime().halt(0);
