@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** 100 workers share 1,024 shards on three real members. */
 @Tag("real-etcd")
-@Tag("slow")
+@Tag("full")
 @Timeout(value = 20, unit = TimeUnit.MINUTES) // Each step has its own limit.
 class ManyWorkersTest {
     private static final int SHARDS = 1024;
