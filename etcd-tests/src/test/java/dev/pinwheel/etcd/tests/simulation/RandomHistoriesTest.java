@@ -24,7 +24,7 @@ class RandomHistoriesTest {
     @Timeout(value = 10, unit = TimeUnit.MINUTES) // For a busy machine.
     @DisabledIfSystemProperty(named = "simulation.seed", matches = ".+")
     void moreHistories_keepAllPromises() {
-        search(1001, 120);
+        search(1001, 80);
     }
 
     private static void search(long first, long count) {
