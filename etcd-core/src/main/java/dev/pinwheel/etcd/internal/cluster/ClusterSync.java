@@ -82,7 +82,7 @@ public final class ClusterSync {
     private CompletableFuture<List<URI>> start() {
         try {
             return calls.startInBackground(protocol.members().then(this::use));
-        } catch (RuntimeException | Error thrown) { // Otherwise all later syncs would join this one.
+        } catch (Throwable thrown) { // Otherwise all later syncs would join this one.
             return CompletableFuture.failedFuture(thrown);
         }
     }
