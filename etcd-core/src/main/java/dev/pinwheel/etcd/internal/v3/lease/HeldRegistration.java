@@ -10,6 +10,7 @@ import dev.pinwheel.etcd.internal.v3.V3Names;
 import dev.pinwheel.etcd.internal.v3.kv.KvOperations;
 import dev.pinwheel.etcd.v3.kv.Put;
 import dev.pinwheel.etcd.v3.lease.Leases.Registration;
+import java.lang.ref.Reference;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -74,7 +75,11 @@ final class HeldRegistration implements Registration {
 
     @Override
     public void update(Bytes value) {
-        update(key, value);
+        try {
+            update(key, value);
+        } finally {
+            Reference.reachabilityFence(this);
+        }
     }
 
     /** Writes another value for the application, and waits for that. */

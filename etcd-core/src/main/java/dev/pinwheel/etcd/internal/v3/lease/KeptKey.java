@@ -1,12 +1,14 @@
 package dev.pinwheel.etcd.internal.v3.lease;
 
 import dev.pinwheel.etcd.Bytes;
+import dev.pinwheel.etcd.DeadlineExceededException;
 import dev.pinwheel.etcd.Outcome;
 import dev.pinwheel.etcd.RefusedException;
 import dev.pinwheel.etcd.RefusedException.Reason;
 import dev.pinwheel.etcd.WatchPosition;
 import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.runtime.ClientRuntime;
+import dev.pinwheel.etcd.internal.runtime.Deadline;
 import dev.pinwheel.etcd.internal.runtime.Futures;
 import dev.pinwheel.etcd.internal.runtime.Mailbox;
 import dev.pinwheel.etcd.internal.runtime.Timer;
@@ -88,9 +90,25 @@ final class KeptKey {
             } else {
                 changes.add(change);
                 advance();
+                if (host.isShared() && !change.hasBegun()) {
+                    change.retries().calls().newDeadline().ifPresent(until -> limitWait(change, until));
+                }
             }
         });
         return change.done();
+    }
+
+    /** In an outage, the request before a change waits without a limit: for the session's lease, or for a batch. */
+    private void limitWait(KeyChange change, Deadline until) {
+        Runnable giveUp = () -> {
+            if (!change.hasBegun() && changes.remove(change)) {
+                String text = "the update of the " + this + " was not sent within its deadline of "
+                        + until.allowed().toMillis() + " ms, because its session still waits for etcd";
+                change.fail(new DeadlineExceededException(text, Outcome.NOT_APPLIED));
+            }
+        };
+        Timer.Task late = calls.engine().timer().after(until.left(), () -> steps.execute(giveUp));
+        Futures.whenDone(change.done(), (done, failure) -> late.cancel());
     }
 
     Calls calls() {
@@ -124,8 +142,7 @@ final class KeptKey {
         if (change == null && !reports.wasRegistered()) {
             return; // The first write was cancelled.
         }
-        Optional<Calls> caller =
-                Optional.ofNullable(change).map(waiting -> waiting.retries().calls());
+        Optional<Calls> caller = Optional.ofNullable(change).map(KeyChange::begin);
         if (lease == null) {
             send(host.lease(caller), this::granted, failure -> fail(failure, change));
         } else if (change != null || key.state().needsWrite()) {

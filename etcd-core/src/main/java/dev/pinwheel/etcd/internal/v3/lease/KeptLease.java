@@ -30,6 +30,7 @@ public final class KeptLease {
     private String refusal = "";
     private Optional<String> lossReason = Optional.empty();
     private boolean isOver;
+    private boolean isLeftToExpire;
 
     KeptLease(
             long id,
@@ -233,6 +234,17 @@ public final class KeptLease {
             lossReason = Optional.of(reason);
         }
         return isFirst;
+    }
+
+    /** Ends the lease as {@link #end} does, and notes that it must not be revoked. */
+    synchronized boolean letExpire() {
+        boolean isFirst = end();
+        isLeftToExpire |= isFirst;
+        return isFirst;
+    }
+
+    synchronized boolean isLeftToExpire() {
+        return isLeftToExpire;
     }
 
     /** Stops the renewals. Returns false if the lease has ended or was lost before. */

@@ -189,7 +189,7 @@ public final class KeptLeases implements KeyLeases {
      * Stops the renewals of a lease that may have keys which must not be deleted early. Returns false if it had ended.
      */
     boolean letExpire(KeptLease lease) {
-        boolean isFirst = lease.end();
+        boolean isFirst = lease.letExpire();
         if (isFirst) {
             kept.remove(lease); // Otherwise its loss has to find it there, to revoke it.
         }
@@ -239,8 +239,11 @@ public final class KeptLeases implements KeyLeases {
         pauses.close();
         closing.complete(null);
         awaitEnd(grants.ends(), LAST_GRANTS);
-        CompletableFuture<Void> revoked =
-                revocations.finish(last.stream().map(KeptLease::id).toList(), together);
+        List<Long> ids = last.stream()
+                .filter(lease -> !lease.isLeftToExpire()) // Another thread may have detached it meanwhile.
+                .map(KeptLease::id)
+                .toList();
+        CompletableFuture<Void> revoked = revocations.finish(ids, together);
         last.forEach(kept::remove);
         if (last.stream().allMatch(KeptLease::isIdle)) {
             awaitEnd(revoked, LAST_REVOCATIONS);

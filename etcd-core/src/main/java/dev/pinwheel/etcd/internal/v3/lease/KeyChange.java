@@ -2,6 +2,7 @@ package dev.pinwheel.etcd.internal.v3.lease;
 
 import dev.pinwheel.etcd.Bytes;
 import dev.pinwheel.etcd.Outcome;
+import dev.pinwheel.etcd.internal.engine.Calls;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -11,6 +12,7 @@ final class KeyChange {
     private final Bytes value;
     private final Retries retries;
     private final CompletableFuture<Void> done = new CompletableFuture<>();
+    private boolean hasBegun;
     private boolean isInDoubt;
     private boolean isSending;
 
@@ -30,6 +32,16 @@ final class KeyChange {
     /** Returns the future of the caller, who may cancel it. */
     CompletableFuture<Void> done() {
         return done;
+    }
+
+    /** It is the turn of this change. Returns the calls for its requests, which have its deadline. */
+    Calls begin() {
+        hasBegun = true;
+        return retries.calls();
+    }
+
+    boolean hasBegun() {
+        return hasBegun;
     }
 
     void sending() {

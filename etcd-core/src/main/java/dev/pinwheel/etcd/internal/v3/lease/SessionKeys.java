@@ -1,15 +1,18 @@
 package dev.pinwheel.etcd.internal.v3.lease;
 
 import dev.pinwheel.etcd.Bytes;
-import java.util.LinkedHashMap;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /** The keys of a session. Of each name, at most one is open. Thread-safe. */
 final class SessionKeys {
     // This object's monitor guards the fields below.
-    private final Map<Bytes, SessionKey> latest = new LinkedHashMap<>();
+    private final Map<Bytes, SessionKey> latest = new HashMap<>();
+    private final Set<SessionKey> all = new LinkedHashSet<>();
     private boolean isClosed;
 
     static IllegalStateException closed() {
@@ -32,15 +35,18 @@ final class SessionKeys {
             key.comeAfter(earlier);
         }
         latest.put(key.name(), key);
+        all.add(key);
         return Optional.empty();
     }
 
     synchronized void remove(SessionKey key) {
         latest.remove(key.name(), key);
+        all.remove(key);
     }
 
+    /** Includes keys that have a successor: one whose lease is lost may not know it yet. */
     synchronized List<SessionKey> all() {
-        return List.copyOf(latest.values());
+        return List.copyOf(all);
     }
 
     /** Takes no more keys. */

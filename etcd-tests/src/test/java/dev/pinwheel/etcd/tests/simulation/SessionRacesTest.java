@@ -1,0 +1,110 @@
+package dev.pinwheel.etcd.tests.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pinwheel.etcd.EtcdException;
+import dev.pinwheel.etcd.Outcome;
+import dev.pinwheel.etcd.internal.v3.lease.BlockingLeases;
+import dev.pinwheel.etcd.internal.v3.lease.KeptLease;
+import dev.pinwheel.etcd.tests.simulation.world.Job;
+import dev.pinwheel.etcd.tests.simulation.world.World;
+import dev.pinwheel.etcd.tests.simulation.world.WorldOptions;
+import dev.pinwheel.etcd.v3.EtcdClient;
+import dev.pinwheel.etcd.v3.kv.Put;
+import dev.pinwheel.etcd.v3.lease.ExclusiveKey;
+import dev.pinwheel.etcd.v3.lease.Lease;
+import dev.pinwheel.etcd.v3.lease.Leases.Registration;
+import dev.pinwheel.etcd.v3.lease.Session;
+import dev.pinwheel.etcd.v3.lease.Session.State;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.logging.Filter;
+import java.util.logging.Level;
+import java.util.logging.Logger;
+import org.junit.jupiter.api.Test;
+
+/** Calls that meet the loss of a lease, or the closing of the client. */
+class SessionRacesTest {
+    private static final Duration TTL = Duration.ofSeconds(10);
+
+    @Test
+    void update_whileSessionWaitsForLease_failsAtItsDeadline() {
+        World.run(WorldOptions.of(1), world -> {
+            EtcdClient etcd = world.client("a");
+            Session session =
+                    world.keep(etcd.withDeadline(Duration.ofSeconds(3)).leases().openSession(TTL));
+            Registration key = session.register(Put.of("me", "1"));
+            world.network().cutOff("a");
+            world.sleep(TTL.multipliedBy(2));
+
+            Job<Outcome> update = world.spawn("a", () -> {
+                try {
+                    key.update("2");
+                    throw new AssertionError("no member can have answered");
+                } catch (EtcdException failure) {
+                    return failure.outcome();
+                }
+            });
+            world.sleep(Duration.ofSeconds(4));
+            assertThat(update.result()).isCompletedWithValue(Outcome.NOT_APPLIED);
+
+            world.network().reconnect("a");
+            assertThat(world.awaitUntil(() -> session.state() == State.ALIVE, Duration.ofMinutes(1)))
+                    .isTrue();
+            world.sleep(Duration.ofSeconds(1));
+            assertThat(etcd.kv().get("me").orElseThrow().value()).isEqualTo("1");
+        });
+    }
+
+    /** The log is slow, so the application sees the loss before the session does. */
+    @Test
+    void keyThatIsClaimedAgainAtOnce_stillReportsItsLoss() {
+        Logger log = Logger.getLogger("dev.pinwheel.etcd");
+        Level level = log.getLevel();
+        Filter filter = log.getFilter();
+        try {
+            log.setLevel(Level.WARNING);
+            World.run(WorldOptions.of(1), world -> {
+                Session session = world.keep(world.client("a").leases().openSession(TTL));
+                ExclusiveKey key = world.keep(session.claim(Put.of("owner", "me")));
+                CompletableFuture<Boolean> isLogging = new CompletableFuture<>();
+                CompletableFuture<Boolean> isTold = new CompletableFuture<>();
+                key.onLost(() -> isTold.complete(true));
+                log.setFilter(line -> {
+                    if (line.getMessage().contains("answered a renewal") && isLogging.complete(true)) {
+                        world.sleep(Duration.ofMillis(10));
+                    }
+                    return false;
+                });
+                world.network().cutOff("a");
+                assertThat(world.await(isLogging, TTL)).isTrue();
+
+                assertThat(key.isHeld()).isFalse();
+                world.spawn("a", () -> session.claim(Put.of("owner", "me again")));
+
+                assertThat(world.await(isTold, Duration.ofMillis(100))).isTrue();
+            });
+        } finally {
+            log.setFilter(filter);
+            log.setLevel(level);
+        }
+    }
+
+    /** The client ends its leases one by one, so the end of the first is a moment within its closing. */
+    @Test
+    void detach_whileClientCloses_keepsTheLeaseIfItSaysSo() {
+        World.run(WorldOptions.of(1), world -> {
+            EtcdClient etcd = world.client("a");
+            BlockingLeases leases = (BlockingLeases) etcd.leases();
+            CompletableFuture<KeptLease> first = leases.services().leases().grant(leases.calls(), TTL);
+            assertThat(world.await(first, TTL)).isTrue();
+            Lease lease = world.keep(leases.grant(TTL));
+            CompletableFuture<Boolean> isDetached = first.join().loss().thenApply(reason -> lease.detach());
+
+            etcd.close();
+
+            assertThat(isDetached).isCompletedWithValue(true);
+            assertThat(world.client("b").leases().list()).containsExactly(lease.id());
+        });
+    }
+}
