@@ -238,7 +238,13 @@ public final class KeptLeases implements KeyLeases {
         last.forEach(KeptLease::clientClosed);
         pauses.close();
         closing.complete(null);
-        awaitEnd(grants.ends(), LAST_GRANTS);
+        // The revocations need their part of the deadline.
+        awaitEnd(
+                grants.ends(),
+                together.newDeadline()
+                        .map(deadline -> deadline.left().dividedBy(2))
+                        .filter(half -> half.compareTo(LAST_GRANTS) < 0)
+                        .orElse(LAST_GRANTS));
         List<Long> ids = last.stream()
                 .filter(lease -> !lease.isLeftToExpire()) // Another thread may have detached it meanwhile.
                 .map(KeptLease::id)

@@ -1,0 +1,36 @@
+package dev.pinwheel.etcd.tests.simulation;
+
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.pinwheel.etcd.tests.simulation.world.Mishap;
+import dev.pinwheel.etcd.tests.simulation.world.World;
+import dev.pinwheel.etcd.tests.simulation.world.WorldOptions;
+import dev.pinwheel.etcd.v3.EtcdClient;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+
+/** All that a client does while it closes shares one deadline. */
+class ClosingTimeTest {
+
+    @Test
+    void close_grantNotAnswered_revokesOtherLeasesInTime() {
+        World.run(WorldOptions.of(1), world -> {
+            Duration deadline = Duration.ofMillis(400);
+            Duration ttl = Duration.ofMinutes(5);
+            EtcdClient client = world.client("a", builder -> builder.deadline(deadline));
+            long kept = world.keep(client.leases().grant(ttl)).id();
+            world.mishaps(request -> request.method().endsWith("LeaseGrant") ? Mishap.REQUEST_SWALLOWED : Mishap.NONE);
+            var unused = world.keep(client.withDeadline(ttl).async().leases().grant(ttl));
+            world.sleep(Duration.ofMillis(5));
+            Duration start = world.now();
+
+            client.close();
+
+            assertTrue(
+                    world.now().minus(start).compareTo(deadline) <= 0,
+                    "close() took " + world.now().minus(start));
+            assertFalse(world.remains().leases().contains(kept));
+        });
+    }
+}
