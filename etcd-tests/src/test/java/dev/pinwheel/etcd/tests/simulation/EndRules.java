@@ -112,6 +112,8 @@ final class EndRules {
                             && judge.past.compactedAt(call.end) > call.start.revision());
         }
         return failure instanceof LockLostException
-                || (call.name.equals("tryAcquire") && judge.past.hasLostContender(call.start, call.end));
+                || (call.name.equals("tryAcquire")
+                        && (judge.past.hasLostContender(call.start, call.end)
+                                || judge.past.hasLostLease(call.start, call.end)));
     }
 }

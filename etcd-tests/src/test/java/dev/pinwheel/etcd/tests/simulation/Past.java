@@ -178,6 +178,12 @@ public final class Past {
                 .anyMatch(change -> change.previous.filter(Keys::isQueued).isPresent());
     }
 
+    /** Returns whether others have revoked a lease between two moments. It need not have had a key yet. */
+    boolean hasLostLease(Moment from, Moment to) {
+        return leaseEnds.values().stream()
+                .anyMatch(end -> end.origin == Origin.OTHERS && !from.isAfter(end.time) && !to.isBefore(end.time));
+    }
+
     Optional<Entry> endOfLease(long id) {
         return Optional.ofNullable(leaseEnds.get(id));
     }
