@@ -148,7 +148,7 @@ final class WatchStream {
     private void check() {
         boolean hasResponded = responses.takeSignOfLife();
         silentChecks = hasResponded ? 0 : silentChecks + 1;
-        boolean isDeaf = isOwn ? !hasResponded : watches.patience().isOver(silentChecks);
+        boolean isDeaf = isOwn ? !hasResponded : watches.pingTimeout().isOver(silentChecks);
         ifOpen(open -> {
             if (isDeaf || (!isOwn && members.isEmpty()) || !streams.endpoints().contains(open.endpoint())) {
                 close();

@@ -58,7 +58,7 @@ public final class Watches implements AutoCloseable {
     private final AtomicReference<@Nullable WatchStream> current = new AtomicReference<>();
     private final Semaphore ownStreams = new Semaphore(OWN_STREAMS);
     private final RevisionReads revisions = new RevisionReads();
-    private final Patience patience = new Patience();
+    private final PingTimeout pingTimeout = new PingTimeout();
 
     /** How many streams have ended in a row before a member responded. */
     private final AtomicInteger failures = new AtomicInteger();
@@ -251,8 +251,8 @@ public final class Watches implements AutoCloseable {
         return revisions.start(reader);
     }
 
-    Patience patience() {
-        return patience;
+    PingTimeout pingTimeout() {
+        return pingTimeout;
     }
 
     boolean isClosed() {

@@ -5,13 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-class PatienceTest {
-    private final Patience patience = new Patience();
+class PingTimeoutTest {
+    private final PingTimeout pingTimeout = new PingTimeout();
 
     /** Plays a stream that answers once, and then no more. Returns how many checks the ping has had. */
     private int checksUntilReplaced() {
         int silent = 0;
-        while (!patience.isOver(silent)) {
+        while (!pingTimeout.isOver(silent)) {
             silent++;
         }
         return silent - 1;
@@ -26,7 +26,7 @@ class PatienceTest {
     void streamThatAnswersForLong_restoresTheShortestTime() {
         checksUntilReplaced();
         for (int i = 0; i < 120; i++) {
-            assertThat(patience.isOver(0)).isFalse();
+            assertThat(pingTimeout.isOver(0)).isFalse();
         }
         assertThat(checksUntilReplaced()).isEqualTo(1);
     }

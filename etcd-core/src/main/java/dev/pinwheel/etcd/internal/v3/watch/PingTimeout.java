@@ -6,7 +6,7 @@ package dev.pinwheel.etcd.internal.v3.watch;
  * <p>A member sends nothing on a stream while it prepares a long response, and begins again for each new stream. So the
  * time doubles whenever it is over, or else such a response would never arrive.
  */
-final class Patience {
+final class PingTimeout {
     private static final int MOST_CHECKS = 64;
     private static final int CHECKS_TO_RECOVER = 120;
 
