@@ -47,6 +47,7 @@ class SweepTest {
 
     /** Runs each single disturbance for the usages whose names match {@code -Dsimulation.usages}. */
     @Test
+    @Timeout(value = 1, unit = TimeUnit.DAYS)
     @EnabledIfSystemProperty(named = "simulation.usages", matches = ".+")
     void eachCase_keepsAllPromises() {
         for (Usage usage : Usage.all()) {
