@@ -74,6 +74,7 @@ final class RegistrationRules {
                 own.stream()
                         .filter(change ->
                                 change.revision() > call.end.revision() && registered.indexOf(change.value()) < index)
+                        .filter(change -> !isLateCreation(registered, change, call))
                         .forEach(change ->
                                 judge.require(false, NOTHING_IS_UNDONE, "an older value came back", call, change));
             } else if (call.isDenied() && call.contendsFor.isEmpty()) {
@@ -85,6 +86,24 @@ final class RegistrationRules {
                         written);
             }
         }
+    }
+
+    /**
+     * Returns whether an attempt from before an update has created the key after others had replaced or deleted it. It
+     * overwrites nothing, and its condition cannot tell that absence from the first one.
+     */
+    private boolean isLateCreation(Registered registered, Change change, Call update) {
+        return Keys.isService(registered.key)
+                && change.previous().isEmpty()
+                && update.end.isAfter(judge.past.entryOf(change).sentAt())
+                && judge.past
+                        .changes()
+                        .filter(earlier ->
+                                earlier.revision() < change.revision() && isOwn(registered, earlier.previous()))
+                        .reduce((earlier, later) -> later)
+                        .filter(loss -> loss.entry().isPresent()
+                                || judge.past.entryOf(loss).origin() == Origin.OTHERS)
+                        .isPresent();
     }
 
     /** A client deletes a registered key only if its application has given it up, or has been told of the loss. */
