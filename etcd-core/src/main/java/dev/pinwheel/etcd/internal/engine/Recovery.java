@@ -26,6 +26,8 @@ final class Recovery {
     private static final Duration LONGEST_CHANGES = Duration.ofSeconds(30);
 
     private static final Duration ELECTION_PAUSE = Duration.ofMillis(100);
+    private static final Duration LAG_PAUSE = Duration.ofMillis(200);
+    private static final int MOST_LAG_PAUSES = 5;
     private static final int MOST_LOGINS = 2;
     private static final int MOST_REPLACEMENTS = 3;
     private static final int LONGEST_PAUSE = 4; // As after so many failures: up to 0.2 s.
@@ -46,6 +48,7 @@ final class Recovery {
     private final Request request;
     private final long startedAt;
     private int logins;
+    private int lagPauses;
     private int changes; // Of users or roles, which have stopped an attempt.
     private int goAways;
     private int replacements; // Rounds that began because a dead connection was replaced.
@@ -109,7 +112,20 @@ final class Recovery {
                     backOff(++changes),
                     () -> canLogIn ? logIn(failover, token) : new Next.Retry(failover)));
         }
-        return canLogIn && ++logins <= MOST_LOGINS ? Optional.of(logIn(failover, token)) : Optional.empty();
+        if (!canLogIn) {
+            return Optional.empty();
+        }
+        if (++logins <= MOST_LOGINS) {
+            return Optional.of(logIn(failover, token));
+        }
+        // Another member may have made the token, and this one knows it only after it has applied the login.
+        boolean mayLag = options.purpose() == CallOptions.Purpose.MEMBERS && ++lagPauses <= MOST_LAG_PAUSES;
+        return mayLag
+                ? Optional.of(pause(
+                        failedFor(failover, "the member did not know the new token yet"),
+                        LAG_PAUSE,
+                        () -> new Next.Retry(failover)))
+                : Optional.empty();
     }
 
     private Next logIn(FailoverCall failover, String refused) {

@@ -17,6 +17,7 @@ import dev.pinwheel.etcd.spi.HttpRequest;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import dev.pinwheel.etcd.v3.kv.KeyValue;
 import dev.pinwheel.etcd.v3.kv.Kv;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
@@ -115,6 +116,26 @@ class V3CallsTest {
                             DeadlineExceededException.class,
                             late -> assertThat(late.outcome()).isEqualTo(Outcome.NOT_APPLIED));
         }
+    }
+
+    @Test // K4.4
+    void memberThatLagsBehindEachLogin_getsTheTokenAgain() {
+        AtomicInteger usesOfToken = new AtomicInteger();
+        for (int i = 0; i < 10; i++) {
+            etcd.then(request -> {
+                if (request.uri().getPath().equals(LOGIN)) {
+                    usesOfToken.set(0);
+                    return new Reaction.Grpc(TOKEN, Headers.of("grpc-status", "0"));
+                }
+                return usesOfToken.incrementAndGet() < 3
+                        ? grpcError(16, "etcdserver: invalid auth token")
+                        : new Reaction.Grpc(new byte[5], Headers.of("grpc-status", "0"));
+            });
+        }
+        try (EtcdClient client = etcd.builder().credentials("ann", "secret").build()) {
+            client.maintenance().defragment(URI.create("http://b:1"));
+        }
+        assertThat(usesOfToken).hasValue(3);
     }
 
     @Test // E5
