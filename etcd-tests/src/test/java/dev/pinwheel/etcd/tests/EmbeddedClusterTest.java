@@ -193,18 +193,18 @@ class EmbeddedClusterTest {
     @Test
     void oneClient_servesManyThreads() {
         try (EtcdV2Client client = client(Duration.ofSeconds(30))) {
-        List<Thread> threads = new ArrayList<>();
-        for (int i = 0; i < 16; i++) {
-            String name = "worker " + i;
-            threads.add(new Thread(() -> {
-                for (int job = 0; job < 25; job++) {
-                    client.keys().createInOrder("/queue", name);
-                }
-            }));
+            List<Thread> threads = new ArrayList<>();
+            for (int i = 0; i < 16; i++) {
+                String name = "worker " + i;
+                threads.add(new Thread(() -> {
+                    for (int job = 0; job < 25; job++) {
+                        client.keys().createInOrder("/queue", name);
+                    }
+                }));
+            }
+            threads.forEach(Thread::start);
+            threads.forEach(thread -> join(thread));
         }
-        threads.forEach(Thread::start);
-        threads.forEach(thread -> join(thread));
-}
 
         assertThat(queue().stream().collect(Collectors.groupingBy(Node::value, Collectors.counting())))
                 .hasSize(16)
