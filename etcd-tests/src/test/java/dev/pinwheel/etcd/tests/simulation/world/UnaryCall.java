@@ -37,10 +37,12 @@ final class UnaryCall extends ServerCall {
 
     @Override
     void handle(Request request) {
+        boolean isStatus = request.method().equals("Maintenance/Status");
+        // 3.5 stands for 3.5.9, which tells its status to anyone.
         boolean checksToken = !request.method().equals("Auth/Authenticate")
-                && (request.method().startsWith("KV/") || isAtLeast(EtcdVersion.V3_5));
+                && (request.method().startsWith("KV/") || isAtLeast(isStatus ? EtcdVersion.V3_6 : EtcdVersion.V3_5));
         Optional<GrpcStatus> refusal = tokenRefusal().filter(status -> checksToken);
-        boolean servesLearner = request.method().equals("Maintenance/Status")
+        boolean servesLearner = isStatus
                 || (request.method().equals("KV/Range")
                         && request.operation().orElseThrow().isSerializable());
         if (member.isLearner && !servesLearner) {
