@@ -37,8 +37,11 @@ class ManyHoldsTest {
 
     @Test
     @Tag("slow")
+    @Timeout(value = 10, unit = TimeUnit.MINUTES) // For a busy machine.
     void withoutTheGuard_theLedgerFindsAViolation() {
-        Ledger ledger = run(1, false, 10, done -> !done.violations().isEmpty() || done.holds() >= HOLDS_OF_A_WORLD);
+        // Not each pause meets a hold, and the others make about a thousand holds during one.
+        Ledger ledger =
+                run(1, false, 10, done -> !done.violations().isEmpty() || done.holds() >= 20 * HOLDS_OF_A_WORLD);
 
         assertThat(ledger.violations()).anyMatch(violation -> violation.contains("after the token"));
     }
