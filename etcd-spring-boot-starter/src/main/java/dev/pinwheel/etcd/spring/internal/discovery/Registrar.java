@@ -141,7 +141,7 @@ final class Registrar implements SmartLifecycle, ApplicationListener<Availabilit
         private void announce() {
             try {
                 events.publishEvent(new InstanceRegisteredEvent<>(Registrar.this, instance));
-            } catch (RuntimeException e) {
+            } catch (Throwable e) {
                 LOG.warn("a listener for InstanceRegisteredEvent has failed", e);
             }
         }

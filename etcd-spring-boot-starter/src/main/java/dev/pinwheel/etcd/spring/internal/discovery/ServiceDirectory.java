@@ -120,7 +120,7 @@ final class ServiceDirectory implements AutoCloseable {
             if (context.isRunning()) {
                 context.publishEvent(new HeartbeatEvent(this, ++version));
             }
-        } catch (RuntimeException e) {
+        } catch (Throwable e) {
             LOG.warn("a listener for HeartbeatEvent has failed", e);
         }
     }
