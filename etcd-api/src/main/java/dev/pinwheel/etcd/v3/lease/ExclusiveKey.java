@@ -7,7 +7,7 @@ import dev.pinwheel.etcd.v3.lock.Lock;
  * A key that only this process has, from {@link Session#claim}. Closing deletes it. Thread-safe.
  *
  * <p>It is lost if its session loses the lease, or if another process deletes or overwrites it. Unlike a registration,
- * it is never written again then: claim it anew, which gives a higher fencing token.
+ * it is never written again then: claim it again, which gives a higher fencing token.
  *
  * <p>{@link dev.pinwheel.etcd.v3.kv.Kv#guardedBy} compares the key's create revision, which is the fencing token, and
  * its lease. So etcd also refuses guarded writes after another process has overwritten the key, unless that write has

@@ -76,7 +76,7 @@ final class SessionUsages {
     }
 
     /**
-     * Keeps three keys, so that the client can write them together. Closes one for good, and one to register it anew.
+     * Keeps three keys, so that the client can write them together. Closes one for good, and one to register it again.
      */
     private static void register(Actor actor, Session session, Opened opened) {
         String own = "sessions/" + actor.run.newValue() + "/";

@@ -76,7 +76,7 @@ class SessionProgramsTest {
     }
 
     @Test
-    void scheduler_pausesWhileItsSessionIsLost_andIsListedWhenItGoesOn() {
+    void scheduler_pausesWhileItsSessionIsLost_andIsListedAgain() {
         EtcdClient etcd = SERVER.client().withNamespace("scheduler/");
         List<String> work = new CopyOnWriteArrayList<>();
         try (Session session = etcd.leases().openSession(TTL)) {

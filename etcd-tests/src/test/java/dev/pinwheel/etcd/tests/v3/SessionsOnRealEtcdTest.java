@@ -61,7 +61,7 @@ class SessionsOnRealEtcdTest {
     }
 
     @Test
-    void close_whoseFirstAttemptArrivesLate_deletesNoLaterRegistration() {
+    void close_withLateFirstAttempt_deletesNoLaterRegistration() {
         try (EtcdClient client = connect(SERVER.command()).build();
                 Session session = client.leases().openSession(TTL)) {
             Registration first = session.register(Put.of("again", "1"));
@@ -85,7 +85,7 @@ class SessionsOnRealEtcdTest {
     }
 
     @Test
-    void userWithoutRightToFences_givesUpTheLease_onlyAfterAWriteInDoubt() {
+    void withoutRightToFences_onlyAWriteInDoubtEndsTheLease() {
         try (RealEtcdCommand etcd = RealEtcdCommand.start(V3Clients.VERSION, "--auth");
                 EtcdClient root = connect(etcd).credentials("root", "root").build();
                 EtcdClient app = connect(etcd).credentials("app", "app").build()) {
@@ -145,7 +145,7 @@ class SessionsOnRealEtcdTest {
     }
 
     @Test
-    void exclusiveKey_thatIsNoText_guardsWrites_andEndsQuietlyWithItsSession() {
+    void binaryExclusiveKey_guardsWrites_andEndsWithItsSession() {
         EtcdClient etcd = SERVER.client();
         Session session = etcd.withNamespace("binary/").leases().openSession(TTL);
         try (ExclusiveKey key = session.claim(Put.of(Bytes.of(new byte[] {-1, 0}), Bytes.utf8("me")))) {

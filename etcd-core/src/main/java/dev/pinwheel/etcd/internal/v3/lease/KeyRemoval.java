@@ -86,7 +86,7 @@ final class KeyRemoval {
                 this::broke);
     }
 
-    /** Compares the revision, so that a late copy cannot delete the key after the session has written it anew. */
+    /** Compares the revision, so that a late copy cannot delete the key after the session has written it again. */
     private Txn deletion(long revision) {
         KeyRange key = KeyRange.key(writes.key());
         Put[] fences = fence.map(name -> Put.of(name, "").withLease(lease.id())).stream()

@@ -58,7 +58,7 @@ class KnownInstancesTest {
     }
 
     @Test
-    void secondOutage_beforeTheMirrorIsConfirmed_keepsThoseThatHaveRegisteredAgain() {
+    void earlySecondOutage_keepsInstancesThatRegisteredAgain() {
         at(0, A);
         known.outage(10);
         known.update(List.of(entry("a", 3), B));

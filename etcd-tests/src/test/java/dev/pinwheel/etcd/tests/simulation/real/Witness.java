@@ -22,9 +22,9 @@ import java.util.stream.Collectors;
 /**
  * Learns the history of a cluster from etcd itself: it watches all keys on each member, and lists the leases.
  *
- * <p>Nobody can know when etcd commits a revision. The time of a revision is therefore the first moment at which any
- * response, to the witness or to a client, has shown it or a later one. That lies between the request and the response
- * of its write, which is all that the judge needs. Thread-safe.
+ * <p>A client cannot see when etcd commits a revision. The time of a revision is therefore the first moment at which
+ * any response, to the witness or to a client, has shown it or a later one. That lies between the request and the
+ * response of its write, which is all that the judge needs. Thread-safe.
  */
 final class Witness implements AutoCloseable {
     private static final Duration INTERVAL = Duration.ofMillis(250);
