@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Measures how fast clients of the v3 API are on one etcd 3.6 with its data in memory, and bare HTTP stacks ("raw").
+"""Measures how fast clients of the v3 API are on etcd 3.6, and bare HTTP stacks ("raw").
 
 All clients stay connected and take short turns in a random order, so that a busy machine slows all of them down. The
 first rounds do not count, because a JVM needs some 20 s of load to compile a client. Prints tables with the medians of
@@ -14,10 +14,10 @@ import random
 import re
 import subprocess
 import sys
-import urllib.request
 from statistics import median
 
-from cluster import BUILD, HERE
+from cluster import BUILD
+from server import cpu_micros, running_server
 
 LOCKS = ["lock", "write-lock", "read-write-lock"]
 OPERATIONS = ["get", "put", "range", *LOCKS, "watch", "first", "memory"]
@@ -26,17 +26,17 @@ CALLERS = ["1", "8", "64"]
 CONTENDERS = ["1", "10"]
 COLD_STARTS = 5
 
-Turn = collections.namedtuple("Turn", "rate p50 p99 errors server_cpu server_calls")
+Turn = collections.namedtuple("Turn", "server_cpu client_cpu rate p50 p99 errors calls", defaults=[0])
 
 
 class Driver(contextlib.AbstractContextManager):
-    """One client that measures when it is told to. Its name can end with ":expert", see drivers.md."""
+    """One client that measures when it is told to. Its name can end with ":expert" or ":joined", see drivers.md."""
 
-    def __init__(self, name, endpoint, operations, callers, seconds=1):
-        self.endpoint = endpoint
+    def __init__(self, name, server, operations, callers, seconds=1):
+        self.server = server
         program, _, settings = name.partition(":")
         self.process = subprocess.Popen(
-            [f"{BUILD}/{program}", "--endpoints", endpoint, "--settings", settings or "default",
+            [f"{BUILD}/{program}", *server.client_options, "--settings", settings or "default",
              "--bench", ",".join([*operations, "first"]),  # The last turn never comes, and keeps the client open.
              "--concurrency", ",".join(callers), "--warmup", str(seconds / 5), "--seconds", str(seconds), "--turns"],
             stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
@@ -50,56 +50,37 @@ class Driver(contextlib.AbstractContextManager):
         return [int(word) for word in line.split()[3:]]
 
     def turn(self):
-        cpu, calls = work_of(self.endpoint)
+        server, client = cpu_micros(*self.server.pids), cpu_micros(self.process.pid)
         figures = self.figures()
-        cpu_after, calls_after = work_of(self.endpoint)
-        return Turn(*figures, cpu_after - cpu, calls_after - calls)
+        return Turn(cpu_micros(*self.server.pids) - server, cpu_micros(self.process.pid) - client, *figures)
 
     def status(self, field):
-        """Returns a figure that Linux has about the process; 0 on other systems."""
-        with contextlib.suppress(FileNotFoundError), open(f"/proc/{self.process.pid}/status") as status:
+        """Returns a figure that Linux has about the process."""
+        with open(f"/proc/{self.process.pid}/status") as status:
             return int(re.search(rf"^{field}:\s*(\d+)", status.read(), re.MULTILINE)[1])
-        return 0
 
     def __exit__(self, *failure):
         self.process.kill()
         self.process.wait()
 
 
-@contextlib.contextmanager
-def server():
-    """Runs a new etcd, and gives its URL."""
-    with subprocess.Popen([f"{HERE}/../../bin/real-etcd", "3.6"], env={**os.environ, "TMPDIR": "/dev/shm"},
-                          stdout=subprocess.PIPE, text=True) as process:
-        try:
-            yield process.stdout.readline().split()[1]
-        finally:
-            process.terminate()
-
-
-def work_of(endpoint):
-    """Returns the CPU time of the server in µs, and how many calls it has answered."""
-    with urllib.request.urlopen(f"{endpoint}/metrics") as response:
-        metrics = response.read().decode()
-    seconds = re.search(r"^process_cpu_seconds_total (\S+)", metrics, re.MULTILINE)[1]
-    calls = re.findall(r'^grpc_server_handled_total\{.*grpc_service="etcdserverpb.KV".*\} (\S+)', metrics, re.MULTILINE)
-    return float(seconds) * 1e6, sum(map(float, calls))
+def server_for(options):
+    return running_server(options.members, options.tls, options.disk)
 
 
 def take_turns(names, operations, callers, options):
     """Returns the turns by client, and by operation with its number of callers."""
-    # Locks make fewer calls in a round, so a JVM needs more rounds to compile them. Go needs only its sessions.
-    has_locks = operations[0] in LOCKS
-    warmup = options.warmup * (3 if has_locks else 1)
+    # Locks make fewer calls in a round, so a JVM needs more rounds to compile them. Go needs only one.
+    warmup = options.warmup * (3 if operations[0] in LOCKS else 1)
     rounds = warmup + options.rounds
     turns = {name: collections.defaultdict(list) for name in names}
-    with server() as endpoint, contextlib.ExitStack() as running:
-        drivers = {name: running.enter_context(Driver(name, endpoint, operations * rounds, callers, options.seconds))
+    with server_for(options) as server, contextlib.ExitStack() as running:
+        drivers = {name: running.enter_context(Driver(name, server, operations * rounds, callers, options.seconds))
                    for name in names}
         for number in range(rounds):
             for column in map(", ".join, itertools.product(operations, callers)):
                 for name in random.sample(names, len(names)):
-                    if has_locks and name.startswith("clientv3") and number < warmup - 1:
+                    if name.startswith("clientv3") and number < warmup - 1:
                         continue
                     turn = drivers[name].turn()
                     if number >= warmup:
@@ -118,12 +99,20 @@ def measure_calls(names, operations, callers, what, options):
         return {column: f"{median(one.rate / max(1, other.rate) for one, other in zip(runs, turns[base][column])):.2f}"
                 for column, runs in turns[name].items()}
 
-    table(f"{what} per second", lambda runs: f"{median(run.rate for run in runs):,.0f}")
+    def for_each_call(runs, cpu):
+        return sum(getattr(run, cpu) for run in runs) / max(1, sum(run.calls for run in runs))
+
+    def server_ratios(name):
+        return {column: f"{for_each_call(runs, 'server_cpu') / for_each_call(turns['clientv3'][column], 'server_cpu'):.2f}"
+                for column, runs in turns[name].items()}
+
+    table(f"{what}s per second", lambda runs: f"{median(run.rate for run in runs):,.0f}")
     print_table("multiple of clientv3", {name: ratios(name, "clientv3") for name in names if "clientv3" in names})
     print_table("multiple of the bare stack", {name: ratios(name, f"raw-{name}") for name in names if f"raw-{name}" in names})
     table("99th percentile, µs", lambda runs: f"{median(run.p99 for run in runs):,.0f}")
-    table("µs of the server's CPU for each call",
-          lambda runs: f"{sum(run.server_cpu for run in runs) / sum(run.server_calls for run in runs):,.0f}")
+    table(f"µs of the client's CPU for each {what}", lambda runs: f"{for_each_call(runs, 'client_cpu'):,.0f}")
+    table(f"µs of the server's CPU for each {what}", lambda runs: f"{for_each_call(runs, 'server_cpu'):,.0f}")
+    print_table("the server's CPU, multiple of clientv3", {name: server_ratios(name) for name in names if "clientv3" in names})
     print(f"{sum(run.errors for name in names for runs in turns[name].values() for run in runs)} calls failed.\n")
 
 
@@ -135,19 +124,19 @@ def measure_watches(names, options):
         for name in names for runs in turns[name].values()})
 
 
-def measure_first_calls(names):
+def measure_first_calls(names, options):
     micros = collections.defaultdict(list)
-    with server() as endpoint:
+    with server_for(options) as server:
         for name in names * COLD_STARTS:
-            with Driver(name, endpoint, ["first"], ["1"]) as driver:
+            with Driver(name, server, ["first"], ["1"]) as driver:
                 micros[name] += driver.figures()
     print_table("a new process builds a client and reads", {name: {"ms": f"{median(micros[name]) / 1000:,.0f}"} for name in names})
 
 
-def measure_memory(names):
+def measure_memory(names, options):
     rows = {}
     for name in names:
-        with server() as endpoint, Driver(name, endpoint, ["memory"], ["10000"]) as driver:
+        with server_for(options) as server, Driver(name, server, ["memory"], ["10000"]) as driver:
             rows[name] = {"heap, MiB": driver.figures()[0] // 1024, "most resident, MiB": driver.status("VmHWM") // 1024,
                           "threads": driver.status("Threads")}
     print_table("10,000 watches and 10,000 leases", rows)
@@ -169,26 +158,41 @@ def main():
     def names(text):
         return text.split(",")
 
+    def numbers(text):
+        if not re.fullmatch(r"[1-9]\d*(,[1-9]\d*)*", text):
+            raise argparse.ArgumentTypeError(f'"{text}" is not a list of positive numbers, such as 8,64')
+        return names(text)
+
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("--drivers", type=names, default=DRIVERS,
-                        help=f"default: {','.join(DRIVERS)}; clientv3:expert sends a timeout and asks for a leader")
+    parser.add_argument("--drivers", type=names,
+                        help=f"default: {','.join(DRIVERS)}; clientv3:expert sends a timeout and asks for a leader; "
+                             "jdk:joined joins gets and puts")
     parser.add_argument("--operations", type=names, default=OPERATIONS, help="default: " + ",".join(OPERATIONS))
+    parser.add_argument("--callers", type=numbers,
+                        help=f"default: {','.join(CALLERS)} for calls, and {','.join(CONTENDERS)} for locks")
+    parser.add_argument("--tls", action="store_true", help="clients connect with TLS; leaves out the bare stacks")
+    parser.add_argument("--members", type=int, default=1, help="each client gets the endpoints of all; default: 1")
+    parser.add_argument("--disk", action="store_true", help="members keep their data beside the drivers, not in memory")
     parser.add_argument("--rounds", type=int, default=15)
     parser.add_argument("--warmup", type=int, default=7, help="rounds that do not count; three times as many for locks")
     parser.add_argument("--seconds", type=float, default=0.25, help="the length of a turn")
     options = parser.parse_args()
-    clients = [name for name in options.drivers if not name.startswith("raw-")]
+    drivers = options.drivers or DRIVERS
+    clients = [name for name in drivers if not name.startswith("raw-")]
+    if options.tls and options.drivers and clients != drivers:
+        parser.error("the bare stacks have no TLS; leave them out of --drivers")
     if calls := [operation for operation in options.operations if operation not in (*LOCKS, "watch", "first", "memory")]:
-        measure_calls(options.drivers, calls, CALLERS, "calls", options)
+        measure_calls(clients if options.tls else drivers, calls, options.callers or CALLERS, "call", options)
     if locks := [operation for operation in options.operations if operation in LOCKS]:
         # jetcd has only the server's Lock service.
-        measure_calls([name for name in clients if not name.startswith("jetcd")], locks, CONTENDERS, "acquisitions", options)
+        lockers = [name for name in clients if not name.startswith("jetcd")]
+        measure_calls(lockers, locks, options.callers or CONTENDERS, "acquisition", options)
     if "watch" in options.operations:
         measure_watches(clients, options)
     if "first" in options.operations:
-        measure_first_calls(clients)
+        measure_first_calls(clients, options)
     if "memory" in options.operations:
-        measure_memory(clients)
+        measure_memory(clients, options)
 
 
 if __name__ == "__main__":

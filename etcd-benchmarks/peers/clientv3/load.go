@@ -26,7 +26,7 @@ var names = func() (all [keys]string) {
 
 func key(number int) string { return names[number%keys] }
 
-// measure prints "bench OPERATION CONCURRENCY CALLS_PER_SECOND P50_US P99_US ERRORS".
+// measure prints "bench OPERATION CONCURRENCY CALLS_PER_SECOND P50_US P99_US ERRORS CALLS".
 func measure(ctx context.Context, timeout time.Duration, client *clientv3.Client, operation string, concurrency int, warmUp, seconds float64) {
 	if r, err := client.Get(ctx, key(keys-1)); err != nil || r.Count == 0 {
 		for i := range keys {
@@ -45,6 +45,7 @@ func repeat(operation string, concurrency int, warmUp, seconds float64, call fun
 	begin, end := window(warmUp, seconds)
 	latencies := make([][]time.Duration, concurrency)
 	failures := make([]int, concurrency)
+	early := make([]int, concurrency)
 	var callers sync.WaitGroup
 	for caller := range concurrency {
 		callers.Go(func() {
@@ -57,16 +58,22 @@ func repeat(operation string, concurrency int, warmUp, seconds float64, call fun
 					failures[caller]++
 				} else if start.After(begin) {
 					latencies[caller] = append(latencies[caller], time.Since(start))
+				} else {
+					early[caller]++
 				}
 			}
 		})
 	}
 	callers.Wait()
-	failed := 0
-	for _, count := range failures {
-		failed += count
+	all := slices.Concat(latencies...)
+	fmt.Println(report(operation, concurrency, all, seconds, sum(failures)), sum(early)+len(all))
+}
+
+func sum(counts []int) (total int) {
+	for _, count := range counts {
+		total += count
 	}
-	report(operation, concurrency, slices.Concat(latencies...), seconds, failed)
+	return total
 }
 
 func window(warmUp, seconds float64) (begin, end time.Time) {
@@ -74,13 +81,13 @@ func window(warmUp, seconds float64) (begin, end time.Time) {
 	return begin, begin.Add(time.Duration(seconds * float64(time.Second)))
 }
 
-func report(operation string, concurrency int, all []time.Duration, seconds float64, failed int) {
+func report(operation string, concurrency int, all []time.Duration, seconds float64, failed int) string {
 	slices.Sort(all)
 	p50, p99 := time.Duration(0), time.Duration(0)
 	if len(all) > 0 {
 		p50, p99 = all[len(all)/2], all[len(all)*99/100]
 	}
-	fmt.Printf("bench %s %d %.0f %d %d %d\n", operation, concurrency, float64(len(all))/seconds, p50.Microseconds(), p99.Microseconds(), failed)
+	return fmt.Sprintf("bench %s %d %.0f %d %d %d", operation, concurrency, float64(len(all))/seconds, p50.Microseconds(), p99.Microseconds(), failed)
 }
 
 func limited(ctx context.Context, timeout time.Duration, client *clientv3.Client, operation, key string) error {

@@ -40,7 +40,7 @@ func (w *watchLoad) delivery(watches int, warmUp, seconds float64) {
 			latencies = append(latencies, time.Since(start))
 		}
 	}
-	report("watch", watches, latencies, seconds, 0)
+	fmt.Println(report("watch", watches, latencies, seconds, 0))
 }
 
 // memory gives each of many keys a watch and a lease. The heap includes the stacks of goroutines.

@@ -117,13 +117,14 @@ final class JetcdLoad implements WatchLoad.Client {
         long failures =
                 results.failures().values().stream().mapToLong(Long::longValue).sum();
         out.printf(
-                "bench %s %d %d %d %d %d%n",
+                "bench %s %d %d %d %d %d %d%n",
                 operation,
                 concurrency,
                 latencies.count() * 1_000 / time.toMillis(),
                 latencies.nanosAt(0.5) / 1_000,
                 latencies.nanosAt(0.99) / 1_000,
-                failures);
+                failures,
+                early.latencies().count() + latencies.count());
     }
 
     private void call(String operation, ByteSequence key, Results results, int worker, long begin) {

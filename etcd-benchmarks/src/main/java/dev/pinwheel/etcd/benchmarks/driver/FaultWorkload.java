@@ -49,8 +49,7 @@ record FaultWorkload(List<String> endpoints, Settings settings, Variant variant)
 
     void run(PrintStream out) throws InterruptedException {
         ExecutorService threads = Executors.newCachedThreadPool();
-        try (EtcdClient client =
-                KvCalls.Pinwheel.connect(endpoints, Options.nameOf(variant)).client()) {
+        try (EtcdClient client = new ClientSetup(endpoints).connect(Options.nameOf(variant))) {
             startWorkers(client, new ResultLog(out), threads);
             try {
                 new CountDownLatch(1).await();

@@ -63,14 +63,12 @@ interface KvCalls extends WatchLoad.Client, AutoCloseable {
     void close();
 
     /** Calls by the client. */
-    record Pinwheel(EtcdClient client, Kv once, Kv joined, List<Lease> leases) implements KvCalls {
-        static Pinwheel connect(List<String> endpoints, String transport) {
-            EtcdClient client = EtcdClient.builder()
-                    .endpoints(endpoints.toArray(String[]::new))
-                    .transport(transport)
-                    .build();
+    record Pinwheel(EtcdClient client, Kv kv, Kv once, Kv joined, List<Lease> leases) implements KvCalls {
+        static Pinwheel connect(ClientSetup setup, String transport) {
+            EtcdClient client = setup.connect(transport);
             return new Pinwheel(
                     client,
+                    setup.view(client.kv()),
                     client.kv().exactlyOnce(),
                     client.kv().exactlyOnce(OnceOption.JOIN_PUTS),
                     new ArrayList<>());
@@ -78,12 +76,12 @@ interface KvCalls extends WatchLoad.Client, AutoCloseable {
 
         @Override
         public int get(Get get) {
-            return client.kv().get(get).entries().size();
+            return kv.get(get).entries().size();
         }
 
         @Override
         public void put(String key, String value) {
-            client.kv().put(key, value);
+            kv.put(key, value);
         }
 
         @Override

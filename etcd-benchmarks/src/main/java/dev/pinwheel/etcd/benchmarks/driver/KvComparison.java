@@ -11,11 +11,11 @@ import java.util.List;
 import java.util.Map;
 
 /** A {@link Comparison} of operations of the v3 API. */
-record KvComparison(List<String> endpoints, List<Operation> operations, Comparison comparison) {
+record KvComparison(ClientSetup setup, List<Operation> operations, Comparison comparison) {
 
     static KvComparison of(Options options) {
         return new KvComparison(
-                options.list("--endpoints", "", CommandLine::endpoint),
+                ClientSetup.of(options),
                 options.list("--compare", "", name -> Options.named(Operation.class, name)),
                 Comparison.of(options));
     }
@@ -24,7 +24,7 @@ record KvComparison(List<String> endpoints, List<Operation> operations, Comparis
         Map<Variant, KvCalls> clients = new LinkedHashMap<>();
         try {
             for (Variant variant : comparison.variants()) {
-                KvCalls kv = variant.connectV3(endpoints);
+                KvCalls kv = variant.connectV3(setup);
                 clients.put(variant, kv);
                 KvLoad.createKeys(kv);
             }

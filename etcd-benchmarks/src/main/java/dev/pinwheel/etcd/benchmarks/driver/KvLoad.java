@@ -14,7 +14,7 @@ import java.util.stream.IntStream;
 
 /**
  * Measures one operation of the v3 API. Prints one line: {@code bench OP CONCURRENCY CALLS_PER_SECOND P50_US P99_US
- * ERRORS}.
+ * ERRORS CALLS}. Only the last figure includes the warm-up.
  */
 record KvLoad(Operation operation, int concurrency, Duration time, Duration warmUp) {
     private static final int KEYS = 1_000;
@@ -51,16 +51,18 @@ record KvLoad(Operation operation, int concurrency, Duration time, Duration warm
     }
 
     void run(KvCalls kv, PrintStream out) throws InterruptedException {
-        Results results = measure(kv);
+        Results early = new Results();
+        Results results = measure(kv, early);
         LatencyHistogram latencies = results.latencies();
         out.printf(
-                "bench %s %d %d %d %d %d%n",
+                "bench %s %d %d %d %d %d %d%n",
                 Options.nameOf(operation),
                 concurrency,
                 latencies.count() * 1_000 / time.toMillis(),
                 latencies.nanosAt(0.5) / 1_000,
                 latencies.nanosAt(0.99) / 1_000,
-                results.failureCount());
+                results.failureCount(),
+                early.latencies().count() + latencies.count());
     }
 
     /** Writes the keys that are read, if they do not exist. */
@@ -74,8 +76,11 @@ record KvLoad(Operation operation, int concurrency, Duration time, Duration warm
 
     /** Calls that begin during the warm-up do not count. */
     Results measure(KvCalls kv) throws InterruptedException {
+        return measure(kv, new Results());
+    }
+
+    private Results measure(KvCalls kv, Results early) throws InterruptedException {
         Results results = new Results();
-        Results early = new Results();
         String lock = "/locks/" + UUID.randomUUID(); // etcd would go through the deleted keys of earlier turns.
         long from = System.nanoTime() + warmUp.toNanos();
         long end = from + time.toNanos();

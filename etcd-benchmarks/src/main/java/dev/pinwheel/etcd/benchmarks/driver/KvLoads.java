@@ -12,7 +12,7 @@ import java.util.List;
  *
  * @param takesTurns whether to wait for a line of the standard input before each, so that other drivers can run between
  */
-record KvLoads(List<String> endpoints, Variant variant, List<KvLoad> all, boolean takesTurns) {
+record KvLoads(ClientSetup setup, Variant variant, List<KvLoad> all, boolean takesTurns) {
 
     static KvLoads of(Options options) {
         Duration time = options.seconds("--seconds", "5");
@@ -20,7 +20,7 @@ record KvLoads(List<String> endpoints, Variant variant, List<KvLoad> all, boolea
         List<Integer> concurrencies = options.list("--concurrency", "8", text -> Options.atLeast(1, text));
         List<Operation> operations = options.list("--bench", "", name -> Options.named(Operation.class, name));
         return new KvLoads(
-                options.list("--endpoints", "", CommandLine::endpoint),
+                ClientSetup.of(options),
                 options.parse("--variant", "apache", name -> Options.named(Variant.class, name)),
                 operations.stream()
                         .flatMap(operation -> concurrencies.stream()
@@ -31,7 +31,7 @@ record KvLoads(List<String> endpoints, Variant variant, List<KvLoad> all, boolea
 
     void run(PrintStream out) throws IOException, InterruptedException {
         long begin = System.nanoTime();
-        try (KvCalls kv = variant.connectV3(endpoints)) {
+        try (KvCalls kv = variant.connectV3(setup)) {
             kv.get(Get.key("/first"));
             long firstMicros = (System.nanoTime() - begin) / 1_000;
             KvLoad.createKeys(kv);

@@ -20,6 +20,7 @@ final class Options {
     private static final Set<String> WITH_VALUE = Set.of(
             "--api",
             "--bench",
+            "--cacert",
             "--compare",
             "--endpoints",
             "--op",

@@ -32,10 +32,11 @@ enum Variant {
     }
 
     /** Makes the client for the v3 API; the bare stacks use only the first endpoint. */
-    KvCalls connectV3(List<String> endpoints) {
+    KvCalls connectV3(ClientSetup setup) {
         String name = Options.nameOf(this);
         return isPinwheel()
-                ? KvCalls.Pinwheel.connect(endpoints, name)
-                : new KvCalls.Raw(RawGrpc.of(name.substring(RAW.length()), endpoints.get(0)));
+                ? KvCalls.Pinwheel.connect(setup, name)
+                : new KvCalls.Raw(RawGrpc.of(
+                        name.substring(RAW.length()), setup.endpoints().get(0)));
     }
 }

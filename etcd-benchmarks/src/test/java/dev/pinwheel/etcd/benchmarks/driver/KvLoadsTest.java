@@ -30,7 +30,9 @@ class KvLoadsTest {
                                     + " --bench lock,write-lock,read-write-lock --concurrency 3 --seconds .3 --warmup 0")
                             .split(" "));
             assertThat(run.err()).isEmpty();
-            assertThat(run.out()).hasSize(3).allMatch(line -> line.matches("bench \\S*lock 3 [1-9]\\d* \\d+ \\d+ 0"));
+            assertThat(run.out())
+                    .hasSize(3)
+                    .allMatch(line -> line.matches("bench \\S*lock 3 [1-9]\\d* \\d+ \\d+ 0 [1-9]\\d*"));
         }
     }
 }

@@ -1,0 +1,51 @@
+package dev.pinwheel.etcd.benchmarks.driver;
+
+import dev.pinwheel.etcd.Tls;
+import dev.pinwheel.etcd.v3.EtcdClient;
+import dev.pinwheel.etcd.v3.kv.Kv;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * How the driver builds and uses a client of the v3 API.
+ *
+ * @param caCertificate the authority that has signed the certificates of the members
+ */
+record ClientSetup(List<String> endpoints, Optional<Path> caCertificate, Settings settings) {
+
+    /** The values of {@code --settings}. */
+    enum Settings {
+        DEFAULT,
+        /** Differs from the default only under faults; see {@link FaultWorkload.Settings}. */
+        EXPERT,
+        /** Gets and puts that wait at the same time share a transaction. */
+        JOINED
+    }
+
+    ClientSetup(List<String> endpoints) {
+        this(endpoints, Optional.empty(), Settings.DEFAULT);
+    }
+
+    static ClientSetup of(Options options) {
+        return new ClientSetup(
+                options.list("--endpoints", "", CommandLine::endpoint),
+                options.has("--cacert") ? Optional.of(options.parse("--cacert", "", Path::of)) : Optional.empty(),
+                options.parse("--settings", "default", name -> Options.named(Settings.class, name)));
+    }
+
+    EtcdClient connect(String transport) {
+        EtcdClient.Builder builder =
+                EtcdClient.builder().endpoints(endpoints.toArray(String[]::new)).transport(transport);
+        caCertificate.map(Tls::trusting).ifPresent(builder::tls);
+        return builder.build();
+    }
+
+    /** Returns the view for gets and plain puts. */
+    Kv view(Kv kv) {
+        return switch (settings) {
+            case DEFAULT, EXPERT -> kv;
+            case JOINED -> throw new IllegalStateException("this version has no joined calls; give --settings default");
+        };
+    }
+}
