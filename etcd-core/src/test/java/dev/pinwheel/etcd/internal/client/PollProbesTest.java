@@ -4,7 +4,6 @@ import static dev.pinwheel.etcd.internal.client.ScriptedTransport.silence;
 import static dev.pinwheel.etcd.internal.client.ScriptedTransport.text;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import dev.pinwheel.etcd.internal.client.ScriptedTransport.Reaction;
 import dev.pinwheel.etcd.internal.engine.AttemptResult;
@@ -19,7 +18,6 @@ import dev.pinwheel.etcd.internal.failover.EndpointRing;
 import dev.pinwheel.etcd.internal.failover.ProbeSettings;
 import dev.pinwheel.etcd.internal.failover.Rings;
 import dev.pinwheel.etcd.internal.health.HealthChecks;
-import dev.pinwheel.etcd.internal.runtime.SystemRuntime;
 import dev.pinwheel.etcd.internal.runtime.Timer;
 import dev.pinwheel.etcd.internal.v2.Redirects;
 import dev.pinwheel.etcd.internal.v2.V2Protocol;
@@ -51,8 +49,9 @@ class PollProbesTest {
     private static final Duration LONG = Duration.ofSeconds(20); // No poll waits so long for its head.
 
     private final Rings rings = new Rings(new EndpointRing(List.of(uri("a"), uri("b")), 0, Set.of()));
+    private final VirtualTime time = new VirtualTime();
     private final ScriptedTransport transport =
-            new ScriptedTransport().onPath("a", "/v2/keys/foo", OPEN).onPath("b", "/version", VERSION);
+            new ScriptedTransport(time).onPath("a", "/v2/keys/foo", OPEN).onPath("b", "/version", VERSION);
 
     @Test // F13
     void isolatedEndpoint_pollEnds_whenAnotherIsHealthy() {
@@ -84,7 +83,7 @@ class PollProbesTest {
         transport.onPath("a", "/version", silence()).onPath("b", "/health", UNHEALTHY, HEALTHY);
         try (Engine engine = engine(SOON, SOON)) {
             Poll poll = poll(engine);
-            await().until(() -> rings.current().first().equals(uri("b")));
+            time.await().until(() -> rings.current().first().equals(uri("b")));
 
             poll.awaitSuspect();
         }
@@ -106,13 +105,14 @@ class PollProbesTest {
                         new Reaction.Held(Headers.none(), "{\"health\":\"true\"}", otherResponds, true));
         try (Engine engine = engine(SOON, Duration.ZERO)) {
             Poll poll = poll(engine);
-            await().until(() -> transport.count("b", "/health") == 1);
+            time.await().until(() -> transport.count("b", "/health") == 1);
 
             pollContinues.complete(null);
             otherResponds.complete(null);
 
-            await().until(() -> transport.count("a", "/version") > 2
-                    && rings.current().suspects().isEmpty());
+            time.await()
+                    .until(() -> transport.count("a", "/version") > 2
+                            && rings.current().suspects().isEmpty());
             assertThat(poll.end).isNotDone();
             poll.close();
         }
@@ -128,7 +128,7 @@ class PollProbesTest {
             poll(engine).awaitSuspect();
             Poll elsewhere = poll(engine);
 
-            await().until(() -> rings.current().suspects().isEmpty());
+            time.await().until(() -> rings.current().suspects().isEmpty());
             assertThat(rings.current().first()).as("the pin stays").isEqualTo(uri("b"));
             elsewhere.close();
         }
@@ -139,14 +139,14 @@ class PollProbesTest {
         transport.onPath("a", "/version", VERSION).onPath("a", "/health", HEALTHY);
         try (Engine engine = engine(SOON, SOON)) {
             Poll poll = poll(engine);
-            await().until(() -> transport.count("a", "/health") >= 2 && transport.count("a", "/version") >= 1);
+            time.await().until(() -> transport.count("a", "/health") >= 2 && transport.count("a", "/version") >= 1);
 
             poll.close();
 
-            await().pollDelay(SOON).until(() -> true); // What was asked already.
+            time.pass(SOON); // What was asked already.
             int before = transport.sent().size();
-            await().pollDelay(Duration.ofMillis(1_500))
-                    .until(() -> transport.sent().size() == before);
+            time.pass(Duration.ofMinutes(1));
+            assertThat(transport.sent()).hasSize(before);
         }
     }
 
@@ -161,7 +161,7 @@ class PollProbesTest {
     }
 
     /** A long poll, and how it has ended. */
-    private static final class Poll implements MessageStream.Listener {
+    private final class Poll implements MessageStream.Listener {
         private final CompletableFuture<AttemptResult> end = new CompletableFuture<>();
         private volatile @Nullable MessageStream stream;
 
@@ -172,11 +172,11 @@ class PollProbesTest {
 
         void close() {
             requireNonNull(stream).close();
-            assertThat(end.join()).isInstanceOf(FailedAttempt.class);
+            assertThat(time.join(end)).isInstanceOf(FailedAttempt.class);
         }
 
         void awaitSuspect() {
-            assertThat(end.join())
+            assertThat(time.join(end))
                     .isInstanceOfSatisfying(
                             FailedAttempt.class,
                             failed -> assertThat(failed.failure().description())
@@ -196,7 +196,7 @@ class PollProbesTest {
                 Optional.empty(),
                 false,
                 false,
-                new SystemRuntime(),
+                time,
                 new ProbeSettings(livenessAfter, quorumInterval),
                 new Random(),
                 Runnable::run,
@@ -205,7 +205,7 @@ class PollProbesTest {
         JsonFactory json = new JsonFactory();
         Protocol protocol =
                 new V2Protocol(json, new MembersOperations(json), new Redirects(RedirectPolicy.always(), rings));
-        return new Engine(transport, protocol, settings, rings, new Timer(new SystemRuntime()), HealthChecks::new);
+        return new Engine(transport, protocol, settings, rings, new Timer(time), HealthChecks::new);
     }
 
     private static URI uri(String host) {

@@ -9,7 +9,6 @@ import static dev.pinwheel.etcd.internal.client.ScriptedTransport.silence;
 import static dev.pinwheel.etcd.internal.client.ScriptedTransport.text;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import dev.pinwheel.etcd.CallCancelledException;
 import dev.pinwheel.etcd.ClientListener;
@@ -36,7 +35,8 @@ class ProbesTest {
     private static final Reaction UNHEALTHY = text(503, "text/plain", "{\"health\":\"false\"}\n");
     private static final Duration SOON = Duration.ofMillis(20);
 
-    private final ScriptedTransport transport = new ScriptedTransport();
+    private final VirtualTime time = new VirtualTime();
+    private final ScriptedTransport transport = new ScriptedTransport(time);
     private final Events events = new Events();
 
     @Test // F13
@@ -47,8 +47,9 @@ class ProbesTest {
 
             assertThat(transport.count("a", "/version")).isEqualTo(2);
             assertThat(client.endpoints()).containsExactly(uri("b"), uri("a"));
-            await().untilAsserted(() -> assertThat(events.told)
-                    .containsExactly("a suspect: did not answer GET /version within 250 ms, asked twice"));
+            time.await()
+                    .untilAsserted(() -> assertThat(events.told)
+                            .containsExactly("a suspect: did not answer GET /version within 250 ms, asked twice"));
         }
     }
 
@@ -58,7 +59,7 @@ class ProbesTest {
         try (EtcdV2Client client = livenessProbing("a", "b")) {
             CompletableFuture<KeysResponse> waiting = client.async().keys().get("/foo", GetOptions.quorum());
 
-            await().until(() -> transport.count("a", "/version") == 3);
+            time.await().until(() -> transport.count("a", "/version") == 3);
             assertThat(waiting).isNotDone();
             assertThat(transport.hosts()).doesNotContain("b");
             assertThat(events.told).isEmpty();
@@ -74,14 +75,14 @@ class ProbesTest {
         try (EtcdV2Client client = livenessProbing("a", "b")) {
             CompletableFuture<KeysResponse> waiting = client.async().keys().get("/foo");
 
-            await().pollInterval(SOON).until(() -> {
+            while (transport.count("a", "/version") < 4) {
                 client.keys().get("/other");
-                return transport.count("a", "/version") == 4;
-            });
+                time.pass(SOON);
+            }
             assertThat(events.told).isEmpty();
             assertThat(waiting).isNotDone();
 
-            assertThat(waiting.join().endpoint())
+            assertThat(time.join(waiting).endpoint())
                     .as("a no longer responds to anything")
                     .isEqualTo(uri("b"));
         }
@@ -93,12 +94,12 @@ class ProbesTest {
         try (EtcdV2Client client = livenessProbing("a", "b")) {
             CompletableFuture<KeysResponse> waiting = client.async().keys().get("/foo");
 
-            await().until(() -> transport.count("a", "/version") == 4);
+            time.await().until(() -> transport.count("a", "/version") == 4);
             assertThat(events.told).isEmpty();
             assertThat(waiting).isNotDone();
 
             transport.on("b", bar("get"));
-            assertThat(waiting.join().endpoint()).isEqualTo(uri("b"));
+            assertThat(time.join(waiting).endpoint()).isEqualTo(uri("b"));
         }
     }
 
@@ -112,7 +113,7 @@ class ProbesTest {
                     .toList();
 
             assertThat(calls)
-                    .allSatisfy(call -> assertThat(call.join().endpoint()).isEqualTo(uri("b")));
+                    .allSatisfy(call -> assertThat(time.join(call).endpoint()).isEqualTo(uri("b")));
             assertThat(transport.count("a", "/version")).isBetween(2L, 4L);
         }
     }
@@ -123,7 +124,7 @@ class ProbesTest {
         try (EtcdV2Client client = livenessProbing("a", "b")) {
             CompletableFuture<KeysResponse> write = client.async().keys().set("/foo", "bar");
 
-            await().until(() -> client.endpoints().get(0).equals(uri("b")));
+            time.await().until(() -> client.endpoints().get(0).equals(uri("b")));
             assertThat(write).isNotDone();
             assertThat(client.keys().set("/other", "bar").endpoint())
                     .as("the next call starts elsewhere")
@@ -139,7 +140,7 @@ class ProbesTest {
         try (EtcdV2Client client = livenessProbing("b", "a")) {
             CompletableFuture<KeysResponse> call = client.async().keys().get("/foo");
 
-            await().until(() -> events.told.size() == 1);
+            time.await().until(() -> events.told.size() == 1);
             assertThat(call).isNotDone();
         }
     }
@@ -154,7 +155,7 @@ class ProbesTest {
         try (EtcdV2Client client = probing(SOON, SOON, "a", "b", "c")) {
             client.keys().get("/foo");
 
-            await().until(() -> {
+            time.await().until(() -> {
                 client.keys().get("/foo");
                 return events.told.size() == 2;
             });
@@ -180,12 +181,13 @@ class ProbesTest {
             client.keys().get("/foo");
             assertThat(client.keys().get("/foo").endpoint()).isEqualTo(uri("a"));
 
-            await().until(() -> transport.count("a", "/version") == 2);
+            time.await().until(() -> transport.count("a", "/version") == 2);
             assertThat(client.endpoints()).containsExactly(uri("a"), uri("b"));
-            await().untilAsserted(() -> assertThat(events.told)
-                    .containsExactly(
-                            "a suspect: no response head within 100 ms; the request may have been received",
-                            "a recovered"));
+            time.await()
+                    .untilAsserted(() -> assertThat(events.told)
+                            .containsExactly(
+                                    "a suspect: no response head within 100 ms; the request may have been received",
+                                    "a recovered"));
         }
     }
 
@@ -198,9 +200,10 @@ class ProbesTest {
                 .on("c", bar("get"))
                 .onPath("c", "/health", HEALTHY);
         try (EtcdV2Client client = probing(Duration.ZERO, SOON, "a", "b", "c")) {
-            await().until(() -> client.keys().get("/foo").endpoint().equals(uri("c")));
+            time.await().until(() -> client.keys().get("/foo").endpoint().equals(uri("c")));
 
-            await().untilAsserted(
+            time.await()
+                    .untilAsserted(
                             () -> assertThat(events.told)
                                     .containsExactly(
                                             "a suspect: is cut off from the cluster: GET /health?exclude=NOSPACE&exclude=CORRUPT did not say that it is well"));
@@ -217,7 +220,7 @@ class ProbesTest {
         try (EtcdV2Client client = probing(Duration.ZERO, SOON, "a", "b")) {
             KeysApi proxied = client.keysAt("/proxied/v2/keys");
 
-            await().until(() -> proxied.get("/foo").endpoint().equals(uri("b")));
+            time.await().until(() -> proxied.get("/foo").endpoint().equals(uri("b")));
         }
     }
 
@@ -229,7 +232,7 @@ class ProbesTest {
                 .on("b", bar("get"))
                 .onPath("b", "/health", UNHEALTHY);
         try (EtcdV2Client client = probing(Duration.ZERO, SOON, "a", "b")) {
-            await().until(() -> {
+            time.await().until(() -> {
                 client.keys().get("/foo");
                 return transport.count("b", "/health") >= 3;
             });
@@ -247,7 +250,7 @@ class ProbesTest {
                 .on("b", bar("get"))
                 .onPath("b", "/health", HEALTHY);
         try (EtcdV2Client client = probing(Duration.ZERO, SOON, "a", "b")) {
-            await().until(() -> {
+            time.await().until(() -> {
                 client.keys().get("/foo");
                 return transport.count("a", "/health") >= 2;
             });
@@ -259,7 +262,7 @@ class ProbesTest {
     /** Whether half a second passes without a request: 25 intervals of quorum probes. */
     private boolean isQuiet() {
         int before = transport.sent().size();
-        await().pollDelay(Duration.ofMillis(500)).until(() -> true);
+        time.pass(Duration.ofMillis(500));
         return transport.sent().size() == before;
     }
 
@@ -281,7 +284,7 @@ class ProbesTest {
         try (EtcdV2Client client = probing(SOON, SOON, "a", "b")) {
             client.keys().get("/foo");
 
-            await().until(this::isQuiet);
+            time.await().until(this::isQuiet);
         }
     }
 
@@ -290,11 +293,11 @@ class ProbesTest {
         transport.on("a", silence());
         EtcdV2Client client = livenessProbing("a", "b");
         CompletableFuture<KeysResponse> call = client.async().keys().get("/foo");
-        await().until(() -> transport.count("a", "/version") > 0);
+        time.await().until(() -> transport.count("a", "/version") > 0);
 
         client.close();
 
-        assertThatThrownBy(call::join).hasCauseInstanceOf(CallCancelledException.class);
+        assertThatThrownBy(() -> time.join(call)).hasCauseInstanceOf(CallCancelledException.class);
         assertThat(isQuiet()).isTrue();
     }
 

@@ -1,5 +1,7 @@
 package dev.pinwheel.etcd.internal.client;
 
+import dev.pinwheel.etcd.internal.runtime.ClientRuntime;
+import dev.pinwheel.etcd.internal.runtime.SystemRuntime;
 import dev.pinwheel.etcd.spi.TransportFactory;
 import dev.pinwheel.etcd.v2.EtcdV2Client;
 import java.net.URI;
@@ -21,7 +23,9 @@ final class ScriptedClients {
         for (int i = 0; i < hosts.length; i++) {
             endpoints[i] = "http://" + hosts[i] + ":2379";
         }
-        return EtcdV2Client.builder()
+        ClientRuntime runtime =
+                transport instanceof ScriptedTransport scripted ? scripted.runtime() : new SystemRuntime();
+        return new V2ClientBuilder(runtime)
                 .transport(transport)
                 .endpoints(endpoints)
                 .responseTimeout(LONG)

@@ -2,6 +2,8 @@ package dev.pinwheel.etcd.internal.client;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.pinwheel.etcd.internal.runtime.ClientRuntime;
+import dev.pinwheel.etcd.internal.runtime.SystemRuntime;
 import dev.pinwheel.etcd.spi.Capability;
 import dev.pinwheel.etcd.spi.Headers;
 import dev.pinwheel.etcd.spi.HttpRequest;
@@ -75,14 +77,22 @@ final class ScriptedTransport implements TransportFactory, Transport {
     private final BlockingQueue<ScriptedStream> streams = new LinkedBlockingQueue<>();
     private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor();
     private final Executor reactions;
+    private final ClientRuntime runtime;
 
     ScriptedTransport() {
         reactions = thread;
+        runtime = new SystemRuntime();
     }
 
-    /** Reacts on threads that the clock waits for. Streams and reactions with pauses stay in real time. */
+    /** Reacts on threads that the clock waits for. Two-way streams stay in real time. */
     ScriptedTransport(VirtualTime time) {
         reactions = reaction -> time.threads("scripted").newThread(reaction).start();
+        runtime = time;
+    }
+
+    /** Returns the runtime for the clients of this transport. */
+    ClientRuntime runtime() {
+        return runtime;
     }
 
     static Reaction.Answer etcd(int status, String body) {
@@ -253,21 +263,27 @@ final class ScriptedTransport implements TransportFactory, Transport {
                                     exchange.complete();
                                 }
                             },
-                            thread);
+                            reactions);
         }
     }
 
     private void drip(SerialExchange exchange, Reaction.Drip drip, int piece) {
         if (piece < drip.pieces().size()) {
-            var unused = thread.schedule(
-                    () -> {
-                        exchange.data(ByteBuffer.wrap(drip.pieces().get(piece).getBytes(UTF_8)));
-                        drip(exchange, drip, piece + 1);
-                    },
-                    drip.pause().toNanos(),
-                    TimeUnit.NANOSECONDS);
+            after(drip.pause(), () -> {
+                exchange.data(ByteBuffer.wrap(drip.pieces().get(piece).getBytes(UTF_8)));
+                drip(exchange, drip, piece + 1);
+            });
         } else if (drip.ends()) {
             exchange.complete();
+        }
+    }
+
+    private void after(Duration pause, Runnable step) {
+        if (runtime instanceof VirtualTime time) {
+            time.pass(pause);
+            step.run();
+        } else {
+            var unused = thread.schedule(step, pause.toNanos(), TimeUnit.NANOSECONDS);
         }
     }
 

@@ -44,6 +44,12 @@ class VirtualTime implements ClientRuntime {
         });
     }
 
+    void pass(Duration time) {
+        for (long end = now + time.toNanos(); now < end; ) {
+            park(end - now);
+        }
+    }
+
     <T> T join(CompletableFuture<T> future) {
         awaitEnd(future);
         return future.join();

@@ -15,7 +15,6 @@ import static dev.pinwheel.etcd.internal.client.WatchScripts.slow;
 import static dev.pinwheel.etcd.internal.client.WatchScripts.woken;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import dev.pinwheel.etcd.CallCancelledException;
 import dev.pinwheel.etcd.ClusterException;
@@ -41,7 +40,8 @@ import org.junit.jupiter.api.Timeout;
 
 @Timeout(30)
 class WatcherTest {
-    private final ScriptedTransport transport = new ScriptedTransport();
+    private final VirtualTime time = new VirtualTime();
+    private final ScriptedTransport transport = new ScriptedTransport(time);
     private final EtcdV2Client client = ScriptedClients.abc(transport);
 
     @AfterEach
@@ -55,11 +55,12 @@ class WatcherTest {
 
         try (Watcher watcher = client.keys().watcher("/foo")) {
             assertThat(watcher.next().index()).isEqualTo(8);
-            await().untilAsserted(() -> assertThat(targets())
-                    .containsExactly(
-                            "/v2/keys/foo?quorum=true",
-                            "/v2/keys/foo?wait=true&waitIndex=8",
-                            "/v2/keys/foo?wait=true&waitIndex=9"));
+            time.await()
+                    .untilAsserted(() -> assertThat(targets())
+                            .containsExactly(
+                                    "/v2/keys/foo?quorum=true",
+                                    "/v2/keys/foo?wait=true&waitIndex=8",
+                                    "/v2/keys/foo?wait=true&waitIndex=9"));
         }
     }
 
@@ -103,8 +104,9 @@ class WatcherTest {
         transport.on("a", empty(40), open(40));
 
         try (Watcher watcher = after(7)) {
-            await().untilAsserted(() ->
-                    assertThat(watcher.position()).isEqualTo(new WatchPosition(ApiVersion.V2, "cafe", 40)));
+            time.await()
+                    .untilAsserted(() ->
+                            assertThat(watcher.position()).isEqualTo(new WatchPosition(ApiVersion.V2, "cafe", 40)));
         }
     }
 
@@ -152,9 +154,9 @@ class WatcherTest {
         transport.on("a", open(300), open(600), open(600));
 
         try (Watcher watcher = after(7)) {
-            await().until(() -> watcher.position().revision() == 300);
+            time.await().until(() -> watcher.position().revision() == 300);
         }
-        await().until(() -> targets().contains("/v2/keys/foo?wait=true&waitIndex=301"));
+        time.await().until(() -> targets().contains("/v2/keys/foo?wait=true&waitIndex=301"));
     }
 
     @Test // F14
@@ -178,7 +180,7 @@ class WatcherTest {
             try (Watcher watcher = hurried.keys().watcher("/foo", WatchOptions.after(7))) {
                 assertThat(watcher.next().index()).isEqualTo(8);
             }
-            await().until(() -> hurried.endpoints().get(1).getHost().equals("a"));
+            time.await().until(() -> hurried.endpoints().get(1).getHost().equals("a"));
         }
     }
 
@@ -231,7 +233,7 @@ class WatcherTest {
         try (Watcher first = after(7)) {
             first.next();
             stored = first.position().toString();
-            await().until(() -> transport.sent().size() >= 2); // Else its second poll comes between those below.
+            time.await().until(() -> transport.sent().size() >= 2); // Else its second poll comes between those below.
         }
 
         try (Watcher second = client.keys().watcher("/foo", WatchOptions.from(WatchPosition.parse(stored)))) {
@@ -245,7 +247,7 @@ class WatcherTest {
         transport.on("a", change(8), open(8));
 
         try (Watcher watcher = after(7)) {
-            await().until(() -> watcher.next(Duration.ZERO).isPresent());
+            time.await().until(() -> watcher.next(Duration.ZERO).isPresent());
             assertThat(watcher.next(Duration.ZERO)).isEmpty();
             assertThatThrownBy(() -> watcher.next(Duration.ofNanos(-1))).isInstanceOf(IllegalArgumentException.class);
         }
@@ -268,8 +270,9 @@ class WatcherTest {
         transport.onAny(WatchScripts::endless);
 
         try (Watcher watcher = after(7)) {
-            await().until(() -> watcher.next(Duration.ofSeconds(5)).isPresent());
-            await().during(Duration.ofMillis(200)).until(() -> transport.sent().size() <= 2);
+            time.await().until(() -> watcher.next(Duration.ofSeconds(5)).isPresent());
+            time.pass(Duration.ofMillis(200));
+            assertThat(transport.sent()).hasSizeLessThanOrEqualTo(2);
             assertThat(watcher.position().revision())
                     .as("not ahead of what was taken")
                     .isEqualTo(8);
@@ -291,10 +294,8 @@ class WatcherTest {
         List<Watcher> watchers = IntStream.range(0, 50).mapToObj(i -> after(7)).toList();
 
         // The first does within a second, and then the others know what it has seen.
-        await().atMost(Duration.ofSeconds(10))
-                .during(Duration.ofSeconds(3))
-                .until(() -> transport.count("a", "/v2/keys/foo") < 70);
-        assertThat(transport.count("a", "/v2/keys/foo")).isGreaterThan(50);
+        time.pass(Duration.ofSeconds(3));
+        assertThat(transport.count("a", "/v2/keys/foo")).isStrictlyBetween(50L, 70L);
         watchers.forEach(Watcher::close);
     }
 
@@ -302,14 +303,15 @@ class WatcherTest {
     void close_endsTheExchangeAndTheWait() {
         transport.on("a", open(7));
         Watcher watcher = after(7);
-        CompletableFuture<WatchEvent> waiting = CompletableFuture.supplyAsync(watcher::next);
-        await().until(() -> !transport.sent().isEmpty());
+        CompletableFuture<WatchEvent> waiting = CompletableFuture.supplyAsync(
+                watcher::next, task -> time.threads("reader").newThread(task).start());
+        time.pass(Duration.ofMillis(1)); // Ends when all threads wait.
 
         watcher.close();
         watcher.close();
 
-        assertThatThrownBy(waiting::join).hasCauseInstanceOf(CallCancelledException.class);
-        await().until(() -> transport.aborted() == 1);
+        assertThatThrownBy(() -> time.join(waiting)).hasCauseInstanceOf(CallCancelledException.class);
+        time.await().until(() -> transport.aborted() == 1);
         assertThatThrownBy(watcher::next)
                 .isInstanceOf(IllegalStateException.class)
                 .hasMessageContaining("closed");
@@ -321,15 +323,14 @@ class WatcherTest {
         transport.on("a", open(7));
         try (Watcher watcher = after(7)) {
             CompletableFuture<Boolean> flag = new CompletableFuture<>();
-            Thread thread = new Thread(() -> {
+            Thread thread = time.threads("reader").newThread(() -> {
                 assertThatThrownBy(watcher::next).isInstanceOf(CallCancelledException.class);
                 flag.complete(Thread.currentThread().isInterrupted());
             });
             thread.start();
             thread.interrupt();
-            thread.join();
 
-            assertThat(flag).isCompletedWithValue(true);
+            assertThat(time.join(flag)).isTrue();
             assertThat(watcher.next(Duration.ZERO)).isEmpty();
         }
     }
@@ -337,7 +338,7 @@ class WatcherTest {
     @Test
     void closedClient_endsWaitingWatches() {
         Watcher between = after(7); // No member responds, so it backs off.
-        await().until(() -> transport.sent().size() > 4);
+        time.await().until(() -> transport.sent().size() > 4);
 
         client.close();
 

@@ -20,6 +20,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Explores everything that can happen to two exactly-once writes in a row: requests that are late, lost or refused, in
  * every order, while conditions change, a guard is deleted, the history is compacted, and a backup is restored.
  */
+@Tag("slow")
 class ModelCheckTest {
     private static final Set<Disaster> LOSS = EnumSet.of(Disaster.GUARD_DELETED, Disaster.COMPACTED);
     private static final Set<Disaster> RESTORE =
