@@ -57,9 +57,11 @@ class EtcdMetricsTest {
             waiting.cancel(true);
 
             assertThat(meters.find(CALLS).timers()).isEmpty();
-            assertThat(meters.get("etcd.client.lock.acquire").timers())
+            // The thread that ends the acquisition records it, and that need not be this one.
+            await().untilAsserted(() -> assertThat(
+                            meters.get("etcd.client.lock.acquire").timers())
                     .extracting(timer -> timer.getId().getTag("outcome"))
-                    .containsExactlyInAnyOrder("acquired", "timeout", "failed");
+                    .containsExactlyInAnyOrder("acquired", "timeout", "failed"));
 
             etcd.kv().delete(Delete.prefix("x/"));
             await().until(() -> meters.get("etcd.client.locks.lost").counter().count() == 1 && !lock.isHeld());
