@@ -502,6 +502,13 @@
       </modules>
     </profile>
     <profile>
+      <!-- See docs/internals/testing.md. -->
+      <id>races</id>
+      <modules>
+        <module>etcd-races</module>
+      </modules>
+    </profile>
+    <profile>
       <!-- For those who only want to use Pinwheel: leaves out the tests and the checks of the source, which newer JDKs could fail. -->
       <id>quick</id>
       <properties>
