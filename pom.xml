@@ -82,8 +82,8 @@
     <okhttp.oldest>4.12.0</okhttp.oldest>
 
     <!-- The tags of the tests that bin/test leaves out. CI runs all but the full ones, and bin/test has an option to run all. -->
-    <!-- Those with other-transports repeat what the JDK transport has to pass in every run. -->
-    <excludedGroups>full,slow,other-transports</excludedGroups>
+    <!-- Those with other-transports repeat what the JDK transport has to pass in every run. Those with programs start JVMs of their own. -->
+    <excludedGroups>full,slow,other-transports,programs</excludedGroups>
     <!-- Tests end before the JVM's optimizing compiler pays off: it would double their CPU time. Only a run of all tests uses it. -->
     <!-- With only that compiler, the code cache has 48 MB by default, and a JVM can fail when it is full. Also see .mvn/jvm.config. -->
     <test.jit>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=256m</test.jit>

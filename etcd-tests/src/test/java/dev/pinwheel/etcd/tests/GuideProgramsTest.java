@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Compiles and runs the programs for Reactor and Kotlin, as they stand in their guides. */
+@Tag("programs")
 class GuideProgramsTest {
     /** Has only the transport of the README, because the programs name none. */
     private static final String CLASS_PATH = Stream.of(

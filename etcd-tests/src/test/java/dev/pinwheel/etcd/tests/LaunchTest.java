@@ -25,6 +25,7 @@ import org.junit.jupiter.params.provider.FieldSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the examples in separate JVMs, with the class path or module path of an application. */
+@Tag("programs")
 class LaunchTest {
     private static final String QUICKSTART = "dev.pinwheel.etcd.examples.Quickstart";
     private static final String SERVICE = "META-INF/services/dev.pinwheel.etcd.spi.TransportFactory";

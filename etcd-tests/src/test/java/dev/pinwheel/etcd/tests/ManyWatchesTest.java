@@ -14,6 +14,7 @@ import java.util.concurrent.Flow;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -23,6 +24,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * {@code -Dpinwheel.watches=10000} needs {@code ulimit -n 11000}.
  */
 @Timeout(300)
+@Tag("programs")
 class ManyWatchesTest {
     private static final int WATCHES =
             Integer.getInteger("pinwheel.watches", Transports.EVERY_COMBINATION ? 1_000 : 400);

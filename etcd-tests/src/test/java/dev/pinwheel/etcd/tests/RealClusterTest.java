@@ -24,6 +24,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 /** Failover on real etcd processes after SIGKILL, SIGSTOP and the loss of the quorum. */
 @Tag("real-etcd")
 @Timeout(180)
+@Tag("slow")
 class RealClusterTest {
 
     @Test

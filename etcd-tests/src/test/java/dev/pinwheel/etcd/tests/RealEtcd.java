@@ -31,10 +31,6 @@ public final class RealEtcd implements AutoCloseable {
     /** In an option, stands for the client URL of the member. */
     static final String CLIENT_URL = "{client-url}";
 
-    /** A file system in memory, so that writes do not wait for the disk. */
-    private static final Path MEMORY = Path.of("/dev/shm");
-
-    private static final long MEMORY_NEEDED = 4L << 30;
     private static final int ATTEMPTS = 3;
 
     private final String program;
@@ -171,7 +167,7 @@ public final class RealEtcd implements AutoCloseable {
     /** Starts a cluster of one member with the data of a snapshot. */
     static RealEtcd restore(String version, Path snapshot) throws IOException, InterruptedException {
         String tool = version.equals("3.4") ? "etcdctl" : "etcdutl";
-        Path dir = newDirectory();
+        Path dir = Files.createTempDirectory("etcd");
         List<Integer> ports = freePorts(2);
         URI peer = URI.create("http://127.0.0.1:" + ports.get(1));
         Process restore = new ProcessBuilder(
@@ -279,7 +275,7 @@ public final class RealEtcd implements AutoCloseable {
 
     private static RealEtcd launch(String program, int count, boolean hasNetwork, String... options) {
         try {
-            Path dir = newDirectory();
+            Path dir = Files.createTempDirectory("etcd");
             List<Integer> ports = freePorts(2 * count);
             PeerNetwork network = new PeerNetwork();
             List<URI> peers = ports.subList(count, 2 * count).stream()
@@ -306,12 +302,6 @@ public final class RealEtcd implements AutoCloseable {
         }
     }
 
-    private static Path newDirectory() throws IOException {
-        boolean inMemory =
-                Files.isWritable(MEMORY) && Files.getFileStore(MEMORY).getUsableSpace() > MEMORY_NEEDED;
-        return inMemory ? Files.createTempDirectory(MEMORY, "etcd") : Files.createTempDirectory("etcd");
-    }
-
     private static ProcessBuilder command(
             String program,
             Path dir,
@@ -334,6 +324,8 @@ public final class RealEtcd implements AutoCloseable {
                 "--heartbeat-interval=50",
                 "--election-timeout=500",
                 "--bcrypt-cost=4",
+                // Writes do not wait for the disk. Those of a killed process still reach it.
+                "--unsafe-no-fsync",
                 // Else members refuse changes of the cluster until they have been connected for 5 s.
                 "--strict-reconfig-check=false"));
         // etcd uses the last value if an option is repeated.

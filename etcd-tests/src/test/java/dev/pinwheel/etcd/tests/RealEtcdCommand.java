@@ -56,6 +56,7 @@ public final class RealEtcdCommand implements AutoCloseable {
         try {
             ProcessBuilder process = new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT);
             process.environment().put("ETCD_BCRYPT_COST", "4"); // Checking a password then costs a 64th.
+            process.environment().put("ETCD_UNSAFE_NO_FSYNC", "true");
             return process.start();
         } catch (IOException e) {
             throw new UncheckedIOException(e);

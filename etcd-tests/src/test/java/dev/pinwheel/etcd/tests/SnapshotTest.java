@@ -29,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Snapshots of a real cluster whose members end and stop meanwhile. */
 @Tag("real-etcd")
+@Tag("slow")
 class SnapshotTest {
     private static final String VERSION = AdministrationTest.VERSION;
 

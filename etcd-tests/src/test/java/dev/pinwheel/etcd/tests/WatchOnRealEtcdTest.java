@@ -27,6 +27,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 @Tag("real-etcd")
 @Timeout(600)
+@Tag("slow")
 class WatchOnRealEtcdTest {
     private static final int WRITES =
             Integer.getInteger("pinwheel.watch.writes", Transports.EVERY_COMBINATION ? 800 : 200);

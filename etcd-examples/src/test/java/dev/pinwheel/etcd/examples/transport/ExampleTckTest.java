@@ -12,6 +12,7 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 /** Certifies the example, and lists the rules that java.net.http cannot keep on Java 17 and 25. */
 @ExtendWith(ExampleTckTest.FastChapters.class)
 @Tag("other-transports")
+@net.jqwik.api.Tag("other-transports") // jqwik does not read the tags of JUnit.
 class ExampleTckTest extends TransportTck {
 
     ExampleTckTest() {

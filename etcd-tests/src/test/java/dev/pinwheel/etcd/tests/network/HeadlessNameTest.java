@@ -22,6 +22,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** One name has the addresses of all members, and their certificate has only that name (F18). */
 @EnabledOnOs(value = OS.LINUX, disabledReason = "other systems have only one address on loopback")
+@Tag("programs")
 class HeadlessNameTest {
     private static final CertificateAuthority AUTHORITY = CertificateAuthority.create();
 

@@ -14,6 +14,7 @@ import java.util.stream.Stream;
 import javax.tools.JavaCompiler;
 import javax.tools.StandardJavaFileManager;
 import javax.tools.ToolProvider;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledForJreRange;
 import org.junit.jupiter.api.condition.JRE;
@@ -25,6 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Programs of released versions. Each jar has their sources, and their class files as they were compiled against that
  * version. {@code LaunchTest} and {@code ProgramsTest} run those of 0.1.0-SNAPSHOT, which are in {@code programs.jar}.
  */
+@Tag("programs")
 class ReleasedProgramsTest {
     private static final Path RELEASED = Path.of("src/test/resources/released");
 

@@ -15,7 +15,7 @@ class RandomHistoriesTest {
     @Test
     void histories_keepAllPromises() {
         long first = Long.getLong("simulation.seed", 1);
-        long count = Long.getLong("simulation.histories", Long.getLong("simulation.seed") == null ? 40 : 1);
+        long count = Long.getLong("simulation.histories", Long.getLong("simulation.seed") == null ? 15 : 1);
         search(first, count);
     }
 
@@ -24,7 +24,7 @@ class RandomHistoriesTest {
     @Timeout(value = 10, unit = TimeUnit.MINUTES) // For a busy machine.
     @DisabledIfSystemProperty(named = "simulation.seed", matches = ".+")
     void moreHistories_keepAllPromises() {
-        search(1001, 80);
+        search(1001, 200);
     }
 
     private static void search(long first, long count) {

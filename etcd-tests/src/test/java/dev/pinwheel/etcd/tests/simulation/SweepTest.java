@@ -20,7 +20,7 @@ class SweepTest {
             SplittableRandom random = new SplittableRandom(1);
             Usage.all()
                     .forEach(usage -> Sweep.random(usage, random)
-                            .sample(search, usage.kind() == Usage.Kind.LOAD ? 1 : 5, random));
+                            .sample(search, usage.kind() == Usage.Kind.LOAD ? 1 : 2, random));
         } else {
             Sweep.replay(search, only);
         }

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Gives a client and etcdctl the same environment variables. */
 @Tag("real-etcd")
+@Tag("programs")
 class EnvironmentTest {
 
     @Test

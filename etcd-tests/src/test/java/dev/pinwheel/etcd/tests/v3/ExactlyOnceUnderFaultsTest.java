@@ -17,6 +17,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Exactly-once writes while members of a real cluster fail. */
 @Tag("real-etcd")
+@Tag("slow")
 class ExactlyOnceUnderFaultsTest {
     /** How many writes each transport has to make in the long test. */
     private static final int WRITES = Integer.getInteger("once.writes", 100_000);

@@ -28,6 +28,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Leases and locks while members of a real cluster, or their holder, fail. */
 @Tag("real-etcd")
+@Tag("slow")
 class LocksUnderFaultsTest {
     private static final Duration TTL = Duration.ofSeconds(5);
     private static RealEtcd etcd;

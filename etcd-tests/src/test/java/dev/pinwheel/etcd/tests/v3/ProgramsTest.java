@@ -37,6 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
  * {@link #PROGRAMS}.
  */
 @SuppressWarnings("try") // Closing waits for the end of a JVM, which an interrupt may cut short.
+@Tag("programs")
 class ProgramsTest {
     private static final Path SOURCES = Path.of("src/test/resources/v3-programs");
 

@@ -34,6 +34,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Watches and mirrors while members of a real cluster fail. */
 @Tag("real-etcd")
+@Tag("slow")
 class WatchesUnderFaultsTest {
     private static RealEtcd etcd;
 

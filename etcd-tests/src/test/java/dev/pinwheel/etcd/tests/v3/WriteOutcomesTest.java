@@ -34,6 +34,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Each method that writes keys, with its options together, and with a fault at each of its requests (E5, K3, K7). */
 @Tag("real-etcd")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("slow")
 class WriteOutcomesTest {
     private static final int VIEWS = 12;
 

@@ -6,6 +6,7 @@ import org.junit.jupiter.api.Tag;
 
 /** Runs the certification suite for rules T. */
 @Tag("other-transports")
+@net.jqwik.api.Tag("other-transports") // jqwik does not read the tags of JUnit.
 class ApacheTckTest extends TransportTck {
 
     @Override

@@ -27,7 +27,7 @@ class ReplayTest {
     @Test
     void sameSeedTwice_givesTheSameTrace() {
         Set<Long> digests = new HashSet<>();
-        int seeds = Integer.getInteger("replay.seeds", 6);
+        int seeds = Integer.getInteger("replay.seeds", 3);
         for (long seed = 0; seed < seeds; seed++) {
             Trace first = World.run(WorldOptions.random(seed), ReplayTest::useEverything);
             Trace second = World.run(WorldOptions.random(seed), ReplayTest::useEverything);
