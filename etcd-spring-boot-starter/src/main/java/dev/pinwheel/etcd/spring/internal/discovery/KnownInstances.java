@@ -45,7 +45,7 @@ final class KnownInstances {
         this.warnings = warnings;
     }
 
-    /** Notes that etcd is away, or was until this time in nanoseconds. */
+    /** Notes an outage of etcd that has lasted at least until this time in nanoseconds. */
     void outage(long now) {
         // etcd can return, deliver changes and leave again before it has confirmed the mirror.
         if (!isInOutage || now - lastChangeInOutage > AGE_IN_OUTAGE.toNanos()) {
