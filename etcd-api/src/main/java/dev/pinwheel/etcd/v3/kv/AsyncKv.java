@@ -85,6 +85,12 @@ public interface AsyncKv {
     @CheckReturnValue
     AsyncKv exactlyOnce(OnceOption... options);
 
+    /** See {@link Kv#joined}. An early end of a future leaves the other calls of its transaction alone. */
+    @CheckReturnValue
+    default AsyncKv joined() {
+        return this;
+    }
+
     /**
      * Passes each event of a watch to {@code consumer}, one at a time, without a thread for each watch.
      *

@@ -213,6 +213,44 @@ public interface Kv {
     Kv exactlyOnce(OnceOption... options);
 
     /**
+     * Returns a view in which gets of single keys, and puts, share a transaction if they wait at the same time. With
+     * dozens of callers, the client makes more calls a second, and each costs etcd less CPU time. Up to eight callers
+     * get a request each, as usual.
+     *
+     * <pre>{@code
+     * Kv kv = etcd.kv().joined();
+     * }</pre>
+     *
+     * <p>Each call keeps its own result, deadline, cancellation, outcome and observation. If etcd refuses a transaction
+     * because of one key, one lease or its size, the client sends smaller ones, and the other calls succeed. A get
+     * still sees every write that had ended before it began. It waits at most a millisecond for other requests.
+     *
+     * <p>What differs from single requests:
+     *
+     * <ul>
+     *   <li>Puts that were sent together have the same revision, so a revision no longer identifies one put.
+     *   <li>Puts of one key are sent one after the other, in the order in which they were made. That is slow if most
+     *       callers write the same key. A put with the outcome {@code UNKNOWN} can still be applied later.
+     *   <li>If a transaction is not answered, or the database is full, all its puts have the outcome {@code UNKNOWN}.
+     *       So has a put that is cancelled or reaches its deadline while its transaction goes on.
+     *   <li>etcd's metrics and logs show {@code Txn} instead of {@code Range} and {@code Put}.
+     *   <li>The client aims at responses of at most 1 MiB, by the size of recent values. A response can be larger when
+     *       large values follow small ones.
+     * </ul>
+     *
+     * <p>All joined views of a client share their requests, but only calls with the same namespace, the same locks and
+     * similar deadlines go together. Gets and puts never do. A put that returns the previous entry keeps its place in
+     * the order, and goes alone. All other methods work as usual, and do not wait for puts. With {@link #exactlyOnce},
+     * puts are joined as with {@link OnceOption#JOIN_PUTS}.
+     *
+     * <p>The default implementation returns this object, which joins nothing. A wrapper should pass the call on.
+     */
+    @CheckReturnValue
+    default Kv joined() {
+        return this;
+    }
+
+    /**
      * Receives every change of the range from now on, in order and without gaps. See {@link Watcher}.
      *
      * <pre>{@code

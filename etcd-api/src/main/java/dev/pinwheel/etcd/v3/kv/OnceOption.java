@@ -15,7 +15,7 @@ public enum OnceOption {
      * <p>Each put still succeeds or fails by itself. Those that were sent together have the same revision. Puts of one
      * key are applied in the order in which they were made, one after the other. That includes puts with a time to
      * live, and those that return the previous entry, which get a transaction of their own. Other writes are sent by
-     * themselves, and do not wait for puts.
+     * themselves, and do not wait for puts. {@link Kv#joined} implies this option, and also joins gets.
      */
     JOIN_PUTS
 }

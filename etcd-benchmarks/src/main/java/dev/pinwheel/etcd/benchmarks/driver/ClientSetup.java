@@ -45,7 +45,7 @@ record ClientSetup(List<String> endpoints, Optional<Path> caCertificate, Setting
     Kv view(Kv kv) {
         return switch (settings) {
             case DEFAULT, EXPERT -> kv;
-            case JOINED -> throw new IllegalStateException("this version has no joined calls; give --settings default");
+            case JOINED -> kv.joined();
         };
     }
 }

@@ -8,6 +8,7 @@ import dev.pinwheel.etcd.internal.engine.Engine;
 import dev.pinwheel.etcd.internal.observe.UnclosedResources;
 import dev.pinwheel.etcd.internal.v3.GrpcStreams;
 import dev.pinwheel.etcd.internal.v3.V3Protocol;
+import dev.pinwheel.etcd.internal.v3.join.KvJoins;
 import dev.pinwheel.etcd.internal.v3.kv.GuardKeys;
 import dev.pinwheel.etcd.internal.v3.kv.KvServices;
 import dev.pinwheel.etcd.internal.v3.kv.Turns;
@@ -60,7 +61,13 @@ record V3Parts(
                 streams,
                 leases,
                 new LockServices(leases, new OpenLocks(engine.events())),
-                new KvServices(kept, watches, once, guards, new Turns(engine.runtime())),
+                new KvServices(
+                        kept,
+                        watches,
+                        once,
+                        new KvJoins(engine.timer(), engine.settings().bodyLimit()),
+                        guards,
+                        new Turns(engine.runtime())),
                 once);
     }
 

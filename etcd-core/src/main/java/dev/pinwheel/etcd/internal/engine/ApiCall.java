@@ -27,7 +27,8 @@ public record ApiCall<T>(Request request, ResponseReader<T> reader) implements S
         return future;
     }
 
-    private void deliver(CallFuture<T> future, CallResult result, CallOptions options) {
+    /** Completes the future with the result of a {@link Call} of this request. */
+    public void deliver(CallFuture<T> future, CallResult result, CallOptions options) {
         options.callbacks().execute(() -> {
             try {
                 complete(future, result, options);

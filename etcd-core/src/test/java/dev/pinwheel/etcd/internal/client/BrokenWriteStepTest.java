@@ -146,7 +146,8 @@ class BrokenWriteStepTest {
         for (int i = 0; i < 3; i++) {
             var unused = joined.put("busy" + i, "1");
         }
-        CompletableFuture<Put.Result> one = joined.guardedBy(new BrokenLock(1)).put("a", "1");
+        CompletableFuture<Put.Result> one = joined.put("a", "1");
+        var unused = joined.guardedBy(new BrokenLock(1)).put("c", "1");
         CompletableFuture<Put.Result> two = joined.guardedBy(new BrokenLock(1)).put("b", "1");
         network.release();
         assertThat(one).failsWithin(SOON).withThrowableThat().havingRootCause().isSameAs(cause);

@@ -110,7 +110,7 @@ final class Actor {
     }
 
     Kv kv() {
-        Kv kv = etcd().kv();
+        Kv kv = view.joined() ? etcd().kv().joined() : etcd().kv();
         for (Lock guard : guards) {
             kv = kv.guardedBy(guard);
         }
@@ -123,7 +123,8 @@ final class Actor {
         for (Lock guard : guards) {
             kv = kv.guardedBy(guard);
         }
-        return view.isOnce() ? kv.exactlyOnce(onceOptions()) : kv;
+        kv = view.isOnce() ? kv.exactlyOnce(onceOptions()) : kv;
+        return view.joined() ? kv.joined() : kv;
     }
 
     private OnceOption[] onceOptions() {

@@ -76,9 +76,12 @@ final class Call {
         return end.hasCome() && failure.isEmpty();
     }
 
-    /** Returns whether the call is one write that the client sends once. */
+    /** Returns whether the call is one write that the client sends once, and that waits for no other. */
     boolean isSingleWrite() {
-        return (name.equals("put") || name.equals("delete")) && !view.isOnce() && limit.equals(Run.DEADLINE);
+        return (name.equals("put") || name.equals("delete"))
+                && !view.isOnce()
+                && !view.joined()
+                && limit.equals(Run.DEADLINE);
     }
 
     /** Returns whether the application was told that nothing was written, at once or later. */

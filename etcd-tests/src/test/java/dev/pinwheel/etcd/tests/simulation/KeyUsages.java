@@ -59,7 +59,7 @@ final class KeyUsages {
         return result;
     }
 
-    private static Optional<KeyValue> read(Actor actor, String key) {
+    static Optional<KeyValue> read(Actor actor, String key) {
         return call(
                 actor,
                 actor.begin("get", 1),

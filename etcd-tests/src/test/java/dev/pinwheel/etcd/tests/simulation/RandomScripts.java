@@ -100,8 +100,7 @@ public final class RandomScripts {
             Script.Trigger trigger = new Script.AtRequestAfter(millis, request + random.nextInt(3) / 2);
             steps.add(new Step(trigger, client, new Script.Disturb(fault, random.nextInt(1000))));
         }
-        add(new Script.Use(
-                usage, new View(view.futures(), view.namespaced(), guards, view.writes()), random.nextInt(1000)));
+        add(new Script.Use(usage, view.withGuards(guards), random.nextInt(1000)));
     }
 
     /** Returns the number of a request of a usage. Each lock adds some before it. */

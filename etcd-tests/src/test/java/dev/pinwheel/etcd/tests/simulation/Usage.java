@@ -13,6 +13,8 @@ record Usage(String name, Kind kind, Consumer<Actor> code) {
     enum Kind {
         /** All of them. */
         WRITE,
+        /** All of them, but the usage is only for joined views. */
+        JOINED,
         /** Futures and the namespace. */
         OTHER,
         /** Futures and the kind of writes. The usage is so expensive that scripts have it rarely. */
@@ -51,7 +53,8 @@ record Usage(String name, Kind kind, Consumer<Actor> code) {
         return View.all().stream()
                 .filter(view -> switch (kind) {
                     case WRITE -> true;
-                    case OTHER -> view.guards() == 0 && !view.isOnce();
+                    case JOINED -> view.joined();
+                    case OTHER -> view.guards() == 0 && !view.isOnce() && !view.joined();
                     case LOAD -> view.guards() == 0 && view.namespaced();
                 })
                 .toList();

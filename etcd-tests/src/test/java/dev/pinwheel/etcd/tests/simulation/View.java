@@ -3,8 +3,12 @@ package dev.pinwheel.etcd.tests.simulation;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The form in which an application uses its client. */
-record View(boolean futures, boolean namespaced, int guards, Writes writes) {
+/**
+ * The form in which an application uses its client.
+ *
+ * @param joined whether it calls {@code joined()}. {@link Writes#JOINED} stands for {@code JOIN_PUTS}
+ */
+record View(boolean futures, boolean namespaced, int guards, Writes writes, boolean joined) {
 
     /** The prefix of all keys. Views with and without a namespace work on the same keys. */
     static final String ROOT = "app/";
@@ -17,6 +21,10 @@ record View(boolean futures, boolean namespaced, int guards, Writes writes) {
         JOINED
     }
 
+    View(boolean futures, boolean namespaced, int guards, Writes writes) {
+        this(futures, namespaced, guards, writes, false);
+    }
+
     static List<View> all() {
         List<View> views = new ArrayList<>();
         for (Writes writes : Writes.values()) {
@@ -26,7 +34,20 @@ record View(boolean futures, boolean namespaced, int guards, Writes writes) {
                 }
             }
         }
+        for (View view : List.copyOf(views)) {
+            if (view.writes == Writes.PLAIN || (view.writes == Writes.ONCE && view.guards == 0)) {
+                views.add(new View(view.futures, view.namespaced, view.guards, view.writes, true));
+            }
+        }
         return views;
+    }
+
+    View withGuards(int count) {
+        return new View(futures, namespaced, count, writes, joined);
+    }
+
+    boolean joinsPuts() {
+        return joined || writes == Writes.JOINED;
     }
 
     String namespace() {
@@ -45,6 +66,7 @@ record View(boolean futures, boolean namespaced, int guards, Writes writes) {
     @Override
     public String toString() {
         return "[" + (futures ? "futures" : "blocking") + (namespaced ? ", namespace" : "")
-                + (guards > 0 ? ", guards: " + guards : "") + (isOnce() ? ", " + writes : "") + "]";
+                + (guards > 0 ? ", guards: " + guards : "") + (isOnce() ? ", " + writes : "")
+                + (joined ? ", joined()" : "") + "]";
     }
 }

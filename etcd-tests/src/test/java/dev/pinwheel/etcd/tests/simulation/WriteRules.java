@@ -213,11 +213,13 @@ final class WriteRules {
                 || judge.journal.holdings.stream().anyMatch(held -> !held.isLock() && held.id == lease);
     }
 
-    /** Compares the exactly-once writes of each key, which {@code applied} has in the order of their start. */
+    /**
+     * Compares the exactly-once and joined writes of each key, which {@code applied} has in the order of their start.
+     */
     private void checkOrder() {
         Map<String, List<Call>> byKey = new HashMap<>();
         for (Call call : applied.keySet()) {
-            for (String key : call.view.isOnce() ? keys(call) : List.<String>of()) {
+            for (String key : call.view.isOnce() || call.view.joined() ? keys(call) : List.<String>of()) {
                 List<Call> earlier = byKey.computeIfAbsent(key, unused -> new ArrayList<>());
                 earlier.forEach(first -> checkOrder(first, call));
                 earlier.add(call);
@@ -229,17 +231,20 @@ final class WriteRules {
         if (!first.client.equals(second.client) || first.parts.size() > 1) {
             return;
         }
-        boolean isOrdered = !second.start.isBefore(first.end) || areJoinedInOrder(first, second);
+        boolean areOnce = first.view.isOnce() && second.view.isOnce();
+        boolean isOrdered = (areOnce && !second.start.isBefore(first.end)) || areJoinedInOrder(first, second);
         judge.require(
                 !isOrdered || applied.get(first) < applied.get(second),
                 NOTHING_IS_UNDONE,
-                "an exactly-once write has overwritten a later one",
+                "an exactly-once or joined write has overwritten a later one",
                 first,
                 second);
     }
 
+    /** A plain put that has failed can still be applied later. */
     private static boolean areJoinedInOrder(Call first, Call second) {
-        return first.view.writes() == View.Writes.JOINED
+        return first.view.joinsPuts()
+                && (first.view.isOnce() || first.hasReturned())
                 && first.view.equals(second.view)
                 && first.guards.equals(second.guards)
                 && first.name.equals("put")

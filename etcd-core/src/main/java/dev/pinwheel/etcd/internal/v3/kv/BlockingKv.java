@@ -2,6 +2,7 @@ package dev.pinwheel.etcd.internal.v3.kv;
 
 import dev.pinwheel.etcd.Bytes;
 import dev.pinwheel.etcd.internal.engine.Calls;
+import dev.pinwheel.etcd.internal.engine.Steps;
 import dev.pinwheel.etcd.internal.v3.V3Names;
 import dev.pinwheel.etcd.v3.kv.Delete;
 import dev.pinwheel.etcd.v3.kv.Get;
@@ -30,7 +31,8 @@ public record BlockingKv(Calls calls, KvView view) implements Kv {
 
     @Override
     public Get.Result get(Get get) {
-        return calls.observe(V3Names.KV_RANGE, view.operations().get(get));
+        Steps<Get.Result> read = view.get(get);
+        return calls.observe(V3Names.KV_RANGE, get, on -> on.await(read));
     }
 
     @Override
@@ -122,6 +124,11 @@ public record BlockingKv(Calls calls, KvView view) implements Kv {
     @Override
     public Kv exactlyOnce(OnceOption... options) {
         return new BlockingKv(calls, view.exactlyOnce(options));
+    }
+
+    @Override
+    public Kv joined() {
+        return new BlockingKv(calls, view.joined());
     }
 
     @Override

@@ -32,13 +32,13 @@ public record FutureKv(Calls calls, KvView view) implements AsyncKv {
 
     @Override
     public CompletableFuture<Optional<KeyValue>> get(String key) {
-        return calls.observeFuture(
-                V3Names.KV_RANGE, view.operations().get(Get.key(key)).map(Get.Result::first));
+        Get get = Get.key(key);
+        return startRead(get, view.get(get).map(Get.Result::first));
     }
 
     @Override
     public CompletableFuture<Get.Result> get(Get get) {
-        return calls.observeFuture(V3Names.KV_RANGE, view.operations().get(get));
+        return startRead(get, view.get(get));
     }
 
     @Override
@@ -131,6 +131,11 @@ public record FutureKv(Calls calls, KvView view) implements AsyncKv {
     }
 
     @Override
+    public AsyncKv joined() {
+        return new FutureKv(calls, view.joined());
+    }
+
+    @Override
     public CompletableFuture<Void> watch(KeyRange range, WatchOptions options, Consumer<WatchEvent> consumer) {
         return view.services().watches().watch(view.watched(range, calls), options, consumer);
     }
@@ -143,6 +148,10 @@ public record FutureKv(Calls calls, KvView view) implements AsyncKv {
     @Override
     public CompletableFuture<Mirror> mirror(KeyRange range) {
         return view.services().watches().startMirror(view.watched(range, calls), calls);
+    }
+
+    private <T> CompletableFuture<T> startRead(Get get, Steps<T> read) {
+        return calls.observeFuture(V3Names.KV_RANGE, get, on -> on.start(read));
     }
 
     private CompletableFuture<Boolean> write(ConditionalWrite write) {

@@ -74,9 +74,13 @@ public final class KvOperations {
 
     /** Reads a key or a range. */
     public ApiCall<Get.Result> get(Get get) {
-        CallKind kind = get.isSerializable() ? CallKind.LOCAL_READ : CallKind.READ;
+        CallKind kind = kindOf(get);
         Object subject = new ReadSubject(get);
         return GrpcCalls.of(V3Names.KV_RANGE, requests.get(get), kind, subject, message -> responses.get(get, message));
+    }
+
+    private static CallKind kindOf(Get get) {
+        return get.isSerializable() ? CallKind.LOCAL_READ : CallKind.READ;
     }
 
     /** Writes a key. */
@@ -107,6 +111,18 @@ public final class KvOperations {
         return unguarded(Txn.when().then(reads), CallKind.READ);
     }
 
+    /**
+     * Returns the transaction of joined calls.
+     *
+     * @param operations either puts, or gets that are all serializable or all not
+     */
+    public ApiCall<Txn.Result> together(List<Operation> operations, Object subject) {
+        CallKind kind = operations.get(0) instanceof Get get ? kindOf(get) : CallKind.WRITE;
+        return kind.isWrite() && !locks.isEmpty()
+                ? guarded(operations, kind, subject)
+                : unguarded(Txn.when().then(operations.toArray(Operation[]::new)), kind, subject);
+    }
+
     /** Returns a transaction that the client may send again after an attempt that was perhaps applied. */
     public ApiCall<Txn.Result> commitRepeatably(Txn txn) {
         return commit(txn, CallKind.REPEATABLE_WRITE);
@@ -123,7 +139,12 @@ public final class KvOperations {
     }
 
     private ApiCall<Txn.Result> unguarded(Txn txn, CallKind kind) {
-        return GrpcCalls.of(V3Names.KV_TXN, requests.commit(txn), kind, txn, message -> responses.commit(txn, message));
+        return unguarded(txn, kind, txn);
+    }
+
+    private ApiCall<Txn.Result> unguarded(Txn txn, CallKind kind, Object subject) {
+        return GrpcCalls.of(
+                V3Names.KV_TXN, requests.commit(txn), kind, subject, message -> responses.commit(txn, message));
     }
 
     /** Applies the operations if all locks are held, and none of them otherwise. */

@@ -10,9 +10,11 @@ import dev.pinwheel.etcd.v3.kv.Put;
  *
  * @param leases grants those of keys with a time to live
  * @param once applies writes exactly once
+ * @param joins lets gets and plain puts share transactions
  * @param turns of transactions that have met a conflict
  */
-public record KvServices(KeyLeases leases, Watches watches, OnceWrites once, GuardKeys guards, Turns turns) {
+public record KvServices(
+        KeyLeases leases, Watches watches, OnceWrites once, Joins joins, GuardKeys guards, Turns turns) {
 
     /**
      * Checks that a put does not use a lease that the client has lost.

@@ -12,26 +12,33 @@ import dev.pinwheel.etcd.v3.kv.Put;
 import dev.pinwheel.etcd.v3.kv.Txn;
 import dev.pinwheel.etcd.v3.lock.Lock;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The operations on keys of one view of a client, for both the blocking API and the one with futures.
  *
  * @param isOnce whether writes take effect exactly once. Otherwise each is a single call
  * @param joinsPuts whether such puts may share a transaction
+ * @param isJoined whether gets and all puts may do that
  */
-public record KvView(KvServices services, KvOperations operations, boolean isOnce, boolean joinsPuts) {
+public record KvView(
+        KvServices services, KvOperations operations, boolean isOnce, boolean joinsPuts, boolean isJoined) {
 
     /** The keys of a namespace, with writes that are single calls. */
     public KvView(KvServices services, String namespace) {
-        this(services, KvOperations.of(namespace), false, false);
+        this(services, KvOperations.of(namespace), false, false, false);
     }
 
     KvView guardedBy(Lock lock) {
-        return new KvView(services, operations.guardedBy(Guard.of(lock)), isOnce, joinsPuts);
+        return new KvView(services, operations.guardedBy(Guard.of(lock)), isOnce, joinsPuts, isJoined);
     }
 
     KvView exactlyOnce(OnceOption... options) {
-        return new KvView(services, operations, true, List.of(options).contains(OnceOption.JOIN_PUTS));
+        return new KvView(services, operations, true, List.of(options).contains(OnceOption.JOIN_PUTS), isJoined);
+    }
+
+    KvView joined() {
+        return new KvView(services, operations, isOnce, joinsPuts, true);
     }
 
     Page.Request firstPage(Get get) {
@@ -42,18 +49,25 @@ public record KvView(KvServices services, KvOperations operations, boolean isOnc
         return RangeReads.of(range, calls, operations, services.guards().within(range, operations.namespace()));
     }
 
+    Steps<Get.Result> get(Get get) {
+        return isJoined ? services.joins().get(operations, get) : operations.get(get);
+    }
+
     Steps<Put.Result> put(Put put) {
         services.requireLease(put);
         services.leases().attaching(put.leaseId());
         if (!isOnce && put.ttl().isEmpty()) {
-            return operations.put(put);
+            return isJoined ? services.joins().put(operations, put, Optional.empty()) : operations.put(put);
         }
         TimedKeys timed = new TimedKeys(services.leases());
         Put leased = timed.lease(put);
         if (!isOnce) {
-            return timed.afterGrants(timed.using(operations.put(leased), written -> true));
+            return isJoined
+                    ? timed.using(
+                            services.joins().put(operations, leased, Optional.of(timed.grants())), written -> true)
+                    : timed.afterGrants(timed.using(operations.put(leased), written -> true));
         }
-        Steps<Txn.Result> write = joinsPuts
+        Steps<Txn.Result> write = joinsPuts || isJoined
                 ? services.once().join(operations, leased, timed.grants())
                 : services.once().commit(operations, Txn.when().then(leased), leased, timed.grants());
         return only(timed.using(write, written -> true), Put.Result.class);

@@ -32,7 +32,7 @@ public final class ExactlyOnce implements OnceWrites {
     private final GuardKeys guards;
     private final GuardLease lease;
     private final GuardPool pool = new GuardPool();
-    private final JoinedPuts joinedPuts = new JoinedPuts(this);
+    private final JoinedPuts joinedPuts;
     private final Set<OnceWrite> running = new OrderedSet<>();
     private final WriteOrder order = new WriteOrder();
     private volatile boolean isClosed;
@@ -43,6 +43,7 @@ public final class ExactlyOnce implements OnceWrites {
         this.watches = watches;
 
         this.guards = guards;
+        this.joinedPuts = new JoinedPuts(this, calls.engine().settings().bodyLimit());
         this.lease = new GuardLease(leases, calls.within(GRANT), guards.prefix());
     }
 

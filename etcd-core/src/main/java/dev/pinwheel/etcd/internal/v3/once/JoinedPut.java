@@ -6,6 +6,7 @@ import dev.pinwheel.etcd.internal.observe.ObservedCall;
 import dev.pinwheel.etcd.internal.runtime.Caller;
 import dev.pinwheel.etcd.internal.runtime.Deadline;
 import dev.pinwheel.etcd.internal.runtime.Futures;
+import dev.pinwheel.etcd.internal.v3.join.Joinable;
 import dev.pinwheel.etcd.internal.v3.kv.Guard;
 import dev.pinwheel.etcd.internal.v3.wire.Namespace;
 import dev.pinwheel.etcd.v3.kv.Put;
@@ -15,7 +16,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** A put that may share a transaction with others. */
-final class JoinedPut implements PendingWrite, PutSelection.Candidate {
+final class JoinedPut extends Joinable implements PendingWrite {
 
     /** What the puts of one transaction have in common. */
     private record Scope(Namespace namespace, List<Guard> locks) {}
@@ -23,25 +24,28 @@ final class JoinedPut implements PendingWrite, PutSelection.Candidate {
     private final JoinedPuts queue;
     private final OnceRequests requests;
     private final Put put;
-    private final Bytes key;
-    private final Object scope;
     private final CallOptions options;
     private final TimeLimits limits;
     private final CompletableFuture<Ending> result = new CompletableFuture<>();
     private final CompletableFuture<Boolean> settled = new CompletableFuture<>();
 
-    // Only the steps of the queue use the fields below.
-    private boolean isReady;
+    // Only the steps of the queue use the field below.
     private Optional<String> whyGivenUp = Optional.empty();
 
     JoinedPut(JoinedPuts queue, OnceRequests requests, Put put, CallOptions options) {
+        this(queue, requests, put, options, requests.view().namespace().outside(put.keyBytes()));
+    }
+
+    private JoinedPut(JoinedPuts queue, OnceRequests requests, Put put, CallOptions options, Bytes key) {
+        super(
+                put.returnsPrevious() // Many previous entries could make a response too large.
+                        ? new Object()
+                        : new Scope(requests.view().namespace(), requests.view().locks()),
+                key,
+                (long) key.length() + put.valueBytes().length());
         this.queue = queue;
         this.requests = requests;
         this.put = put;
-        this.key = requests.view().namespace().outside(put.keyBytes());
-        this.scope = isAlone()
-                ? this
-                : new Scope(requests.view().namespace(), requests.view().locks());
         this.options = options;
         this.limits = TimeLimits.of(options.deadline());
     }
@@ -66,38 +70,9 @@ final class JoinedPut implements PendingWrite, PutSelection.Candidate {
         return settled;
     }
 
-    @Override
-    public Bytes key() {
-        return key;
-    }
-
-    @Override
-    public long size() {
-        return (long) key.length() + put.valueBytes().length();
-    }
-
-    @Override
-    public Object scope() {
-        return scope;
-    }
-
-    @Override
-    public boolean isLate() {
+    /** Returns whether there is no time left to send it. */
+    boolean isLate() {
         return limits.isTimeForTheFence();
-    }
-
-    @Override
-    public boolean isReady() {
-        return isReady;
-    }
-
-    void markReady() {
-        isReady = true;
-    }
-
-    /** Whether it needs a transaction of its own, because many previous entries could make a response too large. */
-    boolean isAlone() {
-        return put.returnsPrevious();
     }
 
     Optional<String> whyGivenUp() {

@@ -2,44 +2,40 @@ package dev.pinwheel.etcd.internal.v3.once;
 
 import static java.util.Comparator.comparing;
 
-import dev.pinwheel.etcd.Bytes;
+import dev.pinwheel.etcd.EtcdException;
+import dev.pinwheel.etcd.RefusedException;
 import dev.pinwheel.etcd.internal.observe.ObservedCall;
 import dev.pinwheel.etcd.internal.runtime.Caller;
 import dev.pinwheel.etcd.internal.runtime.Deadline;
 import dev.pinwheel.etcd.internal.runtime.Futures;
 import dev.pinwheel.etcd.internal.runtime.Mailbox;
-import java.util.ArrayDeque;
+import dev.pinwheel.etcd.internal.v3.join.JoinRules;
+import dev.pinwheel.etcd.internal.v3.join.Joiner;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Stream;
 
 /**
- * Sends puts in shared transactions. While three of them are under way, further puts wait. Then the next transaction
- * has as many as fit. Thread-safe.
+ * Sends exactly-once puts in shared transactions, as a {@link Joiner} decides. Thread-safe.
  *
- * <p>If such a transaction is not applied, for example because etcd refuses one of its puts, each put is sent by
- * itself.
+ * <p>If etcd refuses such a transaction, its halves are sent. If it is not applied for another reason, each put is sent
+ * by itself.
  */
 final class JoinedPuts {
     static final String CLOSED = "the client was closed";
-    private static final int MOST_TRANSACTIONS = 3;
 
     private final ExactlyOnce client;
     private final Mailbox steps = new Mailbox(this::broken);
 
     // Only the steps use the fields below.
-    private final Set<JoinedPut> waiting = new LinkedHashSet<>();
-    private final Queue<JoinedPut> toSendAlone = new ArrayDeque<>();
+    private final Joiner<JoinedPut> joiner;
+    private final Set<JoinedPut> unsent = new LinkedHashSet<>();
     private final Map<JoinedPut, Transaction> sent = new LinkedHashMap<>();
-    private final Set<Bytes> busyKeys = new LinkedHashSet<>(); // Of the puts that are sent, or have to be sent again.
-    private final Set<OnceWrite> underWay = new LinkedHashSet<>(); // Except those of puts that are never joined.
     private boolean isClosed;
 
     private record Transaction(OnceWrite write, List<JoinedPut> puts) {
@@ -50,7 +46,8 @@ final class JoinedPuts {
         }
     }
 
-    JoinedPuts(ExactlyOnce client) {
+    JoinedPuts(ExactlyOnce client, int bodyLimit) {
+        this.joiner = new Joiner<>(JoinRules.EXACTLY_ONCE, bodyLimit);
         this.client = client;
     }
 
@@ -60,60 +57,63 @@ final class JoinedPuts {
             if (isClosed) {
                 endUnsent(put, CLOSED);
             } else if (!put.result().isDone()) { // Otherwise, its caller has given up already.
-                waiting.add(put);
+                unsent.add(put);
+                joiner.add(put);
             }
         });
         Futures.whenDone(
                 granted,
                 (done, failure) -> steps.execute(() -> {
                     if (failure == null) {
-                        put.markReady();
+                        joiner.ready(put);
                     } else {
                         endUnsent(put, failures(put).notGranted(failure));
                     }
-                    sendNextAfter(put);
+                    sendNext();
                 }));
     }
 
-    /** A put whose key is busy changes nothing. A search of the queue for each of them would take quadratic time. */
-    private void sendNextAfter(JoinedPut changed) {
-        if (!busyKeys.contains(changed.key())) {
-            sendNext();
-        }
-    }
-
     private void sendNext() {
-        while (underWay.size() < MOST_TRANSACTIONS) {
-            while (!waiting.isEmpty() && waiting.iterator().next().isLate()) { // Or each search would pass it again.
-                endUnsent(waiting.iterator().next(), "");
+        long now = client.timer().runtime().nanoTime();
+        for (List<JoinedPut> next = joiner.next(now); !next.isEmpty(); next = joiner.next(now)) {
+            List<JoinedPut> inTime = new ArrayList<>(next.size());
+            for (JoinedPut put : next) {
+                if (put.isLate()) {
+                    endUnsent(put, "");
+                } else {
+                    inTime.add(put);
+                }
             }
-            JoinedPut alone = toSendAlone.peek();
-            List<JoinedPut> puts = alone == null ? PutSelection.next(waiting, busyKeys) : List.of(alone);
-            if (puts.isEmpty()) {
-                return;
+            if (inTime.isEmpty()) {
+                joiner.ended(next);
+            } else {
+                send(inTime);
             }
-            send(puts);
         }
     }
 
     private void send(List<JoinedPut> puts) {
+        Transaction transaction;
+        try {
+            transaction = new Transaction(newWrite(puts), puts);
+        } catch (Throwable thrown) {
+            joiner.ended(puts);
+            throw thrown;
+        }
+        for (JoinedPut put : puts) {
+            unsent.remove(put);
+            sent.put(put, transaction);
+        }
+        Futures.onSuccess(transaction.write().result(), ending -> steps.execute(() -> ended(transaction, ending)));
+        transaction.write().start(CompletableFuture.completedFuture(true));
+    }
+
+    private OnceWrite newWrite(List<JoinedPut> puts) {
         JoinedPut first = puts.get(0);
         Optional<Caller> caller = puts.size() == 1 ? first.caller() : Optional.empty(); // Its interrupt would hit all.
         List<ObservedCall> observed = new ArrayList<>();
         puts.forEach(put -> observed.addAll(put.observed()));
-        OnceWrite write = client.newWrite(first.requestsFor(puts), firstDeadline(puts), caller, observed);
-        Transaction transaction = new Transaction(write, puts);
-        if (!first.isAlone()) {
-            underWay.add(write);
-        }
-        toSendAlone.remove(first);
-        for (JoinedPut put : puts) {
-            waiting.remove(put);
-            busyKeys.add(put.key());
-            sent.put(put, transaction);
-        }
-        Futures.onSuccess(write.result(), ending -> steps.execute(() -> ended(transaction, ending)));
-        write.start(CompletableFuture.completedFuture(true));
+        return client.newWrite(first.requestsFor(puts), firstDeadline(puts), caller, observed);
     }
 
     /** A transaction has to be settled in time for the first of its callers. */
@@ -122,19 +122,20 @@ final class JoinedPuts {
     }
 
     private void ended(Transaction transaction, Ending ending) {
-        underWay.remove(transaction.write());
         List<JoinedPut> puts = transaction.puts();
-        boolean isSentAgain = puts.size() > 1 && transaction.isNotApplied();
+        joiner.ended(puts);
+        int together = puts.size() > 1 && transaction.isNotApplied() ? togetherAfter(puts, ending) : 0;
         for (int i = 0; i < puts.size(); i++) {
             JoinedPut put = puts.get(i);
-            if (!isSentAgain) {
-                busyKeys.remove(put.key());
+            if (together == 0 || !sent.containsKey(put)) { // A broken step may have ended the put.
+                joiner.remove(put);
                 put.ended(transaction.write(), ending, i);
             } else if (put.whyGivenUp().isPresent()) {
-                busyKeys.remove(put.key());
+                joiner.remove(put);
                 put.endUnsent(failures(put).cancelled(put.whyGivenUp().get()).givenUp(true));
             } else {
-                toSendAlone.add(put);
+                unsent.add(put);
+                joiner.again(put, together);
             }
             sent.remove(put);
         }
@@ -144,6 +145,16 @@ final class JoinedPuts {
         sendNext();
     }
 
+    /** Returns how many of the puts may share their next transaction, after one that was not applied. */
+    private int togetherAfter(List<JoinedPut> puts, Ending ending) {
+        try {
+            ending.result();
+            return 1;
+        } catch (EtcdException failure) {
+            return failure instanceof RefusedException refused ? joiner.refused(puts, refused) : 1;
+        }
+    }
+
     /** The caller of a put does not wait any longer. The others of its transaction do. */
     void giveUp(JoinedPut put, String why) {
         steps.execute(() -> {
@@ -151,7 +162,7 @@ final class JoinedPuts {
             Transaction transaction = sent.get(put);
             if (transaction == null) {
                 endUnsent(put, why);
-                sendNextAfter(put);
+                sendNext();
                 return;
             }
             if (transaction.puts().size() == 1 || why.isEmpty()) {
@@ -166,10 +177,8 @@ final class JoinedPuts {
     }
 
     private void endUnsent(JoinedPut put, Ending why) {
-        waiting.remove(put);
-        if (toSendAlone.remove(put)) {
-            busyKeys.remove(put.key());
-        }
+        unsent.remove(put);
+        joiner.remove(put);
         if (!put.result().isDone()) {
             put.endUnsent(why);
         }
@@ -182,9 +191,11 @@ final class JoinedPuts {
     /** A step has thrown. Ends the puts that wait for a further step. The transactions that are under way go on. */
     private void broken(Throwable cause) {
         Futures.log(cause);
-        unsent().forEach(put -> endUnsent(put, failures(put).notApplied(cause)));
+        List.copyOf(unsent).forEach(put -> endUnsent(put, failures(put).notApplied(cause)));
         new LinkedHashMap<>(sent).forEach((put, transaction) -> {
             if (transaction.write().result().isDone()) {
+                sent.remove(put);
+                joiner.remove(put);
                 put.ended(
                         transaction.write(),
                         transaction.write().result().join(),
@@ -202,10 +213,6 @@ final class JoinedPuts {
     }
 
     private void endWaiting() {
-        unsent().forEach(put -> endUnsent(put, CLOSED));
-    }
-
-    private List<JoinedPut> unsent() {
-        return Stream.concat(waiting.stream(), toSendAlone.stream()).toList();
+        List.copyOf(unsent).forEach(put -> endUnsent(put, CLOSED));
     }
 }

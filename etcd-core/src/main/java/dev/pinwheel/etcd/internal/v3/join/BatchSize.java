@@ -1,0 +1,45 @@
+package dev.pinwheel.etcd.internal.v3.join;
+
+/** Learns how many calls fit into a transaction. etcd tells neither its limits nor the size of a value beforehand. */
+final class BatchSize {
+    /** The aim for requests and responses. etcd accepts requests of 1.5 MiB by default. */
+    static final long MOST_BYTES = 1024 * 1024;
+
+    private static final int REQUESTS_UNTIL_NEXT_TRY = 256;
+
+    private final int most;
+    private final long responseBytes;
+    private int accepted;
+    private int untilNextTry;
+    private long resultBytes; // The largest of the recent ones.
+
+    BatchSize(int most, int bodyLimit) {
+        this.most = most;
+        this.responseBytes = Math.min(MOST_BYTES, bodyLimit / 2);
+        this.accepted = most;
+    }
+
+    /** Returns the number of calls for the next transaction. */
+    int calls() {
+        return (int) Math.max(1, Math.min(accepted, responseBytes / Math.max(1, resultBytes)));
+    }
+
+    /** A response had so many bytes for each result. A large size counts at once, and fades slowly. */
+    void answered(long bytes) {
+        resultBytes = Math.max(bytes, resultBytes * 7 / 8);
+    }
+
+    /** etcd has refused so many calls as too large. */
+    void refused(int calls) {
+        accepted = Math.min(accepted, Math.max(1, calls / 2));
+        untilNextTry = REQUESTS_UNTIL_NEXT_TRY;
+    }
+
+    /** A request has ended. The limit grows again, because a single large value may have caused a refusal. */
+    void ended() {
+        if (accepted < most && --untilNextTry <= 0) {
+            accepted = Math.min(most, 2 * accepted);
+            untilNextTry = REQUESTS_UNTIL_NEXT_TRY;
+        }
+    }
+}

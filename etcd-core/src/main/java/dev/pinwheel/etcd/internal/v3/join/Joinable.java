@@ -1,0 +1,36 @@
+package dev.pinwheel.etcd.internal.v3.join;
+
+import dev.pinwheel.etcd.Bytes;
+import org.jspecify.annotations.Nullable;
+
+/** A call that may share a transaction. Only its {@link Joiner} uses the fields. */
+public abstract class Joinable {
+
+    enum State {
+        /** Not added yet, or removed. */
+        OUTSIDE,
+        /** Keeps its place among the calls of its key, but cannot be sent yet. */
+        HELD,
+        WAITING,
+        SENT
+    }
+
+    final Object scope;
+    final @Nullable Bytes key;
+    final long size;
+    State state = State.OUTSIDE;
+    int mostTogether = Integer.MAX_VALUE;
+
+    /**
+     * A call that no joiner has yet.
+     *
+     * @param scope what the calls of one transaction have in common
+     * @param key with its namespace. Calls of one key are sent one after the other; null if the order does not matter
+     * @param size the bytes that the call adds to a request
+     */
+    protected Joinable(Object scope, @Nullable Bytes key, long size) {
+        this.scope = scope;
+        this.key = key;
+        this.size = size;
+    }
+}

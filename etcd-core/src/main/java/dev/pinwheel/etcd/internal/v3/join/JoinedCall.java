@@ -1,0 +1,180 @@
+package dev.pinwheel.etcd.internal.v3.join;
+
+import dev.pinwheel.etcd.Bytes;
+import dev.pinwheel.etcd.CallCancelledException;
+import dev.pinwheel.etcd.DeadlineExceededException;
+import dev.pinwheel.etcd.EtcdException;
+import dev.pinwheel.etcd.Outcome;
+import dev.pinwheel.etcd.internal.engine.ApiCall;
+import dev.pinwheel.etcd.internal.engine.Call;
+import dev.pinwheel.etcd.internal.engine.CallFuture;
+import dev.pinwheel.etcd.internal.engine.CallOptions;
+import dev.pinwheel.etcd.internal.engine.CallResult;
+import dev.pinwheel.etcd.internal.runtime.Caller;
+import dev.pinwheel.etcd.internal.runtime.Futures;
+import dev.pinwheel.etcd.internal.runtime.Timer;
+import dev.pinwheel.etcd.internal.v3.kv.KvOperations;
+import dev.pinwheel.etcd.internal.v3.kv.Restatements;
+import dev.pinwheel.etcd.v3.kv.Operation;
+import dev.pinwheel.etcd.v3.kv.OperationResult;
+import dev.pinwheel.etcd.v3.kv.Put;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** A get or a plain put that may share a transaction, and what its caller is told. Thread-safe. */
+final class JoinedCall<T extends OperationResult> extends Joinable {
+    /** The reason for giving up at the deadline. Others follow "was cancelled, because ". */
+    static final String DEADLINE = "";
+
+    /**
+     * What a call does.
+     *
+     * @param alone its request if it shares none
+     */
+    record Work<T>(KvOperations view, Operation operation, ApiCall<T> alone, Class<T> type) {}
+
+    final Work<T> work;
+    final CallOptions options;
+    final CallFuture<T> future;
+
+    // The lock of JoinedCalls guards the fields below. One of the requests is set while the call is under way.
+    @Nullable
+    Call ownRequest;
+
+    @Nullable
+    SharedRequest sharedRequest;
+
+    boolean hasLeft;
+
+    private volatile Timer.Task deadlineTask = Timer.Task.NEVER;
+    private volatile boolean hasEnded;
+
+    JoinedCall(JoinedCalls calls, Work<T> work, CallOptions options, Object scope, @Nullable Bytes key, long size) {
+        super(scope, key, size);
+        this.work = work;
+        this.options = options;
+        this.future = new CallFuture<>(() -> calls.giveUp(this, "its future was cancelled"));
+    }
+
+    boolean isWrite() {
+        return work.operation() instanceof Put;
+    }
+
+    boolean isLate() {
+        return options.deadline().filter(until -> until.left().isZero()).isPresent();
+    }
+
+    /** Runs the action at the deadline, unless the call has ended. */
+    void atDeadline(Runnable action) {
+        if (options.deadline().isPresent()) {
+            deadlineTask =
+                    options.engine().timer().after(options.deadline().get().left(), action);
+            if (hasEnded) {
+                deadlineTask.cancel();
+            }
+        }
+    }
+
+    /** Sends the call as if it were not joined. {@code ended} runs before the caller gets the result. */
+    void sendAlone(Call request, Consumer<CallResult> ended) {
+        request.start(result -> {
+            stopTimer();
+            Futures.guard(() -> ended.accept(result), Futures::log);
+            work.alone().deliver(future, result, options);
+        });
+    }
+
+    void succeed(OperationResult result) {
+        end(() -> future.succeed(work.type().cast(result)));
+    }
+
+    /** The transaction of this call and others has failed. */
+    void failWithOthers(Throwable failure) {
+        if (failure instanceof EtcdException known) {
+            fail(() -> Restatements.of(
+                    known,
+                    this + " shared a request that has failed: " + Restatements.headline(known),
+                    known.outcome()));
+        } else {
+            broken(failure, true);
+        }
+    }
+
+    /** The lease of the put was not granted. */
+    void notGranted(Throwable failure) {
+        if (failure instanceof EtcdException known) {
+            fail(() -> {
+                known.setStackTrace(new Throwable().getStackTrace());
+                return known;
+            });
+        } else {
+            broken(failure, false);
+        }
+    }
+
+    /** Code of the client has thrown (E14). */
+    void broken(Throwable cause, boolean isSent) {
+        fail(() -> new CallCancelledException(
+                this + " failed in this client" + describe(outcome(isSent)) + ". It threw " + cause,
+                outcome(isSent),
+                cause));
+    }
+
+    /** The caller does not wait any longer. */
+    void givenUp(String why, boolean isSent) {
+        Outcome outcome = outcome(isSent);
+        String where = isSent
+                ? ", waiting for a request that it shares with other calls" + describe(outcome)
+                : ", waiting behind other joined calls of this client and not sent";
+        fail(() -> why.equals(DEADLINE)
+                ? new DeadlineExceededException(
+                        this + " did not end within its deadline of "
+                                + options.deadline().orElseThrow().allowed().toMillis() + " ms" + where,
+                        outcome)
+                : new CallCancelledException(this + " was cancelled, because " + why + where, outcome));
+    }
+
+    private Outcome outcome(boolean isSent) {
+        return isSent && isWrite() ? Outcome.UNKNOWN : Outcome.NOT_APPLIED;
+    }
+
+    private static String describe(Outcome outcome) {
+        return outcome == Outcome.UNKNOWN ? ", outcome UNKNOWN: the write may have been applied" : "";
+    }
+
+    /** Makes the exception on the caller's thread, so that it has that stack trace. */
+    private void fail(Supplier<EtcdException> exception) {
+        end(() -> {
+            EtcdException failure = exception.get();
+            future.fail(options.isInterrupted() ? interrupted(failure) : failure);
+        });
+    }
+
+    /** An interrupt counts also if the call has failed for another reason (F12). */
+    private EtcdException interrupted(EtcdException failure) {
+        if (failure instanceof CallCancelledException) {
+            return failure;
+        }
+        EtcdException cancelled =
+                new CallCancelledException(this + " was cancelled, because " + Caller.INTERRUPTED, failure.outcome());
+        cancelled.addSuppressed(failure);
+        return cancelled;
+    }
+
+    private void end(Runnable completion) {
+        stopTimer();
+        Futures.guard(() -> options.callbacks().execute(() -> Futures.guard(completion, future::fail)), future::fail);
+    }
+
+    private void stopTimer() {
+        hasEnded = true;
+        deadlineTask.cancel();
+    }
+
+    /** Returns the text for messages. */
+    @Override
+    public String toString() {
+        return work.operation().toString();
+    }
+}

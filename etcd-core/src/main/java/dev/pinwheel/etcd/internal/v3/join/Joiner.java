@@ -1,0 +1,209 @@
+package dev.pinwheel.etcd.internal.v3.join;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.pinwheel.etcd.Bytes;
+import dev.pinwheel.etcd.RefusedException;
+import dev.pinwheel.etcd.RefusedException.Reason;
+import dev.pinwheel.etcd.internal.v3.join.Joinable.State;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.Set;
+
+/**
+ * Decides which calls share a request, and when it is sent. A call only joins a request that has not been sent, so a
+ * read sees all writes that had ended before it began. Without I/O, and not thread-safe.
+ *
+ * <p>The owner passes each call to {@link #add} and {@link #ready}, and sends what {@link #next} returns. After the
+ * request it calls {@link #ended}, and {@link #remove} or {@link #again} for each call.
+ */
+public final class Joiner<C extends Joinable> {
+    /** The callers of one transaction return together. Until they call again, they seem to be few. */
+    private static final int CALLS_UNTIL_CALM = 256;
+
+    private final JoinRules rules;
+    private final BatchSize size;
+    private final Map<Object, Lane> lanes = new HashMap<>();
+    private final Set<Lane> withCalls = new LinkedHashSet<>();
+    private final Map<Bytes, Set<C>> byKey = new HashMap<>(); // Only the first call of a key can be in a lane.
+    private int open;
+    private int untilCalm;
+
+    /** The requests of one scope, and the calls that can be sent next. */
+    private final class Lane {
+        private final Object scope;
+        private final Set<C> fresh = new LinkedHashSet<>();
+        private final Set<C> repeated = new LinkedHashSet<>();
+        private int requests;
+        private OptionalLong waitsSince = OptionalLong.empty();
+
+        Lane(Object scope) {
+            this.scope = scope;
+        }
+
+        long due() {
+            return waitsSince.orElseThrow() + rules.waitBehind(requests);
+        }
+    }
+
+    /** {@code bodyLimit} is the longest response that the client accepts. */
+    public Joiner(JoinRules rules, int bodyLimit) {
+        this.rules = rules;
+        this.size = new BatchSize(rules.mostCalls(), bodyLimit);
+    }
+
+    /** Gives a call its place among those of its key. */
+    public void add(C call) {
+        call.state = State.HELD;
+        untilCalm = ++open > rules.fewCalls() ? CALLS_UNTIL_CALM : Math.max(0, untilCalm - 1);
+        if (call.key != null) {
+            byKey.computeIfAbsent(call.key, key -> new LinkedHashSet<>(2)).add(call);
+        }
+    }
+
+    /** The call can be sent, because its lease exists. Does nothing after its removal. */
+    public void ready(C call) {
+        if (call.state == State.HELD) {
+            if (call.key == null || firstOf(call.key).equals(call)) {
+                laneFor(call).fresh.add(call);
+            }
+            call.state = State.WAITING;
+        }
+    }
+
+    /** Returns the calls of the next request; none if it is not time for one. */
+    public List<C> next(long now) {
+        for (Lane lane : withCalls) {
+            if (lane.requests < rules.mostRequests() && isTimeFor(lane, now)) {
+                List<C> calls = take(lane.repeated.isEmpty() ? lane.fresh : lane.repeated);
+                lane.requests++;
+                tidy(lane);
+                return calls;
+            }
+        }
+        return List.of();
+    }
+
+    private boolean isTimeFor(Lane lane, long now) {
+        if (untilCalm == 0 || lane.requests < rules.usualRequests() || lane.fresh.size() >= size.calls()) {
+            return true;
+        }
+        if (lane.waitsSince.isEmpty()) {
+            lane.waitsSince = OptionalLong.of(now);
+        }
+        return now - lane.due() >= 0;
+    }
+
+    private List<C> take(Set<C> waiting) {
+        int most = Math.min(size.calls(), waiting.size());
+        List<C> calls = new ArrayList<>(most);
+        long bytes = 0;
+        for (Iterator<C> all = waiting.iterator(); calls.size() < most; ) {
+            C call = all.next();
+            most = Math.min(most, call.mostTogether);
+            bytes += call.size;
+            if (!calls.isEmpty() && (calls.size() >= most || bytes > BatchSize.MOST_BYTES)) {
+                break;
+            }
+            all.remove();
+            call.state = State.SENT;
+            calls.add(call);
+        }
+        return calls;
+    }
+
+    /** Returns when to ask again if nothing else happens, after {@link #next} has returned no calls. */
+    OptionalLong due() {
+        OptionalLong first = OptionalLong.empty();
+        for (Lane lane : withCalls) {
+            if (lane.requests < rules.mostRequests() && (first.isEmpty() || lane.due() - first.getAsLong() < 0)) {
+                first = OptionalLong.of(lane.due());
+            }
+        }
+        return first;
+    }
+
+    /** The request of these calls has ended. They keep their keys. */
+    public void ended(List<C> calls) {
+        Lane lane = requireNonNull(lanes.get(calls.get(0).scope), "a lane stays while it has requests");
+        lane.requests--;
+        size.ended();
+        tidy(lane);
+    }
+
+    /** A response had so many bytes for each result. */
+    void answered(long bytes) {
+        size.answered(bytes);
+    }
+
+    /**
+     * Returns how many of the calls may share a request again. etcd does not say which operation it refuses, and halves
+     * find that one with few requests.
+     */
+    public int refused(List<C> calls, RefusedException refusal) {
+        if (refusal.reason() == Reason.TOO_LARGE) {
+            size.refused(calls.size());
+        }
+        return (calls.size() + 1) / 2;
+    }
+
+    /** Sends a call again before all new ones, in a request of at most so many calls. */
+    public void again(C call, int mostTogether) {
+        call.state = State.WAITING;
+        call.mostTogether = mostTogether;
+        laneFor(call).repeated.add(call);
+    }
+
+    /** Forgets a call, and lets the next one of its key go. Returns false if the joiner does not have the call. */
+    public boolean remove(C call) {
+        if (call.state == State.OUTSIDE) {
+            return false;
+        }
+        Lane lane = call.state == State.WAITING ? lanes.get(call.scope) : null;
+        if (lane != null && (lane.fresh.remove(call) || lane.repeated.remove(call))) {
+            tidy(lane);
+        }
+        call.state = State.OUTSIDE;
+        open--;
+        if (call.key != null) {
+            release(call.key, call);
+        }
+        return true;
+    }
+
+    private void release(Bytes key, C call) {
+        boolean wasFirst = firstOf(key).equals(call);
+        Set<C> calls = requireNonNull(byKey.get(key));
+        calls.remove(call);
+        if (calls.isEmpty()) {
+            byKey.remove(key);
+        } else if (wasFirst && firstOf(key).state == State.WAITING) {
+            laneFor(firstOf(key)).fresh.add(firstOf(key));
+        }
+    }
+
+    private C firstOf(Bytes key) {
+        return requireNonNull(byKey.get(key)).iterator().next();
+    }
+
+    private Lane laneFor(C call) {
+        Lane lane = lanes.computeIfAbsent(call.scope, Lane::new);
+        withCalls.add(lane);
+        return lane;
+    }
+
+    private void tidy(Lane lane) {
+        if (lane.fresh.isEmpty() && lane.repeated.isEmpty()) {
+            withCalls.remove(lane);
+            lane.waitsSince = OptionalLong.empty();
+            if (lane.requests == 0) {
+                lanes.remove(lane.scope);
+            }
+        }
+    }
+}

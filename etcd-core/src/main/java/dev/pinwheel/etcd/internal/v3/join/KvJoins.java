@@ -1,0 +1,75 @@
+package dev.pinwheel.etcd.internal.v3.join;
+
+import dev.pinwheel.etcd.Bytes;
+import dev.pinwheel.etcd.internal.engine.ApiCall;
+import dev.pinwheel.etcd.internal.engine.CallOptions;
+import dev.pinwheel.etcd.internal.engine.Steps;
+import dev.pinwheel.etcd.internal.runtime.Timer;
+import dev.pinwheel.etcd.internal.v3.kv.Guard;
+import dev.pinwheel.etcd.internal.v3.kv.Joins;
+import dev.pinwheel.etcd.internal.v3.kv.KvOperations;
+import dev.pinwheel.etcd.internal.v3.wire.Namespace;
+import dev.pinwheel.etcd.v3.kv.Get;
+import dev.pinwheel.etcd.v3.kv.Put;
+import java.util.List;
+import java.util.Optional;
+
+/** The joined gets and plain puts of a client. Says which of them can share a transaction. Thread-safe. */
+public final class KvJoins implements Joins {
+    /** Keeps the first responses small, until the size of the values is known. */
+    private static final long FIRST_RESULT_BYTES = 64 * 1024;
+
+    private final JoinedCalls gets;
+    private final JoinedCalls puts;
+
+    /**
+     * What the calls of one transaction have in common.
+     *
+     * @param isSerializable one other get would make the whole transaction wait for a quorum
+     * @param magnitude of the deadline. A request divides its time among the endpoints, which has to suit all its calls
+     */
+    private record Scope(Namespace namespace, List<Guard> locks, boolean isSerializable, int magnitude) {}
+
+    /** Sends nothing yet. */
+    public KvJoins(Timer timer, int bodyLimit) {
+        Joiner<JoinedCall<?>> ofGets = new Joiner<>(JoinRules.GETS, bodyLimit);
+        ofGets.answered(FIRST_RESULT_BYTES);
+        this.gets = new JoinedCalls(ofGets, timer);
+        this.puts = new JoinedCalls(new Joiner<>(JoinRules.PUTS, bodyLimit), timer);
+    }
+
+    @Override
+    public Steps<Get.Result> get(KvOperations view, Get get) {
+        ApiCall<Get.Result> alone = view.get(get);
+        if (!get.range().isSingleKey()) {
+            return alone;
+        }
+        JoinedCall.Work<Get.Result> work = new JoinedCall.Work<>(view, get, alone, Get.Result.class);
+        long size =
+                (long) view.namespace().prefix().length() + get.range().start().length();
+        return options -> {
+            Scope scope = new Scope(view.namespace(), List.of(), get.isSerializable(), magnitude(options));
+            return gets.start(new JoinedCall<>(gets, work, options, scope, null, size), Optional.empty());
+        };
+    }
+
+    @Override
+    public Steps<Put.Result> put(KvOperations view, Put put, Optional<Steps<?>> grants) {
+        JoinedCall.Work<Put.Result> work = new JoinedCall.Work<>(view, put, view.put(put), Put.Result.class);
+        Bytes key = view.namespace().outside(put.keyBytes());
+        long size = (long) key.length() + put.valueBytes().length();
+        return options -> {
+            Object scope = put.returnsPrevious() // Many previous entries could make a response too large.
+                    ? new Object()
+                    : new Scope(view.namespace(), view.locks(), false, magnitude(options));
+            return puts.start(new JoinedCall<>(puts, work, options, scope, key, size), grants);
+        };
+    }
+
+    /** Deadlines of one magnitude differ by less than a factor of two. */
+    private static int magnitude(CallOptions options) {
+        return options.deadline().isEmpty()
+                ? 0
+                : Long.numberOfLeadingZeros(Timer.nanos(options.deadline().get().allowed()));
+    }
+}

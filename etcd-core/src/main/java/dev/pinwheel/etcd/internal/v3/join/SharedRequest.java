@@ -1,0 +1,102 @@
+package dev.pinwheel.etcd.internal.v3.join;
+
+import dev.pinwheel.etcd.internal.engine.ApiCall;
+import dev.pinwheel.etcd.internal.engine.Calls;
+import dev.pinwheel.etcd.internal.observe.ObservedCall;
+import dev.pinwheel.etcd.internal.runtime.Deadline;
+import dev.pinwheel.etcd.internal.runtime.Futures;
+import dev.pinwheel.etcd.v3.kv.Operation;
+import dev.pinwheel.etcd.v3.kv.OperationResult;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/** The transaction of several calls. It runs on the engine's threads, and has the last of their deadlines. */
+final class SharedRequest {
+    private static final long SAME_DEADLINE = Duration.ofMillis(10).toNanos();
+
+    /**
+     * The response.
+     *
+     * @param results one for each call, in their order
+     * @param bytes of the response, for each of its operations
+     */
+    record Results(List<OperationResult> results, long bytes) {}
+
+    final List<JoinedCall<?>> calls;
+    private final Optional<Deadline> deadline;
+    private final CompletableFuture<Boolean> abandoned = new CompletableFuture<>();
+    private int left; // The lock of JoinedCalls guards it.
+
+    /** The calls have one scope, so all or none have a deadline. */
+    SharedRequest(List<JoinedCall<?>> calls) {
+        Optional<Deadline> last = calls.get(0).options.deadline();
+        for (JoinedCall<?> call : calls) {
+            Optional<Deadline> own = call.options.deadline();
+            last = own.isPresent() && own.get().endsAt() - last.orElseThrow().endsAt() > 0 ? own : last;
+        }
+        this.calls = calls;
+        this.deadline = last;
+    }
+
+    /**
+     * Returns the transaction. Equal gets are one operation, so a popular value is in the response only once.
+     *
+     * @throws dev.pinwheel.etcd.LockLostException if a lock of the puts is known to be lost
+     */
+    ApiCall<Results> transaction() {
+        JoinedCall<?> first = calls.get(0);
+        List<Operation> operations = new ArrayList<>(calls.size());
+        Map<Operation, Integer> gets = new HashMap<>();
+        int[] places = new int[calls.size()];
+        for (int i = 0; i < places.length; i++) {
+            Operation operation = calls.get(i).work.operation();
+            Integer earlier = first.isWrite() ? null : gets.putIfAbsent(operation, operations.size());
+            places[i] = earlier == null ? operations.size() : earlier;
+            if (earlier == null) {
+                operations.add(operation);
+            }
+        }
+        String subject = "a transaction of " + calls.size() + (first.isWrite() ? " joined puts" : " joined gets");
+        var txn = first.work.view().together(operations, subject);
+        return new ApiCall<>(txn.request(), (request, response) -> {
+            List<OperationResult> read = txn.reader().read(request, response).results();
+            List<OperationResult> results = new ArrayList<>(places.length);
+            for (int place : places) {
+                results.add(read.get(place));
+            }
+            return new Results(results, response.body().length / read.size());
+        });
+    }
+
+    CompletableFuture<Results> start(ApiCall<Results> transaction) {
+        List<ObservedCall> observed = new ArrayList<>();
+        calls.forEach(call -> call.options.observed().forEach(observed::add));
+        CompletableFuture<Results> response = new Calls(calls.get(0).options, () -> deadline, false)
+                .onEngine()
+                .observedAs(observed)
+                .start(transaction);
+        Futures.onSuccess(abandoned, all -> response.cancel(true));
+        return response;
+    }
+
+    /** Whether the request ends at about the call's deadline. Its failure says more than that the time is over. */
+    boolean endsWith(JoinedCall<?> call) {
+        return deadline.orElseThrow().endsAt()
+                        - call.options.deadline().orElseThrow().endsAt()
+                < SAME_DEADLINE;
+    }
+
+    /** A caller does not wait any longer. Returns whether it was the last one. */
+    boolean leave() {
+        return ++left == calls.size();
+    }
+
+    void cancel() {
+        abandoned.complete(true);
+    }
+}

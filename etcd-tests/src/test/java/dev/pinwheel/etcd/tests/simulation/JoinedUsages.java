@@ -1,0 +1,101 @@
+package dev.pinwheel.etcd.tests.simulation;
+
+import dev.pinwheel.etcd.v3.kv.Put;
+import dev.pinwheel.etcd.v3.kv.Txn;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.IntConsumer;
+
+/** So many threads call at the same time that a joined view lets them share requests. */
+final class JoinedUsages {
+
+    /** Eight calls get a request each. */
+    private static final int THREADS = 14;
+
+    private static final int KEYS = 10;
+
+    /** The client grants no lease with this id. */
+    private static final long MISSING_LEASE = 4711;
+
+    private JoinedUsages() {}
+
+    static List<Usage> all() {
+        return List.of(
+                new Usage(
+                        "joinedGets",
+                        Usage.Kind.JOINED,
+                        actor -> together(actor, thread -> readOrWrite(actor, thread))),
+                new Usage("joinedPuts", Usage.Kind.JOINED, actor -> together(actor, thread -> write(actor))));
+    }
+
+    /** The readers share the keys that two writers change, so a stale result shows. */
+    private static void readOrWrite(Actor actor, int thread) {
+        if (thread < 2) {
+            KeyUsages.put(actor, KeyUsages.newPut(actor, actor.dataKey()));
+        } else {
+            KeyUsages.read(actor, actor.dataKey());
+        }
+    }
+
+    private static void write(Actor actor) {
+        Put put = Put.of(actor.view.key(Keys.BULK + actor.random.nextInt(KEYS)), actor.run.newValue());
+        switch (actor.random.nextInt(12)) {
+            case 0 -> KeyUsages.put(actor, put.returnPrevious());
+            case 1 -> put(actor, put.withTtl(actor.ttl()));
+            case 2 -> put(actor, put.withLease(MISSING_LEASE));
+            case 3 -> cancel(actor, put);
+            default -> put(actor, put);
+        }
+    }
+
+    private static void put(Actor actor, Put put) {
+        Call call = begin(actor, put);
+        call.revision = OptionalLong.of(
+                actor.make(call, () -> actor.kv().put(put)).header().revision());
+    }
+
+    /** Only this call is marked as cancelled, so the judge objects if it takes others with it. */
+    private static void cancel(Actor actor, Put put) {
+        Call call = begin(actor, put);
+        CompletableFuture<Put.Result> future =
+                actor.make(call, () -> actor.asyncKv().put(put));
+        call.end = Moment.NEVER;
+        actor.run.stage.await(future, Duration.ofNanos(actor.random.nextInt(4_000_000)));
+        call.wasCancelled |= future.cancel(true);
+        actor.finish(
+                call,
+                future.isCancelled()
+                        ? Optional.of(new Actor.Stop())
+                        : future.handle((result, failure) -> Optional.ofNullable(failure))
+                                .join());
+    }
+
+    private static Call begin(Actor actor, Put put) {
+        Call call = actor.begin("put", 1);
+        call.parts = List.of(Txn.when().then(put));
+        return call;
+    }
+
+    /** Each thread makes two calls, whatever becomes of the first. */
+    private static void together(Actor actor, IntConsumer call) {
+        CompletableFuture<?>[] ends = new CompletableFuture<?>[THREADS];
+        for (int i = 0; i < THREADS; i++) {
+            int thread = i;
+            CompletableFuture<Boolean> end = new CompletableFuture<>();
+            ends[i] = end;
+            actor.run.stage.spawn(actor.client, () -> {
+                try {
+                    actor.goOnAfter(() -> call.accept(thread));
+                    actor.goOnAfter(() -> call.accept(thread));
+                } catch (Throwable failure) {
+                    actor.journal.uncaught.add(failure);
+                }
+                end.complete(true);
+            });
+        }
+        actor.call("awaitThreads", 4, () -> actor.await(CompletableFuture.allOf(ends)));
+    }
+}
