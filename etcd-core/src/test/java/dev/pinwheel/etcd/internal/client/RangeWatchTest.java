@@ -104,7 +104,7 @@ class RangeWatchTest {
     @Test // V2, W8
     void slowConsumer_goesOnWithAStreamThatWaits() throws InterruptedException {
         try (Watcher slow = watch(1);
-                Watcher other = watch(1)) {
+                Watcher other = client.kv().watch(KeyRange.key("a"), WatchOptions.after(1))) {
             ScriptedStream shared = etcd.transport().stream();
             next(shared);
             shared.send(FakeWatches.created(FIRST, 1));

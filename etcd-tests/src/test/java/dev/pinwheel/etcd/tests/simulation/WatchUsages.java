@@ -26,8 +26,9 @@ final class WatchUsages {
                 Usage.other("watch", actor -> iterate(actor, newRange(actor), newOptions(actor), actor.holdingTime())),
                 Usage.other("watchAndResume", WatchUsages::resume),
                 Usage.other("shortWatches", WatchUsages::shortWatches),
-                Usage.other("watchWithConsumer", actor -> listen(actor, false)),
-                Usage.other("watchWithPublisher", actor -> listen(actor, true)),
+                Usage.other("watchesOfOneRange", WatchUsages::watchesOfOneRange),
+                Usage.other("watchWithConsumer", actor -> listen(actor, newRange(actor), newOptions(actor), false, actor.holdingTime())),
+                Usage.other("watchWithPublisher", actor -> listen(actor, newRange(actor), newOptions(actor), true, actor.holdingTime())),
                 Usage.other("mirror", WatchUsages::mirror));
     }
 
@@ -81,6 +82,35 @@ final class WatchUsages {
         }
     }
 
+    /** Watches that can share one at the member open, lag and close at different times. Each of them writes. */
+    private static void watchesOfOneRange(Actor actor) {
+        KeyRange range = actor.dataRange();
+        iterate(actor, range, WatchOptions.fromNow(), actor.holdingTime(), () -> {
+            for (int i = 0; i < 5; i++) {
+                WatchOptions options = newOptions(actor);
+                actor.run.stage.spawn(actor.client, () -> actor.goOnAfter(() -> watchForAWhile(actor, range, options)));
+                actor.rest(upTo(actor, 500));
+            }
+        });
+    }
+
+    private static void watchForAWhile(Actor actor, KeyRange range, WatchOptions options) {
+        Duration time = actor.random.nextBoolean() ? upTo(actor, 2_000) : actor.holdingTime();
+        if (actor.random.nextBoolean()) {
+            listen(actor, range, options, actor.random.nextBoolean(), time);
+        } else {
+            iterate(actor, range, options, time, () -> {
+                write(actor);
+                actor.rest(upTo(actor, 1_000));
+            });
+        }
+    }
+
+    /** Returns a time that is often much shorter. */
+    private static Duration upTo(Actor actor, int millis) {
+        return Duration.ofMillis(actor.random.nextInt(millis) >> actor.random.nextInt(8));
+    }
+
     /** Reads from a blocking watch for some time, and returns its last position. */
     private static WatchPosition iterate(Actor actor, KeyRange range, WatchOptions options, Duration time) {
         return iterate(actor, range, options, time, () -> write(actor));
@@ -112,9 +142,7 @@ final class WatchUsages {
         }
     }
 
-    private static void listen(Actor actor, boolean isPublisher) {
-        KeyRange range = newRange(actor);
-        WatchOptions options = newOptions(actor);
+    private static void listen(Actor actor, KeyRange range, WatchOptions options, boolean isPublisher, Duration time) {
         boolean throwsAlways = actor.random.nextBoolean();
         Watched watch = new Watched(actor.begin("watch", 1), range, options, false);
         CompletableFuture<Void> end = actor.make(
@@ -132,7 +160,7 @@ final class WatchUsages {
             watch.closing = actor.run.now();
         });
         write(actor);
-        actor.rest(actor.holdingTime());
+        actor.rest(time);
         end.cancel(true);
     }
 

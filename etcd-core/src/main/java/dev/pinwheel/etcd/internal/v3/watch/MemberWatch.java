@@ -3,7 +3,7 @@ package dev.pinwheel.etcd.internal.v3.watch;
 import dev.pinwheel.etcd.internal.v3.wire.WatchRequests;
 import dev.pinwheel.etcd.v3.watch.WatchOptions;
 
-/** What a member keeps for a watch, on one stream. Thread-safe. */
+/** What a watch requests of a member, on one stream. Thread-safe. */
 final class MemberWatch {
     /** A member sends the changes of at most so many revisions at a time. */
     private static final int REVISIONS_OF_A_RESPONSE = 1000;
@@ -65,6 +65,18 @@ final class MemberWatch {
         return skipsPast && revision != next - 1;
     }
 
+    /** Returns whether the member starts the watch at {@link #start()}. */
+    boolean hasKnownStart() {
+        return !skipsPast;
+    }
+
+    /** Returns the changes that the request has asked for. */
+    WatchGroups.Remainder remainder() {
+        WatchedRange range = watch.range();
+        return new WatchGroups.Remainder(
+                range.namespace(), range.keys(), options.hasPuts(), options.hasDeletes(), options.hasPrevious(), start());
+    }
+
     /** Returns whether the member leaves out a kind of changes. */
     boolean isFiltered() {
         return !options.hasPuts() || !options.hasDeletes();
@@ -85,8 +97,8 @@ final class MemberWatch {
         return lastChange >= next && lastChange < revision && revision - start() >= REVISIONS_OF_A_RESPONSE;
     }
 
-    /** The member has created the watch. Proxies choose another id. */
-    void created(long withId) {
+    /** The responses for the watch have this id from now on: one that a proxy has chosen, or that of a group. */
+    void servedBy(long withId) {
         id = withId;
     }
 

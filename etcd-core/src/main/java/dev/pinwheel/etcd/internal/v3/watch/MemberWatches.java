@@ -3,11 +3,9 @@ package dev.pinwheel.etcd.internal.v3.watch;
 import dev.pinwheel.etcd.internal.v3.wire.MalformedMessageException;
 import dev.pinwheel.etcd.internal.v3.wire.WatchResponse;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 
 /**
  * The watches of a stream, and how far their creation has come.
@@ -17,14 +15,12 @@ import java.util.Optional;
  * others go alone, too. Thread-safe.
  */
 final class MemberWatches {
-    private final ProgressReports<MemberWatch> reports;
+    private final ProgressReports<Long> reports;
+    private final WatchGroups created;
     private final List<MemberWatch> waiting = new ArrayList<>();
 
     /** Those that the member was asked to create, in this order, by the ids that the client has chosen. */
     private final Map<Long, MemberWatch> requested = new LinkedHashMap<>();
-
-    /** Those that the member has created, by their ids. */
-    private final Map<Long, MemberWatch> created = new HashMap<>();
 
     private Server server = Server.UNKNOWN;
     private boolean isPinged;
@@ -35,9 +31,14 @@ final class MemberWatches {
         PROXY
     }
 
-    /** No watches yet. Tells the reports which ones the member has. */
-    MemberWatches(ProgressReports<MemberWatch> reports) {
+    /**
+     * No watches yet. Tells the reports which ones the member has.
+     *
+     * @param created gets the watches that the member has created
+     */
+    MemberWatches(ProgressReports<Long> reports, WatchGroups created) {
         this.reports = reports;
+        this.created = created;
     }
 
     synchronized void add(MemberWatch one) {
@@ -89,12 +90,14 @@ final class MemberWatches {
         if (server == Server.PROXY) {
             reports.distrust(); // Proxies report progress only by themselves.
         }
-        if (isRefused) {
-            reports.remove(one);
-        } else {
-            one.created(id);
-            created.put(id, one);
-            reports.created(one, response.header().revision());
+        if (isRefused || id != one.id()) {
+            reports.remove(one.id());
+        }
+        if (!isRefused) {
+            one.servedBy(id);
+            // A proxy merges watches itself, and whether it may skip changes depends on the start of each.
+            created.add(one, server == Server.ETCD && one.hasKnownStart());
+            reports.created(id, response.header().revision());
         }
         return one;
     }
@@ -104,22 +107,6 @@ final class MemberWatches {
         return server == Server.PROXY;
     }
 
-    /** Returns the watch that a message is for; empty if it has left the stream. */
-    synchronized Optional<MemberWatch> find(long id) {
-        return Optional.ofNullable(created.get(id));
-    }
-
-    /** Removes a watch. Returns false if the member has not created it, or the stream no longer has it. */
-    synchronized boolean remove(MemberWatch one) {
-        reports.remove(one);
-        return created.remove(one.id(), one);
-    }
-
-    /** Returns the watches that the member has created. */
-    synchronized List<MemberWatch> created() {
-        return List.copyOf(created.values());
-    }
-
     synchronized boolean isEmpty() {
         waiting.removeIf(MemberWatch::isCancelled);
         return waiting.isEmpty() && requested.isEmpty() && created.isEmpty();
@@ -127,11 +114,10 @@ final class MemberWatches {
 
     /** Removes and returns all watches. */
     synchronized List<MemberWatch> clear() {
-        List<MemberWatch> all = new ArrayList<>(created.values());
+        List<MemberWatch> all = new ArrayList<>(created.clear());
         all.addAll(requested.values());
         all.addAll(waiting);
-        all.forEach(reports::remove);
-        created.clear();
+        requested.keySet().forEach(reports::remove);
         requested.clear();
         waiting.clear();
         return all;

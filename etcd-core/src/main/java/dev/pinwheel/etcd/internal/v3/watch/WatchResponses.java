@@ -7,12 +7,14 @@ import dev.pinwheel.etcd.internal.v3.wire.WatchResponse;
 import dev.pinwheel.etcd.internal.v3.wire.WatchedChange;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 
 /** Reads the responses of a {@link WatchStream}, and passes each to the watches that it concerns. */
 final class WatchResponses implements GrpcStream.Listener {
     private final WatchStream stream;
     private final MemberWatches members;
-    private final ProgressReports<MemberWatch> reports;
+    private final WatchGroups groups;
+    private final ProgressReports<Long> reports;
     private final boolean isOwn;
     private final Runnable whenResponded;
     private final AtomicBoolean hasResponded = new AtomicBoolean(true);
@@ -25,11 +27,13 @@ final class WatchResponses implements GrpcStream.Listener {
     WatchResponses(
             WatchStream stream,
             MemberWatches members,
-            ProgressReports<MemberWatch> reports,
+            WatchGroups groups,
+            ProgressReports<Long> reports,
             boolean isOwn,
             Runnable whenResponded) {
         this.stream = stream;
         this.members = members;
+        this.groups = groups;
         this.reports = reports;
         this.isOwn = isOwn;
         this.whenResponded = whenResponded;
@@ -56,12 +60,10 @@ final class WatchResponses implements GrpcStream.Listener {
                 created(response);
             } else if (response.id() == WatchResponse.NO_WATCH) {
                 long revision = response.header().revision();
-                reports.received(revision, stream.version())
-                        .forEach(one -> one.watch().progressed(one, revision));
+                reports.received(revision, stream.version()).forEach(id -> progressed(id, revision));
             } else {
                 reports.storeReached(response.header().revision());
-                members.find(response.id())
-                        .ifPresent(one -> Futures.guard(() -> pass(response, one, message.length), one.watch()::broke));
+                pass(response, message.length);
             }
         } catch (MalformedMessageException malformed) {
             stream.ifOpen(open -> {
@@ -89,42 +91,76 @@ final class WatchResponses implements GrpcStream.Listener {
             one.watch().reopenUnfiltered(one); // proxyMaySkip has to see every response.
         } else {
             one.watch().created(one, response.header());
+            groups.progressed(response.id(), one.start() - 1).ifPresent(stream::cancel);
         }
     }
 
-    /** A watch that has met a compaction stays here until it cancels itself: until then, etcd reports no progress. */
-    private void pass(WatchResponse response, MemberWatch one, int size) {
-        if (!response.isCanceled()) {
-            if (response.changes().isEmpty() && !response.isFragment()) {
-                one.watch().progressed(one, response.header().revision());
-            } else if (isOwn || one.watch().hasRoom(one)) {
-                receive(one, response, size);
-            }
-        } else if (response.compactRevision() <= 0) {
-            members.remove(one);
-            refused(one, response);
-        } else if (one.survives(response.compactRevision(), stream.version())) {
-            one.watch().interrupted(one);
+    private void pass(WatchResponse response, int size) {
+        if (response.isCanceled()) {
+            cancelled(response);
+        } else if (response.changes().isEmpty() && !response.isFragment()) {
+            progressed(response.id(), response.header().revision());
         } else {
-            one.watch().compacted(one);
+            List<MemberWatch> group = groups.receiving(response.id());
+            Futures.guard(() -> receive(group, response, size), cause -> group.forEach(one -> one.watch().broke(cause)));
         }
     }
 
-    private void receive(MemberWatch one, WatchResponse response, int size) {
+    private void progressed(long id, long revision) {
+        tell(groups.find(id), one -> one.watch().progressed(one, revision));
+        groups.progressed(id, revision).ifPresent(stream::cancel);
+    }
+
+    private void cancelled(WatchResponse response) {
+        List<MemberWatch> group = groups.removeGroup(response.id());
+        if (response.compactRevision() <= 0) {
+            group.forEach(one -> refused(one, response));
+        } else if (!group.isEmpty()) {
+            stream.cancel(response.id()); // Until then, etcd keeps the watch and reports no progress.
+            tell(group, one -> {
+                if (one.survives(response.compactRevision(), stream.version())) {
+                    one.watch().interrupted(one);
+                } else {
+                    one.watch().compacted(one);
+                }
+            });
+        }
+    }
+
+    private void receive(List<MemberWatch> group, WatchResponse response, int size) {
+        if (group.isEmpty()) {
+            return;
+        }
         hasResponded.set(true);
-        Watch watch = one.watch();
+        WatchedRange range = group.get(0).watch().range();
         try {
-            List<WatchedChange> changes = response.changes()
-                    .read(watch.range().namespace(), watch.range().keys());
+            List<WatchedChange> changes = response.changes().read(range.namespace(), range.keys());
+            tell(group, one -> receive(one, changes, response, size));
+            if (!response.isFragment()) {
+                groups.received(response.id(), changes.get(changes.size() - 1).revision()).ifPresent(stream::cancel);
+            }
+        } catch (MalformedMessageException malformed) {
+            stream.ifOpen(open -> {
+                GrpcStream.End end = new GrpcStream.End(GrpcStream.End.Kind.REFUSED, open.invalid(malformed).exception());
+                tell(group, one -> one.watch().ended(one, end));
+            });
+        }
+    }
+
+    private void receive(MemberWatch one, List<WatchedChange> changes, WatchResponse response, int size) {
+        Watch watch = one.watch();
+        if (isOwn || watch.hasRoom(one)) {
             watch.received(one, changes, response.isFragment(), size);
             if (!response.isFragment() && proxyMaySkip(one, changes.get(changes.size() - 1), response)) {
                 watch.interrupted(one);
             }
-        } catch (MalformedMessageException malformed) {
-            stream.ifOpen(open -> watch.ended(
-                    one,
-                    new GrpcStream.End(
-                            GrpcStream.End.Kind.REFUSED, open.invalid(malformed).exception())));
+        }
+    }
+
+    /** What the action throws for one watch ends only that watch. */
+    private static void tell(List<MemberWatch> group, Consumer<MemberWatch> action) {
+        for (MemberWatch one : group) {
+            Futures.guard(() -> action.accept(one), one.watch()::broke);
         }
     }
 
@@ -154,7 +190,7 @@ final class WatchResponses implements GrpcStream.Listener {
         if (!isOwn) {
             return;
         }
-        List<MemberWatch> created = members.created();
+        List<MemberWatch> created = groups.all();
         if (created.isEmpty()) {
             fetch();
         }

@@ -22,8 +22,9 @@ final class WatchStream {
     private final GrpcStreams streams;
     private final boolean isOwn;
     private final Runnable whenEnded;
-    private final ProgressReports<MemberWatch> reports = new ProgressReports<>();
-    private final MemberWatches members = new MemberWatches(reports);
+    private final ProgressReports<Long> reports = new ProgressReports<>();
+    private final WatchGroups groups = new WatchGroups(reports);
+    private final MemberWatches members = new MemberWatches(reports, groups);
     private final WatchResponses responses;
 
     /** Requests for watches and for reports have to leave in the order in which they are counted. */
@@ -44,7 +45,7 @@ final class WatchStream {
         this.streams = streams;
         this.isOwn = isOwn;
         this.whenEnded = whenEnded;
-        this.responses = new WatchResponses(this, members, reports, isOwn, watches::streamResponded);
+        this.responses = new WatchResponses(this, members, groups, reports, isOwn, watches::streamResponded);
     }
 
     /** A stream for many watches. The member sends as fast as it can. The first watch opens the stream. */
@@ -114,18 +115,18 @@ final class WatchStream {
         if (hasBegun) {
             for (MemberWatch one : members.next()) {
                 byte[] request = one.request(version);
-                reports.creating(one, one.start());
+                reports.creating(one.id(), one.start());
                 ifOpen(open -> open.send(request));
             }
         }
     }
 
-    /** Asks the member to end a watch. Its changes that are under way are dropped. */
+    /** Drops the changes for a watch, and asks the member to send no more unless other watches need them. */
     void cancel(MemberWatch one) {
         one.cancelled();
         if (isOwn) {
             requests.execute(this::close); // The member may be waiting until the client reads.
-        } else if (members.remove(one)) {
+        } else if (groups.remove(one)) {
             cancel(one.id());
         }
     }
@@ -172,7 +173,7 @@ final class WatchStream {
             long request = reports.requests();
             after(
                     TIME_FOR_REPORT,
-                    () -> reports.obstacles(request).forEach(one -> one.watch().reopenEarly(one)));
+                    () -> reports.obstacles(request).stream().flatMap(id -> groups.find(id).stream()).forEach(one -> one.watch().reopenEarly(one)));
         }
     }
 

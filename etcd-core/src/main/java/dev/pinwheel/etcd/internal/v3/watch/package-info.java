@@ -4,7 +4,8 @@
  * <p>{@link dev.pinwheel.etcd.internal.v3.watch.WatchState} decides what a watch does next, without I/O. A
  * {@link dev.pinwheel.etcd.internal.v3.watch.Watch} does it, and holds the events that its listener has not taken. All
  * watches of a client share a {@link dev.pinwheel.etcd.internal.v3.watch.WatchStream}, apart from those that are too
- * slow for it.
+ * slow for it. {@link dev.pinwheel.etcd.internal.v3.watch.WatchGroups} decides which of them also share a watch at the
+ * member.
  *
  * <p>A watch knows {@code next}, the first revision of which a change may not have been delivered. These rules decide
  * when it moves:

@@ -1,0 +1,165 @@
+package dev.pinwheel.etcd.internal.v3.watch;
+
+import dev.pinwheel.etcd.internal.v3.wire.Namespace;
+import dev.pinwheel.etcd.v3.kv.KeyRange;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+
+/**
+ * Decides which watches of a stream share one watch at the member (V2.5). Has no I/O or clock. Thread-safe.
+ *
+ * <p>The member creates each watch, and so checks its rights and sends its history. That watch is a group of one. Two
+ * groups become one when they have the same {@link Remainder}: the member would send them the same changes from then
+ * on, so it does not matter whose responses a watch gets.
+ *
+ * <p>Only the thread that reads the responses may tell how far a group has come, and only after it has passed the
+ * response to the group's watches.
+ */
+final class WatchGroups {
+    private final ProgressReports<Long> reports;
+    private final Map<Long, Group> byId = new HashMap<>();
+
+    /** The groups that others can join. */
+    private final Map<Remainder, Group> byRemainder = new HashMap<>();
+
+    private long added;
+
+    /**
+     * The changes that a member has still to send for a watch.
+     *
+     * @param next their first revision
+     */
+    record Remainder(
+            Namespace namespace, KeyRange keys, boolean hasPuts, boolean hasDeletes, boolean hasPrevious, long next) {
+
+        /** Never goes back: members can repeat changes, and report progress before the start of a watch. */
+        Remainder after(long revision) {
+            return new Remainder(namespace, keys, hasPuts, hasDeletes, hasPrevious, Math.max(next, revision + 1));
+        }
+    }
+
+    private static final class Group {
+        private final long id;
+        private final long number;
+        private final boolean mayShare;
+        private final List<MemberWatch> watches = new ArrayList<>(1);
+        private Remainder remainder;
+        private boolean isReceiving;
+
+        private Group(MemberWatch first, long number, boolean mayShare) {
+            this.id = first.id();
+            this.number = number;
+            this.mayShare = mayShare;
+            this.remainder = first.remainder();
+            watches.add(first);
+        }
+    }
+
+    /** No groups yet. Tells the reports which ids the member no longer has. */
+    WatchGroups(ProgressReports<Long> reports) {
+        this.reports = reports;
+    }
+
+    /** The member has created a watch. It stays alone at least until {@link #progressed} or {@link #received}. */
+    synchronized void add(MemberWatch one, boolean mayShare) {
+        byId.put(one.id(), new Group(one, added++, mayShare));
+    }
+
+    /** Returns the watches that a response with this id is for. */
+    synchronized List<MemberWatch> find(long id) {
+        Group group = byId.get(id);
+        return group == null ? List.of() : List.copyOf(group.watches);
+    }
+
+    /** Changes have arrived. Returns their watches. Others would miss them, so none joins until {@link #received}. */
+    synchronized List<MemberWatch> receiving(long id) {
+        Group group = byId.get(id);
+        if (group != null) {
+            group.isReceiving = true;
+            byRemainder.remove(group.remainder, group);
+        }
+        return find(id);
+    }
+
+    /**
+     * The last part of a response has arrived, and ends with a change of this revision.
+     *
+     * @return the id that the member should cancel, if two groups have become one
+     */
+    synchronized OptionalLong received(long id, long revision) {
+        Group group = byId.get(id);
+        if (group != null) {
+            group.isReceiving = false;
+        }
+        return progressed(id, revision);
+    }
+
+    /**
+     * The member has no more changes up to this revision for a group.
+     *
+     * @return the id that the member should cancel, if two groups have become one
+     */
+    synchronized OptionalLong progressed(long id, long revision) {
+        Group group = byId.get(id);
+        if (group == null || !group.mayShare || group.isReceiving) {
+            return OptionalLong.empty();
+        }
+        byRemainder.remove(group.remainder, group);
+        group.remainder = group.remainder.after(revision);
+        Group other = byRemainder.putIfAbsent(group.remainder, group);
+        if (other == null) {
+            return OptionalLong.empty();
+        }
+        // The older one stays: the member may still have to read the history for the newer, and find it compacted.
+        return OptionalLong.of(other.number < group.number ? merge(group, other) : merge(other, group));
+    }
+
+    private long merge(Group leaving, Group staying) {
+        for (MemberWatch one : removeGroup(leaving.id)) {
+            one.servedBy(staying.id);
+            staying.watches.add(one);
+        }
+        byRemainder.put(staying.remainder, staying);
+        return leaving.id;
+    }
+
+    /** Removes a watch. Returns whether it was the last of its group, so that the member should cancel its id. */
+    synchronized boolean remove(MemberWatch one) {
+        Group group = byId.get(one.id());
+        boolean wasLast = group != null && group.watches.remove(one) && group.watches.isEmpty();
+        if (wasLast) {
+            removeGroup(group.id);
+        }
+        return wasLast;
+    }
+
+    /** Removes a group, and returns its watches. */
+    synchronized List<MemberWatch> removeGroup(long id) {
+        Group group = byId.remove(id);
+        if (group == null) {
+            return List.of();
+        }
+        byRemainder.remove(group.remainder, group);
+        reports.remove(id);
+        return group.watches;
+    }
+
+    /** Returns the watches of all groups. */
+    synchronized List<MemberWatch> all() {
+        return byId.values().stream().flatMap(group -> group.watches.stream()).toList();
+    }
+
+    synchronized boolean isEmpty() {
+        return byId.isEmpty();
+    }
+
+    /** Removes all groups, and returns their watches. */
+    synchronized List<MemberWatch> clear() {
+        List<MemberWatch> all = all();
+        List.copyOf(byId.keySet()).forEach(this::removeGroup);
+        return all;
+    }
+}
