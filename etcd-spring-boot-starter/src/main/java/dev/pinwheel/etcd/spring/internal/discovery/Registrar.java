@@ -127,9 +127,11 @@ final class Registrar implements SmartLifecycle, ApplicationListener<Availabilit
                     changes.acquire();
                 }
                 LOG.info("ending the registration of " + key);
-            } catch (RuntimeException e) {
+            } catch (InterruptedException stopped) {
+                throw stopped;
+            } catch (Throwable e) {
                 if (!hasFailed && !isStopped) {
-                    LOG.warn("cannot register " + key + " for now, and will try again: " + e.getMessage());
+                    LOG.warn("cannot register " + key + " for now, and will try again: " + Failures.reason(e));
                 }
                 hasFailed = true;
                 boolean unused = changes.tryAcquire(PAUSE_MILLIS, TimeUnit.MILLISECONDS);
@@ -144,6 +146,7 @@ final class Registrar implements SmartLifecycle, ApplicationListener<Availabilit
             } catch (Throwable e) {
                 LOG.warn("a listener for InstanceRegisteredEvent has failed", e);
             }
+            Thread.interrupted(); // A listener's interrupt must not end the thread. That of stop() comes with isStopped.
         }
 
         /** Deletes the key, and gives the callers time to learn of that. */

@@ -69,7 +69,9 @@ final class ServiceDirectory implements AutoCloseable {
             while (!isClosed) {
                 try (Mirror mirror = etcd.kv().mirror(KeyRange.prefix(prefix))) {
                     follow(mirror);
-                } catch (RuntimeException e) {
+                } catch (InterruptedException closed) {
+                    throw closed;
+                } catch (Throwable e) {
                     failed(e);
                     Thread.sleep(PAUSE_MILLIS);
                 }
@@ -105,10 +107,10 @@ final class ServiceDirectory implements AutoCloseable {
         }
     }
 
-    private void failed(RuntimeException failure) {
+    private void failed(Throwable failure) {
         if (!hasFailed && !isClosed) {
             LOG.warn("discovery cannot read " + prefix + " for now, and keeps the " + services.size()
-                    + " services that it knows: " + failure.getMessage());
+                    + " services that it knows: " + Failures.reason(failure));
         }
         hasFailed = true;
         firstRead.complete(null);
@@ -123,6 +125,7 @@ final class ServiceDirectory implements AutoCloseable {
         } catch (Throwable e) {
             LOG.warn("a listener for HeartbeatEvent has failed", e);
         }
+        Thread.interrupted(); // A listener's interrupt must not end the thread. That of close() comes with isClosed.
     }
 
     @Override

@@ -98,7 +98,9 @@ final class ConfigWatch {
             while (!isStopped) {
                 try {
                     follow();
-                } catch (RuntimeException | Error e) {
+                } catch (InterruptedException stopped) {
+                    throw stopped;
+                } catch (Throwable e) {
                     if (!isStopped) {
                         failed(e);
                         awaitChange(Math.min(failures * RETRY_STEP_MILLIS, LONGEST_WAIT_MILLIS));
@@ -181,7 +183,7 @@ final class ConfigWatch {
             Thread.interrupted();
             waiting.forEach(request -> request.complete(outcome));
             return snapshot;
-        } catch (RuntimeException | Error e) {
+        } catch (Throwable e) {
             waiting.forEach(request -> request.complete(new Outcome.NotRead(reason(e))));
             throw e;
         }
