@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.pinwheel.etcd.spring.internal.client.EtcdProperties;
+import dev.pinwheel.etcd.spring.internal.discovery.DiscoveryProperties;
+import dev.pinwheel.etcd.spring.internal.locks.LockRegistryConfiguration;
+import dev.pinwheel.etcd.spring.internal.locks.ShedLockConfiguration;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import java.io.IOException;
 import java.lang.reflect.RecordComponent;
@@ -24,6 +27,12 @@ import org.springframework.test.util.ReflectionTestUtils;
 /** Applications keep the properties, beans and keys in etcd that they have used with a released version. */
 class ReleasedNamesTest extends ApplicationFixture {
     private static final Path RELEASED = Path.of("src/test/resources/released/spring.txt");
+    private static final Path RELEASED_LATER = RELEASED.resolveSibling("spring-discovery-and-locks.txt");
+    private static final List<Class<? extends Record>> PROPERTIES = List.of(
+            EtcdProperties.class,
+            DiscoveryProperties.class,
+            LockRegistryConfiguration.Settings.class,
+            ShedLockConfiguration.Settings.class);
     private static final List<Key> KEYS = List.of(
             new Key("app/db/url", "plain", "db.url"),
             new Key("app/a.yaml", "one: yaml", "one"),
@@ -42,16 +51,21 @@ class ReleasedNamesTest extends ApplicationFixture {
     /** Also writes the current names to {@code target}, from where a release records them. */
     @Test
     void propertiesBeansAndKeys_keepTheirNames() throws IOException, ReflectiveOperationException {
-        String prefix = EtcdProperties.class
-                .getAnnotation(ConfigurationProperties.class)
-                .value();
-        addProperties(prefix, new Binder().bindOrCreate(prefix, EtcdProperties.class));
+        for (Class<? extends Record> type : PROPERTIES) {
+            String prefix = type.getAnnotation(ConfigurationProperties.class).value();
+            addProperties(prefix, new Binder().bindOrCreate(prefix, type));
+        }
         addImages();
         addSwitches();
         addApplication();
         Files.write(Files.createDirectories(Path.of("target")).resolve(RELEASED.getFileName()), current);
 
-        assertThat(Files.readAllLines(RELEASED))
+        assertHasLinesOf(RELEASED);
+        assertHasLinesOf(RELEASED_LATER);
+    }
+
+    private void assertHasLinesOf(Path released) throws IOException {
+        assertThat(Files.readAllLines(released))
                 .isNotEmpty()
                 .filteredOn(line -> !current.contains(line))
                 .as("released names that are gone; keep them beside the new ones")
