@@ -25,6 +25,10 @@ public interface Shard extends Lock {
          * <p>A shard that has to move stays held until this returns. So the job can still save its state, after it has
          * cleared the interrupt. A job that ends by itself starts again after a second; what it throws goes to
          * {@link dev.pinwheel.etcd.ClientListener#callbackFailed}.
+         *
+         * <p>Each start gets the same shard, which keeps the {@link Shard#onLost} actions of earlier starts. So a job
+         * that often ends by itself should clean up in a {@code finally} block instead. An action that has not begun
+         * when the job returns after a loss is dropped.
          */
         void run(Shard shard) throws InterruptedException;
     }

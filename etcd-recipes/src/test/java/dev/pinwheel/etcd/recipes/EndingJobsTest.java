@@ -6,6 +6,9 @@ import dev.pinwheel.etcd.provider.RecipeSupport;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The time between the interrupt of a shard's job and its end, and between its end and its next start. */
@@ -39,6 +42,28 @@ class EndingJobsTest extends WithCluster {
             saved.complete(null);
         }
         awaitKeys("a/", 0);
+    }
+
+    /** A job may add its action only once, or leave work behind that the action has to stop. */
+    @Test
+    @Tag("slow") // Waits for the second start.
+    @SuppressWarnings("try") // The worker only has to stay open.
+    void actionOfAnEarlierStart_stillRunsAtTheLoss() throws Exception {
+        AtomicInteger starts = new AtomicInteger();
+        CompletableFuture<Void> lost = new CompletableFuture<>();
+        try (Worker worker = recipes.shards("a", 1, shard -> {
+            if (starts.incrementAndGet() == 1) {
+                shard.onLost(() -> lost.complete(null));
+            } else {
+                lost.completeOnTimeout(null, 20, TimeUnit.SECONDS).join(); // An interrupt does not end it.
+            }
+        })) {
+            eventually(() -> starts.get() > 1);
+
+            other.kv().delete("a/owners/0");
+
+            assertThat(lost).succeedsWithin(Duration.ofSeconds(10));
+        }
     }
 
     /** A job that ends by itself waits for the same future once a second, for as long as it has its shard. */
