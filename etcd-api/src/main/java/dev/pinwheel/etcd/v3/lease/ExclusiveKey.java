@@ -11,7 +11,8 @@ import dev.pinwheel.etcd.v3.lock.Lock;
  *
  * <p>{@link dev.pinwheel.etcd.v3.kv.Kv#guardedBy} compares the key's create revision, which is the fencing token, and
  * its lease. So etcd also refuses guarded writes after another process has overwritten the key, unless that write has
- * kept the lease.
+ * kept the lease. If this session then registers the key, the key is on the lease again, and a guarded write that is
+ * still under way can pass. It never passes after another claim has succeeded.
  */
 public interface ExclusiveKey extends Lock {
 

@@ -54,7 +54,7 @@ public interface Session extends AutoCloseable {
      *
      * @param put the key and its first value, without a lease
      * @throws IllegalArgumentException if {@code put} has a lease or a time to live of its own
-     * @throws IllegalStateException if the session has this key already, or is closed
+     * @throws IllegalStateException if the session has this key already, is just trying to claim it, or is closed
      */
     Registration register(Put put);
 

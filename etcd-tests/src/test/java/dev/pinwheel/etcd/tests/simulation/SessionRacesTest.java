@@ -1,12 +1,14 @@
 package dev.pinwheel.etcd.tests.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pinwheel.etcd.EtcdException;
 import dev.pinwheel.etcd.Outcome;
 import dev.pinwheel.etcd.internal.v3.lease.BlockingLeases;
 import dev.pinwheel.etcd.internal.v3.lease.KeptLease;
 import dev.pinwheel.etcd.tests.simulation.world.Job;
+import dev.pinwheel.etcd.tests.simulation.world.Mishap;
 import dev.pinwheel.etcd.tests.simulation.world.World;
 import dev.pinwheel.etcd.tests.simulation.world.WorldOptions;
 import dev.pinwheel.etcd.v3.EtcdClient;
@@ -22,6 +24,8 @@ import java.util.logging.Filter;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Calls that meet the loss of a lease, or the closing of the client. */
 class SessionRacesTest {
@@ -88,6 +92,50 @@ class SessionRacesTest {
             log.setFilter(filter);
             log.setLevel(level);
         }
+    }
+
+    @Test
+    void register_whileAClaimTries_namesTheClaim() {
+        World.run(WorldOptions.of(1), world -> {
+            Session session = world.keep(world.client("a").leases().openSession(TTL));
+            world.network().cutOff("a");
+            world.spawn("a", () -> session.claim(Put.of("owner", "me")));
+            world.sleep(Duration.ofMillis(1));
+
+            assertThatThrownBy(() -> session.register(Put.of("owner", "me, too")))
+                    .isInstanceOf(IllegalStateException.class)
+                    .hasMessageContaining("another thread is claiming \"owner\"");
+        });
+    }
+
+    /** A registration puts an overwritten key back on the lease. After a deletion, which claims need, it is another. */
+    @ParameterizedTest
+    @CsvSource({"false, false, false", "true, true, false", "false, true, true"})
+    void lateGuardedWrite_passesOnlyIfTheSameKeyIsBack(boolean isDeleted, boolean isRegistered, boolean passes) {
+        World.run(WorldOptions.of(1), world -> {
+            EtcdClient etcd = world.client("a");
+            Session session = world.keep(etcd.leases().openSession(TTL));
+            ExclusiveKey key = world.keep(session.claim(Put.of("owner", "me")));
+            world.mishaps(request -> request.isWrite() ? Mishap.HELD : Mishap.NONE);
+            assertThatThrownBy(() -> etcd.kv().guardedBy(key).put("data", "late"))
+                    .isInstanceOfSatisfying(
+                            EtcdException.class,
+                            failure -> assertThat(failure.outcome()).isEqualTo(Outcome.UNKNOWN));
+            world.mishaps(request -> Mishap.NONE);
+
+            if (isDeleted) {
+                world.cluster().delete("owner");
+            }
+            world.cluster().put("owner", "another");
+            assertThat(world.awaitUntil(() -> !key.isHeld(), TTL)).isTrue();
+            if (isRegistered) {
+                session.register(Put.of("owner", "me again"));
+            }
+            world.releaseHeld();
+            world.sleep(Duration.ofSeconds(1));
+
+            assertThat(etcd.kv().get("data").isPresent()).isEqualTo(passes);
+        });
     }
 
     /** The client ends its leases one by one, so the end of the first is a moment within its closing. */

@@ -71,9 +71,13 @@ final class HeldSession implements Session {
     }
 
     private CompletableFuture<Void> start(SessionKey key, Calls within) {
-        if (session.keys().add(key).isPresent()) {
+        Optional<SessionKey> other = session.keys().add(key);
+        if (other.isPresent()) {
             throw new IllegalStateException(
-                    "the session has " + key.name() + " already; update that key, or close it first");
+                    other.get().isBeingClaimed()
+                            ? "another thread is claiming " + key.name()
+                                    + " in this session; end that claim first, or register another key"
+                            : "the session has " + key.name() + " already; update that key, or close it first");
         }
         return key.kept().start(within);
     }

@@ -28,7 +28,7 @@ final class SessionKey implements KeyHost {
     private final Bytes name;
     private final KeyWrites writes;
     private final String fence;
-    private final boolean isExclusive;
+    private final @Nullable Tenure tenure;
     private final int size;
     private final KeptKey kept;
     private final CompletableFuture<Void> gone = new CompletableFuture<>();
@@ -42,7 +42,7 @@ final class SessionKey implements KeyHost {
         this.name = put.keyBytes();
         this.writes = session.writesOf(name);
         this.fence = session.newFence();
-        this.isExclusive = tenure != null;
+        this.tenure = tenure;
         this.size = put.valueBytes().length();
         this.kept = new KeptKey(session.services(), session.calls(), this, put, tenure);
     }
@@ -53,6 +53,11 @@ final class SessionKey implements KeyHost {
 
     KeptKey kept() {
         return kept;
+    }
+
+    /** Returns whether this is the try of a claim, which has not got the key so far. */
+    boolean isBeingClaimed() {
+        return tenure != null && !tenure.hasBegun();
     }
 
     /** Completes when neither this key nor an earlier one of its name will change etcd again. */
@@ -176,14 +181,14 @@ final class SessionKey implements KeyHost {
 
     @Override
     public void lost(String reason) {
-        if (!isExclusive) {
+        if (tenure == null) {
             session.events().registrationLost(name, reason, session.log().hasRoom());
         }
     }
 
     @Override
     public void restored() {
-        if (!isExclusive) {
+        if (tenure == null) {
             session.events().registrationRestored(name, session.log().hasRoom());
         }
     }

@@ -87,6 +87,10 @@ final class Tenure {
                         now == null || isClosed ? Optional.empty() : now.lease().lossReason());
     }
 
+    boolean hasBegun() {
+        return held != null;
+    }
+
     boolean isHeld() {
         Held now = held;
         return now != null && now.lease().isAlive() && !loss.isDone() && !isClosed;
