@@ -147,7 +147,8 @@ class WatchSharingTest {
     void responseInParts_letsNoneJoinBeforeItsEnd() throws InterruptedException {
         byte[] part = put(FIRST, 5);
         byte[] isFragment = {0x38, 1};
-        server.send(ByteBuffer.allocate(part.length + 2).put(isFragment).put(part).array(), progress(FIRST, 4));
+        server.send(
+                ByteBuffer.allocate(part.length + 2).put(isFragment).put(part).array(), progress(FIRST, 4));
         Watcher second = openAfter(4);
         server.send(put(FIRST, 6), put(SECOND, 5), put(SECOND, 6));
 

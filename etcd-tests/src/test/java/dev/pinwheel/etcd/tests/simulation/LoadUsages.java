@@ -58,8 +58,10 @@ final class LoadUsages {
 
     /** Writes them while one watch is not read. Another, with which it shares a watch at the member, keeps up. */
     private static void largeValues(Actor actor) {
-        actor.run.stage.spawn(actor.client, () -> actor.goOnAfter(() ->
-                WatchUsages.iterate(actor, range(actor), WatchOptions.fromNow(), Duration.ofHours(1), () -> {})));
+        actor.run.stage.spawn(
+                actor.client,
+                () -> actor.goOnAfter(() -> WatchUsages.iterate(
+                        actor, range(actor), WatchOptions.fromNow(), Duration.ofHours(1), () -> {})));
         WatchUsages.iterate(actor, range(actor), WatchOptions.fromNow(), Duration.ofHours(1), () -> {
             for (int i = 0; i < LARGE_VALUES; i++) {
                 Put put = Put.of(actor.view.key(Keys.BULK + "large"), actor.run.newValue() + " ".repeat(LARGE));

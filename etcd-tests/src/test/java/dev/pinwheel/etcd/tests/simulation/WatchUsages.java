@@ -27,8 +27,12 @@ final class WatchUsages {
                 Usage.other("watchAndResume", WatchUsages::resume),
                 Usage.other("shortWatches", WatchUsages::shortWatches),
                 Usage.other("watchesOfOneRange", WatchUsages::watchesOfOneRange),
-                Usage.other("watchWithConsumer", actor -> listen(actor, newRange(actor), newOptions(actor), false, actor.holdingTime())),
-                Usage.other("watchWithPublisher", actor -> listen(actor, newRange(actor), newOptions(actor), true, actor.holdingTime())),
+                Usage.other(
+                        "watchWithConsumer",
+                        actor -> listen(actor, newRange(actor), newOptions(actor), false, actor.holdingTime())),
+                Usage.other(
+                        "watchWithPublisher",
+                        actor -> listen(actor, newRange(actor), newOptions(actor), true, actor.holdingTime())),
                 Usage.other("mirror", WatchUsages::mirror));
     }
 

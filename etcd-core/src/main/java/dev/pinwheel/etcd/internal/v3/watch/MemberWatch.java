@@ -74,7 +74,12 @@ final class MemberWatch {
     WatchGroups.Remainder remainder() {
         WatchedRange range = watch.range();
         return new WatchGroups.Remainder(
-                range.namespace(), range.keys(), options.hasPuts(), options.hasDeletes(), options.hasPrevious(), start());
+                range.namespace(),
+                range.keys(),
+                options.hasPuts(),
+                options.hasDeletes(),
+                options.hasPrevious(),
+                start());
     }
 
     /** Returns whether the member leaves out a kind of changes. */

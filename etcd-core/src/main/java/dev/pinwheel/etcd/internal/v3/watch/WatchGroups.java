@@ -131,7 +131,7 @@ final class WatchGroups {
         Group group = byId.get(one.id());
         boolean wasLast = group != null && group.watches.remove(one) && group.watches.isEmpty();
         if (wasLast) {
-            removeGroup(group.id);
+            removeGroup(one.id());
         }
         return wasLast;
     }

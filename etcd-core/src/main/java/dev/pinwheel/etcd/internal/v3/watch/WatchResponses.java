@@ -102,7 +102,9 @@ final class WatchResponses implements GrpcStream.Listener {
             progressed(response.id(), response.header().revision());
         } else {
             List<MemberWatch> group = groups.receiving(response.id());
-            Futures.guard(() -> receive(group, response, size), cause -> group.forEach(one -> one.watch().broke(cause)));
+            Futures.guard(
+                    () -> receive(group, response, size),
+                    cause -> group.forEach(one -> one.watch().broke(cause)));
         }
     }
 
@@ -137,11 +139,13 @@ final class WatchResponses implements GrpcStream.Listener {
             List<WatchedChange> changes = response.changes().read(range.namespace(), range.keys());
             tell(group, one -> receive(one, changes, response, size));
             if (!response.isFragment()) {
-                groups.received(response.id(), changes.get(changes.size() - 1).revision()).ifPresent(stream::cancel);
+                groups.received(response.id(), changes.get(changes.size() - 1).revision())
+                        .ifPresent(stream::cancel);
             }
         } catch (MalformedMessageException malformed) {
             stream.ifOpen(open -> {
-                GrpcStream.End end = new GrpcStream.End(GrpcStream.End.Kind.REFUSED, open.invalid(malformed).exception());
+                GrpcStream.End end = new GrpcStream.End(
+                        GrpcStream.End.Kind.REFUSED, open.invalid(malformed).exception());
                 tell(group, one -> one.watch().ended(one, end));
             });
         }

@@ -173,7 +173,9 @@ final class WatchStream {
             long request = reports.requests();
             after(
                     TIME_FOR_REPORT,
-                    () -> reports.obstacles(request).stream().flatMap(id -> groups.find(id).stream()).forEach(one -> one.watch().reopenEarly(one)));
+                    () -> reports.obstacles(request).stream()
+                            .flatMap(id -> groups.find(id).stream())
+                            .forEach(one -> one.watch().reopenEarly(one)));
         }
     }
 

@@ -146,7 +146,8 @@ final class Registrar implements SmartLifecycle, ApplicationListener<Availabilit
             } catch (Throwable e) {
                 LOG.warn("a listener for InstanceRegisteredEvent has failed", e);
             }
-            Thread.interrupted(); // A listener's interrupt must not end the thread. That of stop() comes with isStopped.
+            Thread.interrupted(); // A listener's interrupt must not end the thread. That of stop() comes with
+            // isStopped.
         }
 
         /** Deletes the key, and gives the callers time to learn of that. */
