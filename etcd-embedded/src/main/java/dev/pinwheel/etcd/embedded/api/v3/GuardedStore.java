@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 
 /** Executes the requests of clients, unless their permissions, the size of the request or an alarm forbid it. */
 final class GuardedStore {
-    private static final int MAX_REQUEST_BYTES = 3 << 19;
+    static final int MAX_REQUEST_BYTES = 3 << 19;
     /** What etcd adds to a request before it checks the size. */
     private static final int OVERHEAD = 17;
 

@@ -1,15 +1,10 @@
 package dev.pinwheel.etcd.embedded.api.v3;
 
-import dev.pinwheel.etcd.embedded.api.v3.status.EtcdError;
 import dev.pinwheel.etcd.embedded.state.v3.Range;
 import dev.pinwheel.etcd.embedded.state.v3.RequestException;
-import dev.pinwheel.etcd.embedded.state.v3.RevisionBounds;
-import dev.pinwheel.etcd.embedded.state.v3.SortOrder;
-import dev.pinwheel.etcd.embedded.state.v3.SortTarget;
 import dev.pinwheel.etcd.embedded.state.v3.TxnOperation;
 import dev.pinwheel.etcd.embedded.state.v3.TxnOperationResult;
 import dev.pinwheel.etcd.embedded.version.EtcdVersion;
-import dev.pinwheel.etcd.embedded.wire.grpc.GrpcStatus;
 import dev.pinwheel.etcd.embedded.wire.proto.ProtoMessage;
 import dev.pinwheel.etcd.embedded.wire.proto.ProtoWriter.Content;
 import java.util.concurrent.CompletableFuture;
@@ -31,7 +26,7 @@ final class KvService {
                 .unary("DeleteRange", (call, request) -> execute(call, KvRequests.deleteRange(request)))
                 .unary("Txn", (call, request) -> execute(call, KvRequests.transaction(request)))
                 .unary("Compact", this::compact)
-                .unarySince(EtcdVersion.V3_7, "RangeStream", this::stream);
+                .singleSince(EtcdVersion.V3_7, "RangeStream", this::stream);
     }
 
     private <R extends TxnOperationResult> CompletableFuture<Content> execute(Call call, TxnOperation<R> operation)
@@ -51,15 +46,26 @@ final class KvService {
                 .thenApply(applied -> message -> message.message(1, member.header(applied.position())));
     }
 
-    /** Sends the whole range in one piece, which etcd does with short ones. */
-    private CompletableFuture<Content> stream(Call call, ProtoMessage request) throws RequestException {
+    /** Reads the whole range at once, so a compaction does not end the stream as it does in etcd. */
+    private void stream(Call call, ProtoMessage request) throws RequestException {
         Range range = KvRequests.range(request);
-        boolean isSorted = range.sortOrder() == SortOrder.DESCENDING
-                || (range.sortOrder() != SortOrder.NONE && range.sortTarget() != SortTarget.KEY);
-        if (isSorted || !range.bounds().equals(RevisionBounds.NONE)) {
-            throw EtcdError.exception(
-                    GrpcStatus.UNIMPLEMENTED, "etcdserver: range stream supports neither sorting nor bounds");
+        RangePieces.check(range);
+        call.await(store.execute(call, range), applied -> {
+            Content header = member.header(
+                    applied.result().revision(), applied.position().raftTerm());
+            send(call, new RangePieces(header, applied.result()));
+        });
+    }
+
+    /** Sends what the client can receive now, and continues later. */
+    private static void send(Call call, RangePieces pieces) {
+        while (pieces.hasNext() && !call.isCongested()) {
+            call.send(pieces.next());
         }
-        return execute(call, range).thenApply(response -> message -> message.message(1, response));
+        if (pieces.hasNext()) {
+            call.whenReady(() -> send(call, pieces));
+        } else {
+            call.end();
+        }
     }
 }

@@ -77,6 +77,10 @@ final class Methods {
             return version.isAtLeast(first) ? unary(method, unary) : this;
         }
 
+        Service singleSince(EtcdVersion first, String method, SingleRequest.Action action) {
+            return version.isAtLeast(first) ? single(method, action) : this;
+        }
+
         Service stream(String method, Method opening) {
             methods.put(name + "/" + method, opening);
             return this;
