@@ -21,6 +21,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,7 +46,7 @@ abstract class Attempt implements ResponseListener {
         DEAD_CONNECTION,
         /** The cluster has elected a leader that has not applied the write (F20). */
         NEW_TERM,
-        /** The caller, its deadline, or the closing of the client. */
+        /** The caller, its deadline, the closing of the client, or a {@link Cutoff}. */
         CALL_ENDED
     }
 
@@ -62,12 +63,14 @@ abstract class Attempt implements ResponseListener {
     private volatile Timer.Task grace = Timer.Task.NEVER;
     private volatile @Nullable Exchange exchange;
     private volatile @Nullable ResponseHead head;
+    private volatile @Nullable Response cutOff;
 
     // Only the signals of the current exchange use the fields below.
     private HttpRequest sent;
     private int followUps;
     private BodyBuffer body;
     private Headers trailers = Headers.none();
+    private @Nullable Predicate<ByteBuffer> isEnough;
 
     /**
      * An attempt that has not started.
@@ -115,6 +118,8 @@ abstract class Attempt implements ResponseListener {
     @Override
     public void onHeaders(ResponseHead arrived) {
         head = arrived;
+        Cutoff cutoff = request.cutoff();
+        isEnough = cutoff != null && arrived.status() == 200 ? cutoff.newTest() : null;
         engine.shared().first().received();
         timeout.headArrived(arrived.status());
         progressed();
@@ -123,9 +128,25 @@ abstract class Attempt implements ResponseListener {
     @Override
     public void onData(ByteBuffer part) {
         progressed();
-        if (!body.append(part)) {
+        if (isEnough != null) {
+            appendUntil(isEnough, part);
+        } else if (!body.append(part)) {
             abort(Abort.BODY_TOO_LONG);
         }
+    }
+
+    private void appendUntil(Predicate<ByteBuffer> isLast, ByteBuffer part) {
+        ByteBuffer seen = part.duplicate();
+        if (cutOff == null && (!body.append(part) || isLast.test(seen))) {
+            cutOff = response(requireNonNull(head, "set by onHeaders"));
+            body = new BodyBuffer(0);
+            abort(Abort.CALL_ENDED);
+        }
+    }
+
+    private Response response(ResponseHead arrived) {
+        return new Response(
+                endpoint, arrived.status(), arrived.headers(), body.toArray(), trailers, false, timeout.startedAt());
     }
 
     /** Notes that the server responds. The response to a follow-up says nothing about the configured endpoint. */
@@ -158,8 +179,7 @@ abstract class Attempt implements ResponseListener {
                     Kind.OTHER, false, "complete without a head: the transport breaks T2.3", null));
             return;
         }
-        Response response = new Response(
-                endpoint, arrived.status(), arrived.headers(), body.toArray(), trailers, false, timeout.startedAt());
+        Response response = response(arrived);
         Verdict verdict = engine.protocol().judge(sent, followUps, response);
         if (verdict instanceof Response) {
             Optional<FailedAttempt> foreign = checkCluster(engine.protocol().origin(response));
@@ -261,7 +281,8 @@ abstract class Attempt implements ResponseListener {
         if (hasEnded.compareAndSet(false, true)) {
             timeout.stop();
             grace.cancel();
-            ended(result);
+            Response enough = cutOff; // How the rest of its exchange has ended does not matter.
+            ended(enough == null || result instanceof BrokenStep ? result : enough);
         }
     }
 

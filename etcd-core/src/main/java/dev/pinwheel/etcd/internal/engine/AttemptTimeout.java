@@ -42,6 +42,7 @@ final class AttemptTimeout {
 
     // Only the timer's thread uses the fields below.
     private boolean isWaitReported;
+    private long reportedPause; // When it began.
     private Optional<SlowWrite> write = Optional.empty();
 
     /** A timeout that begins now. It leaves their part of the deadline to the alternatives, the other endpoints. */
@@ -59,12 +60,12 @@ final class AttemptTimeout {
         this.abort = abort;
         this.startedAt = options.engine().runtime().nanoTime();
         this.progressedAt = startedAt;
+        this.reportedPause = startedAt - 1;
     }
 
     /** Begins to wait for the head of a response. */
     void start() {
-
-        Duration probeAfter = options.engine().settings().probes().livenessAfter();
+        Duration probeAfter = probeAfter();
         if (isLimited()) {
             Duration next = untilNextCheck(left());
             boolean isProbedFirst = !probeAfter.isZero() && probeAfter.compareTo(next) < 0;
@@ -144,14 +145,47 @@ final class AttemptTimeout {
         }
         if (!hasHead) {
             checkHead();
-        } else if (!usual.isZero()) {
-            long left = Timer.nanos(usual) - (options.engine().runtime().nanoTime() - progressedAt);
-            if (left <= 0) {
-                abort.accept(Abort.BODY_STALLED);
-            } else {
-                checkAfter(Duration.ofNanos(left));
-            }
+        } else {
+            checkBody();
         }
+    }
+
+    private void checkBody() {
+        long since = progressedAt;
+        Duration pause = Duration.ofNanos(options.engine().runtime().nanoTime() - since);
+        if (!usual.isZero() && pause.compareTo(usual) >= 0) {
+            abort.accept(Abort.BODY_STALLED);
+        } else if (probesPauses()) {
+            Duration next = checkPause(since, pause);
+            checkAfter(usual.isZero() ? next : shorter(next, usual.minus(pause)));
+        } else if (!usual.isZero()) {
+            checkAfter(usual.minus(pause));
+        }
+    }
+
+    /** Treats a pause of the body as a wait for the head. Returns when to look again. */
+    private Duration checkPause(long since, Duration pause) {
+        if (since != reportedPause) {
+            waiting.end();
+            if (pause.compareTo(probeAfter()) < 0) {
+                return probeAfter().minus(pause);
+            }
+            reportedPause = since;
+            reportWait();
+        }
+        return probeAfter();
+    }
+
+    private boolean probesPauses() {
+        return request.cutoff() != null && !probeAfter().isZero();
+    }
+
+    private Duration probeAfter() {
+        return options.engine().settings().probes().livenessAfter();
+    }
+
+    private static Duration shorter(Duration one, Duration other) {
+        return one.compareTo(other) < 0 ? one : other;
     }
 
     private void checkHead() {
@@ -168,6 +202,8 @@ final class AttemptTimeout {
             checkAfter(TermCheck.INTERVAL);
         } else if (isOver) {
             abort.accept(Abort.RESPONSE_TIMEOUT);
+        } else if (probesPauses()) { // The body may begin and pause before the time is over.
+            checkAfter(isLimited() ? shorter(probeAfter(), left) : probeAfter());
         } else if (isLimited()) {
             Duration next = untilNextCheck(left);
             checkAfter(write.isPresent() && next.compareTo(TermCheck.INTERVAL) > 0 ? TermCheck.INTERVAL : next);
@@ -187,7 +223,7 @@ final class AttemptTimeout {
                 abort.accept(Abort.DEAD_CONNECTION);
             }
         }));
-        if (hasHead || isStopped) {
+        if ((hasHead && !probesPauses()) || isStopped) {
             waiting.end();
         }
     }

@@ -55,6 +55,7 @@ public final class Engine implements AutoCloseable {
 
             Lookups lookups,
             Preparation preparation,
+            UnservedPaths unserved,
             AtomicBoolean isClosed) {}
 
     /** An engine that closes its transport, its timer and the client's own threads for callbacks. */
@@ -87,6 +88,7 @@ public final class Engine implements AutoCloseable {
                 new Observers(settings.observers()),
                 new Lookups(settings, rings, timer),
                 new Preparation(this),
+                new UnservedPaths(settings.runtime()),
                 new AtomicBoolean());
         this.health = checks.apply(this);
         rings.whenChanged(() -> {
@@ -254,6 +256,11 @@ public final class Engine implements AutoCloseable {
 
     public Health.Monitor monitor() {
         return health.monitor();
+    }
+
+    /** Returns the optional requests that the client does without. */
+    public UnservedPaths unserved() {
+        return shared.unserved();
     }
 
     Shared shared() {

@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param body what to send as the body, or null
  * @param kind whether it may be repeated
  * @param subject what messages call the request, by its {@code toString}; null for the method and the path
+ * @param cutoff ends the response early; null to read all of it
  */
 public record Request(
         String method,
@@ -18,12 +19,24 @@ public record Request(
         String query,
         @Nullable RequestBody body,
         CallKind kind,
-        @Nullable Object subject) {
+        @Nullable Object subject,
+        @Nullable Cutoff cutoff) {
 
     /** What a request is about, with advice for those that no endpoint can answer in time. */
     public interface Subject {
         /** Returns what to do instead, such as "read less at once"; empty if there is nothing better. */
         String advice();
+    }
+
+    /** A request whose whole response is read. */
+    public Request(
+            String method,
+            String path,
+            String query,
+            @Nullable RequestBody body,
+            CallKind kind,
+            @Nullable Object subject) {
+        this(method, path, query, body, kind, subject, null);
     }
 
     /** A request that messages call by its method and path. */
@@ -39,6 +52,11 @@ public record Request(
     /** A write that must not reach the cluster twice. */
     public static Request write(String method, String path, @Nullable RequestBody body) {
         return new Request(method, path, "", body, CallKind.WRITE);
+    }
+
+    /** Returns the same request, for only the beginning of its response. */
+    public Request cutOff(Cutoff where) {
+        return new Request(method, path, query, body, kind, subject, where);
     }
 
     /** Returns the path and the query. */

@@ -1,5 +1,6 @@
 package dev.pinwheel.etcd.internal.v3.kv;
 
+import dev.pinwheel.etcd.Bytes;
 import dev.pinwheel.etcd.ClusterException;
 import dev.pinwheel.etcd.EndpointFailure;
 import dev.pinwheel.etcd.WatchPosition;
@@ -14,41 +15,68 @@ import java.util.Optional;
 /**
  * One page of a scan (K5).
  *
+ * @param entries can be empty, also before the last page
  * @param position of the revision that the whole scan reads
  * @param next reads the next page; empty after the last one
  */
 record Page(List<KeyValue> entries, WatchPosition position, Optional<Request> next) {
 
     /**
-     * Reads a page.
+     * Reads a page. The first one decides the revision, and tells how many keys follow. If these are many, the next
+     * pages are each a {@link StreamedPage}, or else have a {@link PageWidth}.
      *
      * @param rest everything that the scan has not read yet. Its limit is that of the scan.
-     * @param size how many entries to read at once
+     * @param size how many entries to read at once with {@code Range}
+     * @param keysLeft at most so many keys are in the rest; 0 before the first page
      * @param hidden entries to leave out
      */
-    record Request(Get rest, long size, Optional<KeyRange> hidden) {
+    record Request(Get rest, long size, long keysLeft, PageWidth width, Optional<KeyRange> hidden) {
         private static final int FIRST_SIZE = 250;
         private static final int LARGEST_SIZE = 10_000;
         private static final int USUAL_BYTES = 1024 * 1024;
         private static final int BYTES_BESIDE_TEXT = 32; // Revisions, version and lease.
+
+        /** For so few pages, counting the rest each time costs less than avoiding it. */
+        private static final int FEW_PAGES = 4;
 
         static Request first(Get get, Optional<KeyRange> hidden) {
             if (get.isCountOnly() || get.sortKey() != Get.SortKey.KEY || get.sortOrder() != Get.SortOrder.ASCENDING) {
                 throw new IllegalArgumentException("a scan reads entries in key order; leave out countOnly() and"
                         + " sortBy(), or use get, which returns everything in one response");
             }
-            return new Request(get, FIRST_SIZE, hidden);
+            return new Request(get, FIRST_SIZE, 0, PageWidth.UNKNOWN, hidden);
         }
 
-        /** Returns how to read the page. If the response is too large, it asks for fewer entries. */
+        /** Returns how to read the page. */
         Steps<Page> steps(KvOperations operations) {
-            long asked = rest.limit() == 0 ? size : Math.min(size, rest.limit());
-            return operations.get(rest.limit(asked)).then(result -> Steps.done(page(result)), failure -> {
+            Steps<Page> ranged = ranged(operations, size);
+            return isMany(withinLimit(keysLeft)) && size >= StreamedPage.FIRST_ENTRIES && !Gets.hasFilters(rest)
+                    ? new StreamedPage(operations, rest, keysLeft)
+                            .steps(result -> page(result, Optional.empty()), ranged)
+                    : ranged;
+        }
+
+        /** If the response is too large, it asks for fewer entries. */
+        private Steps<Page> ranged(KvOperations operations, long entries) {
+            long asked = withinLimit(entries);
+            Optional<Bytes> end = isMany(keysLeft) ? width.end(rest.range()) : Optional.empty();
+            Get get = end.map(key ->
+                            Gets.withRange(rest, new KeyRange(rest.range().start(), key)))
+                    .orElse(rest);
+            return operations.get(get.limit(asked)).then(result -> Steps.done(page(result, end)), failure -> {
                 if (asked == 1 || !isTooLarge(failure)) {
                     throw failure;
                 }
-                return new Request(rest, Math.max(1, asked / 8), hidden).steps(operations);
+                return ranged(operations, Math.max(1, asked / 8));
             });
+        }
+
+        private boolean isMany(long keys) {
+            return keys > FEW_PAGES * size;
+        }
+
+        private long withinLimit(long entries) {
+            return rest.limit() == 0 ? entries : Math.min(entries, rest.limit());
         }
 
         /** Says whether the client stopped reading, because the response was above the body limit or took too long. */
@@ -59,30 +87,42 @@ record Page(List<KeyValue> entries, WatchPosition position, Optional<Request> ne
                                     && interrupted.error().kind() == Kind.CANCELLED);
         }
 
-        private Page page(Get.Result result) {
+        /** Returns the page of a read that has reached to {@code end}, or without one to the end of the scan. */
+        private Page page(Get.Result result, Optional<Bytes> end) {
             List<KeyValue> all = result.entries();
             List<KeyValue> entries = hidden.isEmpty()
                     ? all
                     : all.stream().filter(entry -> !isHidden(entry)).toList();
-            boolean isLast = !result.hasMore() || all.isEmpty() || (rest.limit() > 0 && entries.size() == rest.limit());
-            return new Page(
-                    entries, result.position(), isLast ? Optional.empty() : Optional.of(after(result, entries.size())));
+            boolean isFull = result.hasMore() && !all.isEmpty();
+            if ((!isFull && end.isEmpty()) || (rest.limit() > 0 && entries.size() >= rest.limit())) {
+                return new Page(entries, result.position(), Optional.empty());
+            }
+            Get next = isFull
+                    ? rest.after(all.get(all.size() - 1).keyBytes()).atRevision(result.revision())
+                    : Gets.withRange(
+                            rest, new KeyRange(end.orElseThrow(), rest.range().end()));
+            long fitting = all.isEmpty() ? size : fitting(all);
+            Request request = new Request(
+                    rest.limit() == 0 ? next : next.limit(rest.limit() - entries.size()),
+                    fitting,
+                    (end.isEmpty() ? result.count() : keysLeft) - (isFull ? all.size() : result.count()),
+                    width.after(all, isFull, fitting),
+                    hidden);
+            return new Page(entries, result.position(), Optional.of(request));
         }
 
         private boolean isHidden(KeyValue entry) {
             return hidden.filter(keys -> keys.contains(entry.keyBytes())).isPresent();
         }
 
-        private Request after(Get.Result result, long taken) {
-            List<KeyValue> entries = result.entries();
-            Get next = rest.after(entries.get(entries.size() - 1).keyBytes()).atRevision(result.revision());
+        /** Returns how many entries like these make a page. */
+        private static long fitting(List<KeyValue> entries) {
             long bytes = entries.stream()
                     .mapToLong(entry -> BYTES_BESIDE_TEXT
                             + entry.keyBytes().length()
                             + entry.valueBytes().length())
                     .sum();
-            long fitting = Math.max(1, Math.min(LARGEST_SIZE, USUAL_BYTES * (long) entries.size() / bytes));
-            return new Request(rest.limit() == 0 ? next : next.limit(rest.limit() - taken), fitting, hidden);
+            return Math.max(1, Math.min(LARGEST_SIZE, USUAL_BYTES * (long) entries.size() / bytes));
         }
     }
 }

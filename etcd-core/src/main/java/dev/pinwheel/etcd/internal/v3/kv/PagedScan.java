@@ -5,6 +5,7 @@ import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.v3.V3Names;
 import dev.pinwheel.etcd.v3.kv.KeyValue;
 import dev.pinwheel.etcd.v3.kv.Scan;
+import java.util.Collections;
 import java.util.Iterator;
 import java.util.NoSuchElementException;
 import java.util.Optional;
@@ -54,6 +55,7 @@ final class PagedScan implements Scan {
         @Override
         public boolean hasNext() {
             while (!page.hasNext() && next.isPresent()) {
+                page = Collections.emptyIterator(); // Frees its memory for the next one.
                 Page read = read(V3Names.KV_SCAN_PAGE, next.get());
                 page = read.entries().iterator();
                 next = read.next();

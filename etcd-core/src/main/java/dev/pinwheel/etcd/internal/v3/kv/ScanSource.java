@@ -78,6 +78,7 @@ final class ScanSource implements Source {
     private void read(Page.Request request) {
         String name = isBegun ? V3Names.KV_SCAN_PAGE : V3Names.KV_SCAN;
         isBegun = true;
+        page = Collections.emptyIterator(); // Frees its memory for the next one.
         CompletableFuture<Page> started =
                 calls.observeFuture(name, request.rest(), on -> on.start(request.steps(operations)));
         reading = Optional.of(started);

@@ -156,7 +156,8 @@ final class TappedExchange implements SerialExchange.Stack {
 
     /** Runs on a thread of the transport. */
     private void arrive(byte[] bytes) {
-        ProtoMessage message = new ProtoMessage(bytes);
+        ProtoMessage whole = new ProtoMessage(bytes);
+        ProtoMessage message = method.equals("KV/RangeStream") ? whole.message(1) : whole;
         traffic.cluster.witness.see(message);
         Optional.ofNullable(unanswered.poll()).ifPresent(sent -> sent.answer(message));
         traffic.turns.post(() -> {

@@ -1,0 +1,34 @@
+package dev.pinwheel.etcd.internal.v3.kv;
+
+import dev.pinwheel.etcd.v3.kv.Get;
+import dev.pinwheel.etcd.v3.kv.KeyRange;
+
+/** Works on the reads of a scan, which return entries in key order. */
+final class Gets {
+
+    private Gets() {}
+
+    /** Returns a read of another range with the same options. */
+    static Get withRange(Get get, KeyRange range) {
+        Get other = Get.range(range);
+        other = get.limit() == 0 ? other : other.limit(get.limit());
+        other = get.revision() == 0 ? other : other.atRevision(get.revision());
+        other = get.isSerializable() ? other.serializable() : other;
+        other = get.isKeysOnly() ? other.keysOnly() : other;
+        other = filtersModified(get) ? other.modifiedBetween(get.minModRevision(), get.maxModRevision()) : other;
+        return filtersCreated(get) ? other.createdBetween(get.minCreateRevision(), get.maxCreateRevision()) : other;
+    }
+
+    /** Says whether a read leaves out entries because of their revisions. */
+    static boolean hasFilters(Get get) {
+        return filtersModified(get) || filtersCreated(get);
+    }
+
+    private static boolean filtersModified(Get get) {
+        return get.minModRevision() != 0 || get.maxModRevision() != 0;
+    }
+
+    private static boolean filtersCreated(Get get) {
+        return get.minCreateRevision() != 0 || get.maxCreateRevision() != 0;
+    }
+}

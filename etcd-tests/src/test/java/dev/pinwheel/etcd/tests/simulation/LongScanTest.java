@@ -1,0 +1,237 @@
+package dev.pinwheel.etcd.tests.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.pinwheel.etcd.CallObserver;
+import dev.pinwheel.etcd.RefusedException;
+import dev.pinwheel.etcd.embedded.version.EtcdVersion;
+import dev.pinwheel.etcd.tests.simulation.world.Mishap;
+import dev.pinwheel.etcd.tests.simulation.world.Request;
+import dev.pinwheel.etcd.tests.simulation.world.World;
+import dev.pinwheel.etcd.tests.simulation.world.WorldOptions;
+import dev.pinwheel.etcd.v3.EtcdClient;
+import dev.pinwheel.etcd.v3.kv.Get;
+import dev.pinwheel.etcd.v3.kv.KeyValue;
+import dev.pinwheel.etcd.v3.kv.Put;
+import dev.pinwheel.etcd.v3.kv.Scan;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Scans that read streams keep the promises of pages (K5.2). */
+class LongScanTest {
+    private static final String STREAM = "KV/RangeStream";
+    private static final WorldOptions OPTIONS = WorldOptions.of(1).withVersion(EtcdVersion.V3_7);
+    private static final Get ALL = Get.prefix("key");
+    private static final String LARGE = "v".repeat(10_000);
+    private static final List<String> KEYS =
+            IntStream.range(1000, 1800).mapToObj(i -> "key" + i).toList();
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 15, 30}) // F13
+    void memberStopsInTheStream_scanMovesWithinASecond(int millis) {
+        World.run(OPTIONS, world -> {
+            Scan scan = filled(world, 250).kv().scan(ALL);
+            world.cluster().delete("key1799");
+            makeFollower(world);
+            atFirstStream(world, millis, request -> world.cluster().freeze(request.member()));
+            Duration start = world.now();
+
+            assertThat(keys(scan)).isEqualTo(KEYS);
+
+            assertThat(streams(world)).hasSize(2);
+            assertThat(streams(world).get(1).sentAt().minus(start))
+                    .isBetween(Duration.ofMillis(500), Duration.ofSeconds(1));
+        });
+    }
+
+    @Test
+    void olderCluster_isAskedOnceInFiveMinutes() {
+        World.run(OPTIONS.withVersion(EtcdVersion.V3_6), world -> {
+            EtcdClient client = filled(world, 250);
+
+            assertThat(keys(client.kv().scan(ALL))).isEqualTo(KEYS);
+            assertThat(keys(client.withNamespace("k").kv().scan(Get.prefix("ey"))))
+                    .hasSameSizeAs(KEYS);
+            assertThat(streams(world)).hasSize(1);
+
+            world.sleep(Duration.ofMinutes(5));
+            assertThat(keys(client.kv().scan(ALL))).isEqualTo(KEYS);
+            assertThat(streams(world)).hasSize(2);
+        });
+    }
+
+    @Test
+    void proxySwallowsStreams_scanKeepsItsDeadline() {
+        World.run(OPTIONS.withMembers(1), world -> {
+            EtcdClient client = filled(world, 250).withDeadline(Duration.ofMillis(500));
+            world.mishaps(request -> request.method().equals(STREAM) ? Mishap.REQUEST_SWALLOWED : Mishap.NONE);
+
+            assertThat(keys(client.kv().scan(ALL))).isEqualTo(KEYS);
+            assertThat(streams(world)).hasSize(1);
+        });
+    }
+
+    @Test
+    void deadlineShorterThanTheStream_givesShorterPages() {
+        World.run(OPTIONS, world -> {
+            EtcdClient client = filled(world, KEYS.size()).withDeadline(Duration.ofMillis(100));
+
+            assertThat(keys(client.kv().scan(ALL))).isEqualTo(KEYS);
+            assertThat(streams(world)).hasSizeGreaterThan(1);
+        });
+    }
+
+    @Test
+    void consumerStops_nothingStaysOpen_andItGoesOnWithANewToken() {
+        World.run(OPTIONS.withLogin(true), world -> {
+            Scan scan = filled(world, KEYS.size()).kv().scan(ALL);
+            world.cluster().expireTokens();
+            Iterator<KeyValue> entries = scan.iterator();
+            List<String> keys = new ArrayList<>();
+            IntStream.range(0, 251).forEach(i -> keys.add(entries.next().key()));
+            assertThat(streams(world)).hasSize(2); // The first one had the old token.
+            assertThat(world.remains("client").exchanges()).isEmpty();
+
+            world.sleep(Duration.ofMinutes(1));
+            world.cluster().expireTokens();
+            world.cluster().delete("key1799");
+            entries.forEachRemaining(entry -> keys.add(entry.key()));
+
+            assertThat(keys).isEqualTo(KEYS);
+        });
+    }
+
+    @Test
+    void compactionInTheStream_isReported_andStreamsStayInUse() {
+        World.run(OPTIONS, world -> {
+            EtcdClient client = filled(world, 250);
+            Scan scan = client.kv().scan(ALL);
+            world.cluster().put("other", "1");
+            atFirstStream(world, 10, request -> world.cluster().compact());
+
+            assertThatThrownBy(() -> keys(scan))
+                    .isInstanceOfSatisfying(
+                            RefusedException.class,
+                            refused -> assertThat(refused.reason()).isEqualTo(RefusedException.Reason.COMPACTED));
+            assertThat(keys(client.kv().scan(ALL))).isEqualTo(KEYS);
+            assertThat(streams(world)).hasSize(2);
+        });
+    }
+
+    @Test // C10
+    void streamOfAnotherCluster_isNotUsed() {
+        World.run(OPTIONS, world -> {
+            EtcdClient etcd = filled(world, KEYS.size());
+            Scan scan = etcd.kv().scan(ALL);
+            int member = world.requests().get(world.requests().size() - 1).member();
+            int other = (member + 1) % 3;
+            world.network().replaceByStranger(other);
+            world.client(
+                            "stranger",
+                            builder ->
+                                    builder.endpoints(List.of(etcd.endpoints().get(other))))
+                    .kv()
+                    .putAll(KEYS.stream()
+                            .map(key -> Put.of(key, "w".repeat(LARGE.length())))
+                            .toList());
+            world.network().replaceByStranger(member);
+            world.sleep(Duration.ofMillis(5));
+
+            assertThat(scan.stream()
+                            .filter(entry -> entry.value().equals(LARGE))
+                            .count())
+                    .isEqualTo(KEYS.size());
+            assertThat(streams(world).get(0).member()).isEqualTo(member);
+        });
+    }
+
+    @Test
+    void closeInTheStream_endsTheSubscription() {
+        World.run(OPTIONS, world -> {
+            EtcdClient client = filled(world, 250);
+            CompletableFuture<?> end = Subscriptions.consume(client.async().kv().scan(ALL), entry -> {});
+            assertThat(world.awaitUntil(() -> !streams(world).isEmpty(), Duration.ofSeconds(1)))
+                    .isTrue();
+            world.sleep(Duration.ofMillis(10));
+
+            client.close();
+
+            world.await(end, Duration.ofMillis(100));
+            assertThat(end).isCompletedExceptionally();
+            assertThat(world.remains("client").exchanges()).isEmpty();
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"V3_6", "V3_7"}) // O1
+    void observer_seesPagesWithoutFailures(EtcdVersion version) {
+        World.run(OPTIONS.withVersion(version), world -> {
+            filled(world, KEYS.size());
+            List<String> names = new ArrayList<>();
+            List<CallObserver.Result> results = new ArrayList<>();
+            EtcdClient client = world.client(
+                    "observed",
+                    builder -> builder.observer(call -> {
+                        names.add(call.operation());
+                        return results::add;
+                    }));
+
+            assertThat(keys(client.kv().scan(ALL))).isEqualTo(KEYS);
+
+            assertThat(names.remove(0)).isEqualTo("KV/Scan");
+            assertThat(names).hasSizeGreaterThan(1).containsOnly("KV/ScanPage");
+            assertThat(results).hasSize(1 + names.size()).allSatisfy(result -> {
+                assertThat(result.failure()).isEmpty();
+                assertThat(result.failedAttempts()).isEmpty();
+                assertThat(result.endpoint()).isPresent();
+            });
+        });
+    }
+
+    /** Returns a client that has written all keys, the first ones with large values. */
+    private static EtcdClient filled(World world, int large) {
+        EtcdClient client = world.client("client");
+        client.kv()
+                .putAll(IntStream.range(0, KEYS.size())
+                        .mapToObj(i -> Put.of(KEYS.get(i), i < large ? LARGE : "v"))
+                        .toList());
+        return client;
+    }
+
+    /** A stopped leader would add the time of an election. */
+    private static void makeFollower(World world) {
+        int member = world.requests().get(world.requests().size() - 1).member();
+        while (world.cluster().leader().orElseThrow() == member) {
+            world.cluster().newTerm();
+            world.settle();
+        }
+    }
+
+    private static void atFirstStream(World world, int millis, Consumer<Request> action) {
+        world.mishaps(request -> {
+            if (request.method().equals(STREAM) && streams(world).stream().allMatch(request::equals)) {
+                world.after(Duration.ofMillis(millis), () -> action.accept(request));
+            }
+            return Mishap.NONE;
+        });
+    }
+
+    private static List<Request> streams(World world) {
+        return world.requests().stream()
+                .filter(request -> request.method().equals(STREAM))
+                .toList();
+    }
+
+    private static List<String> keys(Scan scan) {
+        return scan.stream().map(KeyValue::key).toList();
+    }
+}
