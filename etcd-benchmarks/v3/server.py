@@ -1,4 +1,4 @@
-"""A real etcd 3.6 for measurements of speed, and the CPU time of processes. Needs Linux."""
+"""A real etcd for measurements of speed, and the CPU time of processes. Needs Linux."""
 import collections
 import contextlib
 import os
@@ -11,10 +11,10 @@ Server = collections.namedtuple("Server", "client_options pids")
 
 
 @contextlib.contextmanager
-def running_server(members, has_tls, is_on_disk):
+def running_server(members, has_tls, is_on_disk, version="3.6"):
     """Runs a new cluster. Gives the options with which a driver reaches it, and the process ids of its members."""
     with tempfile.TemporaryDirectory(dir=BUILD if is_on_disk else "/dev/shm") as data:
-        command = [f"{HERE}/../../bin/real-etcd", "3.6", "--members", str(members), *(["--tls", data] if has_tls else [])]
+        command = [f"{HERE}/../../bin/real-etcd", version, "--members", str(members), *(["--tls", data] if has_tls else [])]
         with subprocess.Popen(command, env={**os.environ, "TMPDIR": data}, stdout=subprocess.PIPE, text=True) as process:
             try:
                 ready = process.stdout.readline().split()
