@@ -9,7 +9,7 @@ import argparse
 import collections
 import contextlib
 import itertools
-import os
+import math
 import random
 import re
 import subprocess
@@ -25,6 +25,8 @@ DRIVERS = ["jdk", "raw-apache", "apache", "raw-okhttp", "okhttp", "raw-jetty", "
 CALLERS = ["1", "8", "64"]
 CONTENDERS = ["1", "10"]
 COLD_STARTS = 5
+WARMUP_SECONDS = 20
+LEAD_IN = 0.2  # Each turn begins with this part of its length, in which the callers start.
 
 Turn = collections.namedtuple("Turn", "server_cpu client_cpu rate p50 p99 errors calls", defaults=[0])
 
@@ -38,7 +40,7 @@ class Driver(contextlib.AbstractContextManager):
         self.process = subprocess.Popen(
             [f"{BUILD}/{program}", *server.client_options, "--settings", settings or "default",
              "--bench", ",".join([*operations, "first"]),  # The last turn never comes, and keeps the client open.
-             "--concurrency", ",".join(callers), "--warmup", str(seconds / 5), "--seconds", str(seconds), "--turns"],
+             "--concurrency", ",".join(callers), "--warmup", str(seconds * LEAD_IN), "--seconds", str(seconds), "--turns"],
             stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
 
     def figures(self):
@@ -68,10 +70,18 @@ def server_for(options):
     return running_server(options.members, options.tls, options.disk)
 
 
+def warmup_rounds(operations, callers, options):
+    """A JVM needs the same load however short a round is. Locks make fewer calls in that time, so they need more."""
+    has_locks = operations[0] in LOCKS
+    if options.warmup is not None:
+        return options.warmup * (3 if has_locks else 1)
+    seconds = WARMUP_SECONDS * (1.5 if has_locks else 1)
+    return math.ceil(seconds / (len(operations) * len(callers) * options.seconds * (1 + LEAD_IN)))
+
+
 def take_turns(names, operations, callers, options):
     """Returns the turns by client, and by operation with its number of callers."""
-    # Locks make fewer calls in a round, so a JVM needs more rounds to compile them. Go needs only one.
-    warmup = options.warmup * (3 if operations[0] in LOCKS else 1)
+    warmup = warmup_rounds(operations, callers, options)
     rounds = warmup + options.rounds
     turns = {name: collections.defaultdict(list) for name in names}
     with server_for(options) as server, contextlib.ExitStack() as running:
@@ -81,7 +91,7 @@ def take_turns(names, operations, callers, options):
             for column in map(", ".join, itertools.product(operations, callers)):
                 for name in random.sample(names, len(names)):
                     if name.startswith("clientv3") and number < warmup - 1:
-                        continue
+                        continue  # Go compiles nothing, so one round warms it up.
                     turn = drivers[name].turn()
                     if number >= warmup:
                         turns[name][column].append(turn)
@@ -174,7 +184,8 @@ def main():
     parser.add_argument("--members", type=int, default=1, help="each client gets the endpoints of all; default: 1")
     parser.add_argument("--disk", action="store_true", help="members keep their data beside the drivers, not in memory")
     parser.add_argument("--rounds", type=int, default=15)
-    parser.add_argument("--warmup", type=int, default=7, help="rounds that do not count; three times as many for locks")
+    parser.add_argument("--warmup", type=int,
+                        help=f"rounds that do not count; three times as many for locks; default: {WARMUP_SECONDS} s for each JVM")
     parser.add_argument("--seconds", type=float, default=0.25, help="the length of a turn")
     options = parser.parse_args()
     drivers = options.drivers or DRIVERS

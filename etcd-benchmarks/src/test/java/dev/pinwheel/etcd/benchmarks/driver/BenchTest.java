@@ -20,6 +20,7 @@ import org.junit.jupiter.api.condition.JRE;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
+@Tag("slow")
 class BenchTest {
     private static final String[] FIELDS = {
         "driver",
@@ -99,7 +100,6 @@ class BenchTest {
 
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "JDK") // It has no v2 API.
-    @Tag("slow")
     void eachVariant_measuresFuturesAndWatches(Variant variant) {
         String with = " --mode async --warmup .1 --variant " + Options.nameOf(variant);
         Run dir = run("--op dir --concurrency 2 --seconds .5" + with);

@@ -12,8 +12,10 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class FaultWorkloadTest {
     private static final String RESULT = "(get|put|cas|watch|lease|lock) \\d{16} \\d{16} [a-z]+ \\S+ \\S+ \\S+";
 
