@@ -16,7 +16,7 @@ public final class ServerText {
 
     /**
      * The value of the headers Authorization and Token, all text after a JSON field "password", and the user info of a
-     * URI.
+     * URI. Each has a colon or an equals sign.
      */
     private static final Pattern SECRET =
             Pattern.compile("(?is)((?:authorization|\\btoken)(?:&#?\\w+;|[^a-z0-9]){0,5}[:=](?:&#?\\w+;|[^a-z0-9]){0,9}"
@@ -33,7 +33,8 @@ public final class ServerText {
      */
     public static String printable(String text) {
         String start = text.length() <= MAX_READ ? text : text.substring(0, MAX_READ);
-        String masked = SECRET.matcher(start).replaceAll("$1$2$3***");
+        boolean mayHaveSecret = start.indexOf(':') >= 0 || start.indexOf('=') >= 0; // The pattern is slow.
+        String masked = mayHaveSecret ? SECRET.matcher(start).replaceAll("$1$2$3***") : start;
         StringBuilder line = new StringBuilder(Math.min(masked.length(), MAX_LENGTH));
         for (int i = 0; i < masked.length(); ) {
             int character = masked.codePointAt(i);

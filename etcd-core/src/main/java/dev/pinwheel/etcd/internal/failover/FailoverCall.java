@@ -119,8 +119,10 @@ public record FailoverCall(
 
     /** Whether a write that has ended with these failures may have been applied. */
     public Outcome outcome() {
-        boolean isHarmless =
-                doubt.isEmpty() && failures.stream().allMatch(failure -> failure.outcome() == Outcome.NOT_APPLIED);
+        boolean isHarmless = doubt.isEmpty();
+        for (EndpointFailure failure : failures) { // Each response asks, and a stream would cost too much.
+            isHarmless &= failure.outcome() == Outcome.NOT_APPLIED;
+        }
         return isHarmless || !kind.isWrite() ? Outcome.NOT_APPLIED : Outcome.UNKNOWN;
     }
 

@@ -2,6 +2,7 @@ package dev.pinwheel.etcd.internal.v3.lock;
 
 import dev.pinwheel.etcd.internal.runtime.Futures;
 import dev.pinwheel.etcd.internal.v3.lease.LeaseUse;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -36,6 +37,21 @@ record Holding(
     /** Whether the place is certain to be held. */
     boolean isHeld() {
         return lease.isAlive() && !loss.isDone();
+    }
+
+    /** From now on, the deletion of the key is no loss. */
+    void stopWatching() {
+        keyDeletion.completeExceptionally(new Released());
+    }
+
+    /** Cancels a future without a stack trace, which would take longer than the rest of a release. */
+    private static final class Released extends CancellationException {
+        private static final long serialVersionUID = 1;
+
+        @Override
+        public synchronized Throwable fillInStackTrace() {
+            return this;
+        }
     }
 
     /** Marks the place as lost, unless that is known. */

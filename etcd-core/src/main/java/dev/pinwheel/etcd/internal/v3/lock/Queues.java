@@ -114,7 +114,7 @@ record Queues(LockServices services, Calls calls, String namespace, KvOperations
 
     private CompletableFuture<Boolean> release(Holding holding, Caller waiting) {
         boolean wasHeld = holding.isHeld();
-        holding.keyDeletion().cancel(false); // From now on, its deletion is no loss.
+        holding.stopWatching();
         Calls together = calls.asOne();
         LeaseUse lease = holding.lease();
         if (!wasHeld) {
@@ -139,7 +139,7 @@ record Queues(LockServices services, Calls calls, String namespace, KvOperations
     /** Gives up a place in the background. */
     void discard(Holding holding) {
         services.open().remove(holding);
-        holding.keyDeletion().cancel(false);
+        holding.stopWatching();
         holding.lease().discard();
     }
 }
