@@ -28,6 +28,9 @@ final class Connection {
     /** How long the own thread leaves a silent connection to the next caller before it reads again. */
     private static final long PAUSE_NANOS = 1_000_000;
 
+    /** The pause doubles up to this while callers keep reading: each look takes CPU time from them. */
+    private static final long LONGEST_PAUSE_NANOS = 8 * PAUSE_NANOS;
+
     private final URI server;
     private final Route route;
     private final TransportConfig config;
@@ -36,13 +39,14 @@ final class Connection {
     private final Output output;
     private final SocketReader socket = new SocketReader();
     private final SocketWriter writer;
+    private final News news = new News();
     private final Responses responses;
     private final FrameReader frames;
     final ReadingTurn turn;
     private volatile @Nullable IOException goAway;
     private volatile boolean isLeaving;
     private final AtomicReference<@Nullable Failure> ended = new AtomicReference<>();
-    private final AtomicInteger news = new AtomicInteger(); // How many batches of frames a listener has heard of.
+    private final AtomicInteger batches = new AtomicInteger(); // How many batches of frames had news for a listener.
 
     Connection(URI server, Route route, TransportConfig config, ConnectionPool pool) {
         this.server = server;
@@ -51,7 +55,7 @@ final class Connection {
         this.pool = pool;
         output = new Output(Connector.isTls(server), config.bodyLimit(), streams);
         writer = new SocketWriter(output, socket);
-        responses = new Responses(streams, this, output);
+        responses = new Responses(streams, this, output, news);
         frames = new FrameReader(responses);
         turn = new ReadingTurn(streams);
     }
@@ -175,7 +179,8 @@ final class Connection {
 
     private void serve() {
         boolean isReading = true;
-        int seen = news.get();
+        long pause = PAUSE_NANOS;
+        int seen = batches.get();
         long usedAt = System.nanoTime();
         long idleTimeout = Timeouts.millis(config.connectionIdleTimeout());
         while (!isEnded()) {
@@ -184,7 +189,7 @@ final class Connection {
                 leave();
             }
             long idle = (System.nanoTime() - usedAt) / 1_000_000;
-            if (!streams.isEmpty() || seen != news.get()) {
+            if (!streams.isEmpty() || seen != batches.get()) {
                 usedAt = System.nanoTime();
                 idle = 0;
             }
@@ -193,17 +198,20 @@ final class Connection {
                 fail(new EOFException("the connection was idle"));
                 return;
             }
-            boolean isQuiet = seen == news.get();
-            seen = news.get();
+            boolean isQuiet = seen == batches.get();
+            seen = batches.get();
             if (isReading) {
-                boolean hasNews = read(streams.isEmpty() && idleTimeout > 0 ? Math.max(1, idleTimeout - idle) : 0);
+                long untilIdle = streams.isEmpty() && idleTimeout > 0 ? Math.max(1, idleTimeout - idle) : 0;
+                boolean hasNews = read(output.holdsPong() ? Pongs.HOLD_MILLIS : untilIdle);
                 if (hasNews && !turn.needsOwnThread()) {
                     isReading = false;
+                    pause = PAUSE_NANOS;
                     turn.giveBack();
                 }
             } else {
                 isReading = (isQuiet || turn.needsOwnThread()) && turn.take();
-                LockSupport.parkNanos(this, isReading ? 0 : PAUSE_NANOS);
+                LockSupport.parkNanos(this, isReading ? 0 : pause);
+                pause = isQuiet ? PAUSE_NANOS : Math.min(2 * pause, LONGEST_PAUSE_NANOS);
                 writer.flushAsReader(false); // Answers to pings, which callers leave to the next request.
             }
         }
@@ -213,18 +221,18 @@ final class Connection {
     boolean read(long millis) {
         boolean hasNews;
         try {
-            socket.read(millis, frames, writer);
-            hasNews = responses.report();
+            socket.read(news.isHolding() ? News.HOLD_MILLIS : millis, frames, writer);
+            hasNews = news.report();
         } catch (Throwable broken) { // Also a lack of memory: the rest cannot be read.
             try {
-                responses.report();
+                news.reportAll();
             } finally {
                 fail(broken);
             }
             return true;
         }
         if (hasNews) {
-            news.incrementAndGet();
+            batches.incrementAndGet();
         }
         pool.released(); // The server's settings may allow more streams now.
         writer.flushAsReader(!turn.isOwnThread());

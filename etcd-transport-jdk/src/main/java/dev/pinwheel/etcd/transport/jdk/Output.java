@@ -27,6 +27,7 @@ final class Output {
     private final HeaderEncoder headers;
     private final ResponseWindows windows;
     private final RequestBodies bodies = new RequestBodies();
+    private final Pongs pongs = new Pongs();
     private FrameBuffer pending = new FrameBuffer();
     private FrameBuffer leaving = new FrameBuffer();
     private boolean isWriting;
@@ -35,7 +36,6 @@ final class Output {
     private int nextStream = 1;
     private long maxStreams = Long.MAX_VALUE;
     private int answers;
-    private int pongs;
 
     /**
      * Creates an output.
@@ -147,8 +147,12 @@ final class Output {
 
     synchronized void answerPing(long payload) throws Http2Exception {
         countAnswer();
-        pongs++;
-        pending.pong(payload);
+        pongs.answer(payload, System.nanoTime(), pending);
+    }
+
+    /** Returns whether the answer to a ping is held back, until a later call of {@link #beginWriting}. */
+    synchronized boolean holdsPong() {
+        return pongs.isHolding();
     }
 
     private void countAnswer() throws Http2Exception {
@@ -216,7 +220,10 @@ final class Output {
 
     /** Makes the caller the writer, unless there is one or nothing to write. It must call {@link #take} then. */
     synchronized boolean beginWriting(boolean pongsMayWait, Wire to) {
-        int mayWait = pongsMayWait ? pongs * FrameBuffer.PONG_LENGTH : 0;
+        if (pongs.isHolding()) {
+            pongs.releaseIfDue(System.nanoTime(), bodies.isBlocked(), pending);
+        }
+        int mayWait = pongsMayWait ? pongs.waitingBytes() : 0;
         if (isWriting || (pending.size() <= mayWait && !to.needsWrite())) {
             return false;
         }
@@ -235,7 +242,7 @@ final class Output {
         pending = leaving;
         leaving = full;
         answers = 0;
-        pongs = 0;
+        pongs.taken();
         bodies.refill(pending);
         return full.content();
     }

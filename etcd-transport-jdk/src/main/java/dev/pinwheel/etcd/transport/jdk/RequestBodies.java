@@ -32,6 +32,10 @@ final class RequestBodies {
         }
     }
 
+    boolean isBlocked() {
+        return !blocked.isEmpty();
+    }
+
     /** Drops what is left of a body. */
     void drop(RequestBody body) {
         if (body.hasUnsent()) {

@@ -16,39 +16,22 @@ final class Responses implements FrameReader.Handler {
     private final Map<Integer, Stream> streams;
     private final Connection connection;
     private final Output output;
+    private final News news;
     private final HeaderDecoder decoder = new HeaderDecoder();
-    private final List<Stream> news = new ArrayList<>();
     private final List<Output.Setting> settings = new ArrayList<>(); // Of the current frame.
     private int received; // Since the window of the connection was last widened.
     private boolean hasSettings;
 
-    Responses(Map<Integer, Stream> streams, Connection connection, Output output) {
+    Responses(Map<Integer, Stream> streams, Connection connection, Output output, News news) {
         this.streams = streams;
         this.connection = connection;
         this.output = output;
+        this.news = news;
     }
 
     /** Returns whether the server has answered in HTTP/2. */
     boolean hasSettings() {
         return hasSettings;
-    }
-
-    /** Tells the listeners what has arrived since the last call. Returns whether that is anything. */
-    boolean report() {
-        boolean hasNews = !news.isEmpty();
-        for (int i = 0; i < news.size(); i++) {
-            news.get(i).hasNews = false;
-            news.get(i).report();
-        }
-        news.clear();
-        return hasNews;
-    }
-
-    private void note(Stream stream) {
-        if (!stream.hasNews) {
-            stream.hasNews = true;
-            news.add(stream);
-        }
     }
 
     @Override
@@ -80,7 +63,7 @@ final class Responses implements FrameReader.Handler {
             stream.complete();
             connection.complete(stream);
         }
-        note(stream);
+        news.add(stream);
     }
 
     @Override

@@ -60,17 +60,8 @@ final class SocketWriter {
     void flushAsReader(boolean pongsMayWait) {
         Wire to = wire;
         if (to != null && output.beginWriting(pongsMayWait, to)) {
-            if (output.isShared() && !VirtualThreads.isCurrent()) {
-                letOthersAdd();
-            }
             writePending(to);
         }
-    }
-
-    /** One write is cheaper than several. Only speed depends on this. */
-    @SuppressWarnings("ThreadPriorityCheck")
-    private static void letOthersAdd() {
-        Thread.yield();
     }
 
     /** Goes on after {@link Reader#awaitWritable}. */

@@ -38,7 +38,7 @@ final class Stream implements SerialExchange.Stack {
     /** Guarded by the connection's {@link Output}. */
     final RequestBody body = new RequestBody();
 
-    /** Whether the current batch of frames has news for the listener. Only for the thread that reads. */
+    /** Whether the stream is among the {@link News}. Only for the thread that reads. */
     boolean hasNews;
 
     // Guarded by this.
@@ -136,6 +136,11 @@ final class Stream implements SerialExchange.Stack {
 
     synchronized boolean hasHead() {
         return hasHead;
+    }
+
+    /** Returns whether another thread waits for the whole response, which is not there yet. */
+    synchronized boolean sleepsUntilRest() {
+        return !isComplete && takesWholeResponse && reader != null && reader != Thread.currentThread();
     }
 
     /** Tells the listener what has arrived. */

@@ -19,8 +19,11 @@ final class TlsWire implements Wire {
 
     private final SocketChannel channel;
     private final SSLEngine engine;
-    private final ByteBuffer arrived; // Encrypted bytes from its start to its position.
-    private final ByteBuffer leaving; // Encrypted bytes from its position to its limit.
+
+    // Encrypted bytes from position to limit. They are on the heap, because the JDK's ciphers are faster with arrays.
+    private final ByteBuffer arrived;
+    private final ByteBuffer leaving;
+
     private boolean hasUnread;
     private int unanswered;
 
@@ -28,8 +31,8 @@ final class TlsWire implements Wire {
         this.channel = channel;
         this.engine = engine;
         int record = engine.getSession().getPacketBufferSize();
-        arrived = ByteBuffer.allocateDirect(2 * record);
-        leaving = ByteBuffer.allocateDirect(record).limit(0);
+        arrived = ByteBuffer.allocate(4 * record).limit(0);
+        leaving = ByteBuffer.allocate(record).limit(0);
     }
 
     @Override
@@ -49,7 +52,7 @@ final class TlsWire implements Wire {
                     while (!flush()) {
                         waiting.await(SelectionKey.OP_WRITE);
                     }
-                    hasUnread = arrived.position() > 0; // Frames can follow the handshake at once.
+                    hasUnread = arrived.hasRemaining(); // Frames can follow the handshake at once.
                     return;
                 }
             }
@@ -63,13 +66,14 @@ final class TlsWire implements Wire {
     }
 
     private void receive(Connector.Waiting waiting) throws IOException {
-        SSLEngineResult result = unwrap(ByteBuffer.allocate(engine.getSession().getApplicationBufferSize()));
+        SSLEngineResult result =
+                engine.unwrap(arrived, ByteBuffer.allocate(engine.getSession().getApplicationBufferSize()));
         if (result.getStatus() == Status.CLOSED) {
             throw new EOFException("the server has ended the handshake");
         }
         if (result.getStatus() == Status.BUFFER_UNDERFLOW) {
             waiting.await(SelectionKey.OP_READ); // Also if bytes have arrived: it checks the deadline.
-            if (channel.read(arrived) < 0) {
+            if (fill() < 0) {
                 throw new EOFException("the server has closed the connection");
             }
         }
@@ -84,7 +88,7 @@ final class TlsWire implements Wire {
             unanswered = 0;
         }
         while (true) {
-            SSLEngineResult result = unwrap(into);
+            SSLEngineResult result = engine.unwrap(arrived, into);
             int count = into.position() - start;
             switch (result.getStatus()) {
                 case BUFFER_OVERFLOW -> {
@@ -99,7 +103,7 @@ final class TlsWire implements Wire {
                     if (count > 0 || hasRead) {
                         return count; // The selector reports the rest. A server could send empty records without end.
                     }
-                    int more = channel.read(arrived);
+                    int more = fill();
                     if (more <= 0) {
                         return more;
                     }
@@ -115,12 +119,12 @@ final class TlsWire implements Wire {
         }
     }
 
-    private SSLEngineResult unwrap(ByteBuffer into) throws IOException {
-        arrived.flip();
+    private int fill() throws IOException {
+        arrived.compact();
         try {
-            return engine.unwrap(arrived, into);
+            return channel.read(arrived);
         } finally {
-            arrived.compact();
+            arrived.flip();
         }
     }
 

@@ -23,7 +23,7 @@ class FrameOrderTest {
         Route route = HttpRequest.builder("POST", server).build().route();
         TransportConfig config = Scripted.config().build();
         ConnectionPool pool = new ConnectionPool(server, route, config, discarded -> {});
-        Responses responses = new Responses(streams, new Connection(server, route, config, pool), output);
+        Responses responses = new Responses(streams, new Connection(server, route, config, pool), output, new News());
         responses.setting(Frames.MAX_CONCURRENT_STREAMS, 0);
         responses.settingsEnd();
 
