@@ -13,9 +13,9 @@ import java.util.function.IntConsumer;
 final class JoinedUsages {
 
     /** Eight calls get a request each. */
-    private static final int THREADS = 14;
+    private static final int THREADS = 18;
 
-    private static final int KEYS = 10;
+    private static final int KEYS = 40;
 
     /** The client grants no lease with this id. */
     private static final long MISSING_LEASE = 4711;
@@ -31,13 +31,13 @@ final class JoinedUsages {
                 new Usage("joinedPuts", Usage.Kind.JOINED, actor -> together(actor, thread -> write(actor))));
     }
 
-    /** The readers share the keys that two writers change, so a stale result shows. */
+    /** Some threads read what they have just written, while the gets of others are under way. So a stale result shows. */
     private static void readOrWrite(Actor actor, int thread) {
-        if (thread < 2) {
-            KeyUsages.put(actor, KeyUsages.newPut(actor, actor.dataKey()));
-        } else {
-            KeyUsages.read(actor, actor.dataKey());
+        String key = actor.dataKey();
+        if (thread < 3) {
+            KeyUsages.put(actor, KeyUsages.newPut(actor, key));
         }
+        KeyUsages.read(actor, key);
     }
 
     private static void write(Actor actor) {
@@ -46,7 +46,7 @@ final class JoinedUsages {
             case 0 -> KeyUsages.put(actor, put.returnPrevious());
             case 1 -> put(actor, put.withTtl(actor.ttl()));
             case 2 -> put(actor, put.withLease(MISSING_LEASE));
-            case 3 -> cancel(actor, put);
+            case 3, 4 -> cancel(actor, put);
             default -> put(actor, put);
         }
     }
@@ -63,7 +63,7 @@ final class JoinedUsages {
         CompletableFuture<Put.Result> future =
                 actor.make(call, () -> actor.asyncKv().put(put));
         call.end = Moment.NEVER;
-        actor.run.stage.await(future, Duration.ofNanos(actor.random.nextInt(4_000_000)));
+        actor.run.stage.await(future, Duration.ofNanos(actor.random.nextInt(8_000_000)));
         call.wasCancelled |= future.cancel(true);
         actor.finish(
                 call,
