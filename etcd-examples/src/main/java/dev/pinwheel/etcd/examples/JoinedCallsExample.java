@@ -2,19 +2,19 @@ package dev.pinwheel.etcd.examples;
 
 import dev.pinwheel.etcd.v3.EtcdClient;
 import dev.pinwheel.etcd.v3.kv.AsyncKv;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 
 /** An example of docs/programming/keys-and-values.md, word for word; a test compares the two and runs this. */
 public final class JoinedCallsExample {
     private JoinedCallsExample() {}
 
-    /** Writes a key for each user, with few requests. */
-    public static void markOnline(EtcdClient etcd, List<String> users) {
+    /** Writes a hundred keys with few requests. */
+    public static void freeSeats(EtcdClient etcd) {
         // keys-and-values.md begins
         AsyncKv kv = etcd.async().kv().joined(); // For many threads: etcd.kv().joined()
-        var puts = users.stream().map(user -> kv.put("online/" + user, "yes")).toList();
-        puts.forEach(CompletableFuture::join);
+        var puts = IntStream.range(0, 100).mapToObj(i -> kv.put("seats/" + i, "free"));
+        puts.toList().forEach(CompletableFuture::join);
         // keys-and-values.md ends
     }
 }

@@ -71,7 +71,13 @@ class CodeBlocksTest {
 
         Subject(String members, String... packages) {
             head = Stream.concat(
-                                    Stream.of("java.io", "java.net", "java.time", "java.util"),
+                                    Stream.of(
+                                            "java.io",
+                                            "java.net",
+                                            "java.time",
+                                            "java.util",
+                                            "java.util.concurrent",
+                                            "java.util.stream"),
                                     Stream.concat(
                                                     Stream.of(""),
                                                     Arrays.stream(packages).map(name -> "." + name))

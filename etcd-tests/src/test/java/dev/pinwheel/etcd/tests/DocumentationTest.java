@@ -16,6 +16,7 @@ class DocumentationTest {
         "../docs/production/administration.md, administration.md, AdministrationExample",
         "../docs/programming/exactly-once.md, exactly-once.md, ExactlyOnceExample",
         "../docs/programming/keys-and-values.md, keys-and-values.md, KeysAndValuesExample",
+        "../docs/programming/keys-and-values.md, keys-and-values.md, JoinedCallsExample",
         "../docs/programming/leases-and-locks.md, leases-and-locks.md, LocksExample",
         "../docs/production/tls.md, tls.md, TlsExample",
         "../docs/migration/v2.md, v2.md, V2Example",

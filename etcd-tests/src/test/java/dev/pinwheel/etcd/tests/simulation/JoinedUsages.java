@@ -31,7 +31,9 @@ final class JoinedUsages {
                 new Usage("joinedPuts", Usage.Kind.JOINED, actor -> together(actor, thread -> write(actor))));
     }
 
-    /** Some threads read what they have just written, while the gets of others are under way. So a stale result shows. */
+    /**
+     * Some threads read what they have just written, while the gets of others are under way. So a stale result shows.
+     */
     private static void readOrWrite(Actor actor, int thread) {
         String key = actor.dataKey();
         if (thread < 3) {

@@ -72,11 +72,10 @@ class JoinedCallsOnRealEtcdTest {
 
     @Test
     void example_writesEachKeyWithFewRevisions() {
-        JoinedCallsExample.markOnline(
-                client, IntStream.range(0, CALLS).mapToObj(i -> "user" + i).toList());
+        JoinedCallsExample.freeSeats(client);
 
-        assertThat(revisionsOf("online/")).hasSize(CALLS);
-        assertThat(revisionsOf("online/").stream().distinct()).hasSizeLessThan(CALLS);
+        assertThat(revisionsOf("seats/")).hasSize(CALLS);
+        assertThat(revisionsOf("seats/").stream().distinct()).hasSizeLessThan(CALLS);
     }
 
     @ParameterizedTest
