@@ -78,7 +78,9 @@ final class WriteRules {
                     entry);
         }
         if (call.onlyNeedsAbsence && !call.view.isOnce()) {
-            own = withoutOtherCopies(call, own);
+            own = withoutOtherCopies(call, own).stream()
+                    .filter(entry -> !isMissed(call, part, entry))
+                    .toList();
         }
         judge.require(own.size() <= 1, OUTCOMES_ARE_TRUE, "a write was applied twice", call, own);
         if (call.isDenied()) {
@@ -111,6 +113,15 @@ final class WriteRules {
                 .filter(entry -> entry.equals(answered.get())
                         || (mustNotice && entry.revision() < answered.get().revision()))
                 .toList();
+    }
+
+    /** Rule K3: {@code putIfAbsent} misses its unanswered copy if the key is deleted before the repetition. */
+    private boolean isMissed(Call call, Txn part, Entry copy) {
+        Past past = judge.pastOf(call);
+        return call.name.equals("putIfAbsent")
+                && !fits(call, part, copy)
+                && past.between(copy.revision(), call.end.revision())
+                        .anyMatch(revision -> Model.of(part, past, revision).writes());
     }
 
     /** Rule K3: a copy of an earlier run can be applied after the last run, or if the call fails. */
