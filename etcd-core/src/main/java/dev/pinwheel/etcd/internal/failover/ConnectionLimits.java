@@ -31,9 +31,12 @@ public record ConnectionLimits(Duration unit, int replacements) {
         return unit.multipliedBy(halves * (isBusy ? UNITS_PER_RESPONSE : 1L)).dividedBy(2);
     }
 
-    /** Returns how long a member may refuse all requests before a balancer is asked for another one: 1 to 32 s. */
+    /**
+     * Returns how long a member may refuse all requests before a balancer is asked for another one: 1, 2 or 4 s. After
+     * an outage, calls fail for so long if this member stays cut off.
+     */
     public Duration refusals() {
-        return Duration.ofSeconds(1L << replacements);
+        return Duration.ofSeconds(1L << Math.min(replacements, 2));
     }
 
     /** Returns the limits of the next connection, if this one is replaced at this age. */

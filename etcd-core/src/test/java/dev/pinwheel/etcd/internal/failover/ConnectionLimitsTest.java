@@ -18,7 +18,7 @@ class ConnectionLimitsTest {
                 .toList();
         assertThat(row.stream().map(one -> one.silence(false).toMillis()))
                 .containsExactly(500L, 750L, 1000L, 2000L, 4000L, 4000L, 4000L);
-        assertThat(row.stream().map(one -> one.refusals().toSeconds())).containsExactly(1L, 2L, 4L, 8L, 16L, 32L, 32L);
+        assertThat(row.stream().map(one -> one.refusals().toSeconds())).containsExactly(1L, 2L, 4L, 4L, 4L, 4L, 4L);
     }
 
     @Test
