@@ -27,8 +27,8 @@ public interface Shard extends Lock {
          * {@link dev.pinwheel.etcd.ClientListener#callbackFailed}.
          *
          * <p>Each start gets the same shard, which keeps the {@link Shard#onLost} actions of earlier starts. So a job
-         * that often ends by itself should clean up in a {@code finally} block instead. An action that has not begun
-         * when the job returns after a loss is dropped.
+         * that often ends by itself should clean up in a {@code finally} block instead. After a loss, the actions run
+         * even if the job has returned before they begin.
          */
         void run(Shard shard) throws InterruptedException;
     }

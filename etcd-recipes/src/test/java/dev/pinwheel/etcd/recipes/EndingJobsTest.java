@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.pinwheel.etcd.provider.RecipeSupport;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -42,6 +43,29 @@ class EndingJobsTest extends WithCluster {
             saved.complete(null);
         }
         awaitKeys("a/", 0);
+    }
+
+    @Test
+    @SuppressWarnings("try") // The worker only has to stay open.
+    void actions_ofAJobThatReturnsAtTheLoss_stillRun() throws Exception {
+        CompletableFuture<Shard> started = new CompletableFuture<>();
+        CompletableFuture<Thread> thread = new CompletableFuture<>();
+        CompletableFuture<Void> early = new CompletableFuture<>();
+        CompletableFuture<Void> late = new CompletableFuture<>();
+        try (Worker worker = recipes.shards("a", 1, shard -> {
+            shard.onLost(() -> early.complete(null));
+            thread.complete(Thread.currentThread());
+            started.complete(shard);
+            new CountDownLatch(1).await();
+        })) {
+            Shard shard = started.get();
+
+            other.kv().delete("a/owners/0");
+            thread.get().join();
+            shard.onLost(() -> late.complete(null)); // Certainly begins after the end of the job.
+
+            assertThat(CompletableFuture.allOf(early, late)).succeedsWithin(Duration.ofSeconds(10));
+        }
     }
 
     /** A job may add its action only once, or leave work behind that the action has to stop. */

@@ -47,10 +47,12 @@ final class OwnedShard extends NumberedLock implements Shard {
         }
     }
 
-    /** Ends a shard whose job has not started. */
+    /** Ends a shard whose job does not run. */
     void end() {
         stopping.complete(null);
-        claim.close();
+        if (!claim.loss().isDone()) {
+            claim.close(); // After a loss, this would drop the actions that have not begun.
+        }
         ended.complete(null);
     }
 
@@ -87,6 +89,9 @@ final class OwnedShard extends NumberedLock implements Shard {
             while (!isStopping() && isHeld()) {
                 runOnce();
                 pause();
+            }
+            if (!isHeld() && !support.isClosed()) {
+                claim.lose(); // The thread that has noticed the end of the lease may not have come to this shard.
             }
         } finally {
             end();
