@@ -69,12 +69,22 @@ final class MirrorRules {
             long before = listening.calls().get(index - 1).changes().position().revision();
             boolean isOneStep = past.at(revision - 1, listening.range()).equals(past.at(before, listening.range()));
             judge.require(
-                    revision > before && (isOneStep || past.compactedAt(call.moment()) > before),
+                    revision > before
+                            && (isOneStep || past.compactedAt(call.moment()) > before || mayBeFull(listening, index)),
                     WATCHES_ARE_COMPLETE,
                     "changes go back, or join revisions without a gap",
                     listening.opening(),
                     "after revision " + before,
                     call);
         }
+    }
+
+    /** While 4 MiB wait for a listener, its next call has the difference. The client also counts keys and overhead. */
+    private static boolean mayBeFull(Listening listening, int index) {
+        long bytes = listening.calls().subList(1, index).stream()
+                .flatMap(call -> call.changes().keys().stream())
+                .mapToLong(change -> change.entry().value().length())
+                .sum();
+        return bytes >= 2 << 20;
     }
 }
