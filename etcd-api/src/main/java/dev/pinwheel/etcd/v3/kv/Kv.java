@@ -230,7 +230,10 @@ public interface Kv {
      * <ul>
      *   <li>Puts that were sent together have the same revision, so a revision no longer identifies one put.
      *   <li>Puts of one key are sent one after the other, in the order in which they were made. That is slow if most
-     *       callers write the same key. A put with the outcome {@code UNKNOWN} can still be applied later.
+     *       callers write the same key. A put that waits for a stopped member holds up the later ones of its key until
+     *       it fails. A put with the outcome {@code UNKNOWN} can still be applied later.
+     *   <li>If a transaction of gets is not answered, each is sent again by itself. So in an outage, a get can take
+     *       twice as long to fail, within its deadline.
      *   <li>If a transaction is not answered, or the database is full, all its puts have the outcome {@code UNKNOWN}.
      *       So has a put that is cancelled or reaches its deadline while its transaction goes on.
      *   <li>etcd's metrics and logs show {@code Txn} instead of {@code Range} and {@code Put}.
@@ -241,7 +244,8 @@ public interface Kv {
      * <p>All joined views of a client share their requests, but only calls with the same namespace, the same locks and
      * similar deadlines go together. Gets and puts never do. A put that returns the previous entry keeps its place in
      * the order, and goes alone. All other methods work as usual, and do not wait for puts. With {@link #exactlyOnce},
-     * puts are joined as with {@link OnceOption#JOIN_PUTS}.
+     * puts are joined as with {@link OnceOption#JOIN_PUTS}. Such puts and plain ones do not wait for each other, even
+     * if they have the same key.
      *
      * <p>The default implementation returns this object, which joins nothing. A wrapper should pass the call on.
      */

@@ -216,8 +216,7 @@ final class AttemptTimeout {
         Health.Use ofEndpoint = options.monitor()
                 .map(monitor -> monitor.callWaits(connection.target(), () -> abort.accept(Abort.SUSPECT)))
                 .orElse(Health.Use.ENDED);
-        RequestBody body = request.body();
-        Waiting what = body != null && body.bytes().length > LARGE_REQUEST ? Waiting.LARGE_CALL : Waiting.CALL;
+        Waiting what = request.callBytes() > LARGE_REQUEST ? Waiting.LARGE_CALL : Waiting.CALL;
         waiting = ofEndpoint.and(connection.silence().waits(what, () -> {
             if (request.kind().isRepeatable()) { // Any other gains nothing by giving up.
                 abort.accept(Abort.DEAD_CONNECTION);

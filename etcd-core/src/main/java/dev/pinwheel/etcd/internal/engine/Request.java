@@ -28,6 +28,19 @@ public record Request(
         String advice();
     }
 
+    /**
+     * The subject of a request that several calls share.
+     *
+     * @param largestCall the most bytes that one of them adds
+     */
+    public record Shared(String text, long largestCall) {
+        /** Returns the text for messages. */
+        @Override
+        public String toString() {
+            return text;
+        }
+    }
+
     /** A request whose whole response is read. */
     public Request(
             String method,
@@ -62,6 +75,14 @@ public record Request(
     /** Returns the path and the query. */
     public String target() {
         return query.isEmpty() ? path : path + "?" + query;
+    }
+
+    /** Returns the bytes of its call, or of the largest one. Small calls take no longer to send if they are joined. */
+    long callBytes() {
+        if (subject instanceof Shared shared) {
+            return shared.largestCall();
+        }
+        return body == null ? 0 : body.bytes().length;
     }
 
     /** Returns the advice as the end of a message. */

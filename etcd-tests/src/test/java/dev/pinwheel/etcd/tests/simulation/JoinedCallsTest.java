@@ -9,6 +9,7 @@ import dev.pinwheel.etcd.DeadlineExceededException;
 import dev.pinwheel.etcd.EtcdException;
 import dev.pinwheel.etcd.Outcome;
 import dev.pinwheel.etcd.RefusedException;
+import dev.pinwheel.etcd.tests.simulation.world.Access;
 import dev.pinwheel.etcd.tests.simulation.world.Mishap;
 import dev.pinwheel.etcd.tests.simulation.world.Request;
 import dev.pinwheel.etcd.tests.simulation.world.World;
@@ -28,6 +29,7 @@ import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** When joined calls are sent, and what each caller is told (K8). */
@@ -231,6 +233,43 @@ class JoinedCallsTest {
 
             assertThat(transactions).isPositive();
             assertThat(sent(world, "KV/Txn")).hasSize(transactions);
+        });
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, false", "true, false", "true, true"})
+    void silentConnection_isReplacedAsSoonAsWithSingleCalls(boolean isJoined, boolean writes) {
+        World.run(WorldOptions.of(1).withAccess(Access.BALANCER), world -> {
+            AsyncKv plain = world.client("client").async().kv();
+            AsyncKv kv = isJoined ? plain.joined() : plain;
+            String text = "x".repeat(400); // Small calls, which together are a large request.
+            IntFunction<CompletableFuture<Boolean>> call =
+                    i -> (writes ? kv.put("k" + i, text) : kv.get(text + i)).thenApply(result -> true);
+            IntStream.range(0, 3).forEach(round -> results(world, start(100, call)));
+            int next = world.requests().size();
+            world.mishaps(request -> request.number() == next ? Mishap.SILENT_BEFORE_REQUEST : Mishap.NONE);
+
+            world.keep(start(100, call));
+            world.sleep(Duration.ofMillis(1_050));
+
+            assertThat(world.await(plain.put("later", "1"), Duration.ofMillis(50)))
+                    .isTrue();
+        });
+    }
+
+    @Test
+    void gets_inAnOutage_areRepeatedAloneOnce() {
+        run((world, client) -> {
+            AsyncKv kv = client.async().kv().joined();
+            world.mishaps(request -> Mishap.NO_LEADER);
+            Duration start = world.now();
+            List<CompletableFuture<Get.Result>> gets = start(FEW + 2, i -> kv.get(Get.key("k" + i)));
+
+            failure(world, gets.get(0));
+            Duration single = world.now().minus(start);
+
+            assertThat(failure(world, gets.get(FEW))).isInstanceOf(ClusterException.class);
+            assertThat(world.now().minus(start)).isCloseTo(single.multipliedBy(2), single.dividedBy(5));
         });
     }
 

@@ -2,6 +2,7 @@ package dev.pinwheel.etcd.internal.v3.join;
 
 import dev.pinwheel.etcd.internal.engine.ApiCall;
 import dev.pinwheel.etcd.internal.engine.Calls;
+import dev.pinwheel.etcd.internal.engine.Request;
 import dev.pinwheel.etcd.internal.observe.ObservedCall;
 import dev.pinwheel.etcd.internal.runtime.Deadline;
 import dev.pinwheel.etcd.internal.runtime.Futures;
@@ -53,7 +54,9 @@ final class SharedRequest {
         List<Operation> operations = new ArrayList<>(calls.size());
         Map<Operation, Integer> gets = new HashMap<>();
         int[] places = new int[calls.size()];
+        long largest = 0;
         for (int i = 0; i < places.length; i++) {
+            largest = Math.max(largest, calls.get(i).size);
             Operation operation = calls.get(i).work.operation();
             Integer earlier = first.isWrite() ? null : gets.putIfAbsent(operation, operations.size());
             places[i] = earlier == null ? operations.size() : earlier;
@@ -62,7 +65,7 @@ final class SharedRequest {
             }
         }
         String subject = "a transaction of " + calls.size() + (first.isWrite() ? " joined puts" : " joined gets");
-        var txn = first.work.view().together(operations, subject);
+        var txn = first.work.view().together(operations, new Request.Shared(subject, largest));
         return new ApiCall<>(txn.request(), (request, response) -> {
             List<OperationResult> read = txn.reader().read(request, response).results();
             List<OperationResult> results = new ArrayList<>(places.length);
