@@ -65,7 +65,9 @@ final class HoldingRules {
     private boolean outlivesReuse(KeyValue key, List<KeyValue> queued) {
         return journal.restored.hasCome()
                 && isRevived(key)
-                && queued.stream().anyMatch(later -> later.leaseId() == key.leaseId() && !later.equals(key));
+                && queued.stream()
+                        .anyMatch(later ->
+                                later.leaseId() == key.leaseId() && later.createRevision() > key.createRevision());
     }
 
     private boolean mayRemain(KeyValue key) {

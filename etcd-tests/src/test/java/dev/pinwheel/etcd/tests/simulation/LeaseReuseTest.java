@@ -109,6 +109,28 @@ class LeaseReuseTest {
         });
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void lateEntry_afterHolderHasLostItsKey_blocksNobody(boolean isElection) {
+        run((world, client) -> {
+            leaseOf(world, client.locks());
+            AtomicBoolean isNext = new AtomicBoolean(true);
+            world.mishaps(request ->
+                    request.method().equals("KV/Txn") && isNext.getAndSet(false) ? Mishap.HELD : Mishap.NONE);
+            try (Lock lock = isElection
+                    ? client.elections().campaign("election", "me")
+                    : client.locks().acquire("lock")) {
+                world.cluster().deleteAll();
+                assertThat(world.awaitUntil(() -> !lock.isHeld(), SECOND)).isTrue();
+                world.sleep(SECOND);
+
+                world.settle();
+
+                assertThat(world.history().current()).isEmpty();
+            }
+        });
+    }
+
     @Test
     void idleLease_isNotCounted_andEndsTenSecondsAfterItsGrant() {
         run((world, client) -> {

@@ -93,8 +93,7 @@ final class RegistrationRules {
      * overwrites nothing, and its condition cannot tell that absence from the first one.
      */
     private boolean isLateCreation(Registered registered, Change change, Call update) {
-        return Keys.isService(registered.key)
-                && change.previous().isEmpty()
+        return change.previous().isEmpty()
                 && update.end.isAfter(judge.past.entryOf(change).sentAt())
                 && judge.past
                         .changes()

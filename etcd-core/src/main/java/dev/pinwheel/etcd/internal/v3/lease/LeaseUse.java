@@ -16,6 +16,7 @@ public final class LeaseUse {
     private final CompletableFuture<String> loss = new CompletableFuture<>();
     private final AtomicBoolean hasEnded = new AtomicBoolean();
     private volatile boolean holdsLock;
+    private volatile boolean isInDoubt;
 
     LeaseUse(KeptLeases leases, KeptLease lease, boolean isReused) {
         this.leases = leases;
@@ -61,10 +62,20 @@ public final class LeaseUse {
         return holdsLock;
     }
 
-    /**
-     * Keeps the lease from returning to the pool. That is needed after each write without a response: only a revocation
-     * makes etcd refuse a late copy, whose key would block the lock.
-     */
+    /** A write had no response. Only a revocation makes etcd refuse a late copy, whose key would block the lock. */
+    public void doubt() {
+        isInDoubt = true;
+        retire();
+    }
+
+    /** The holder's key is gone. A late copy could create it again, long before the application closes its lock. */
+    public void keyDeleted() {
+        if (isInDoubt) {
+            discard();
+        }
+    }
+
+    /** Keeps the lease from returning to the pool. */
     public void retire() {
         if (!hasEnded.get()) {
             leases.pool().retire(id());

@@ -206,7 +206,7 @@ final class Acquisition {
     /** Waits until an outage is over, or a full disk has space again: a contender waits as long as it takes. */
     private Contender failed(Throwable failure) {
         if (lease != null) {
-            lease.retire();
+            lease.doubt();
         }
         return Refusals.is(failure, Reason.LEASE_NOT_FOUND)
                 ? lostPlace()

@@ -26,6 +26,7 @@ record Holding(
         Futures.whenDone(keyDeletion, (done, failure) -> {
             if (failure == null) {
                 holding.lose();
+                lease.keyDeleted();
             } else if (!keyDeletion.isCancelled()) {
                 holding.loss.complete(String.valueOf(failure.getMessage())); // A deletion would not be noticed.
                 lease.discard();

@@ -36,7 +36,7 @@ record RecipeLease(Queues queues, LeaseUse lease) implements RecipeSupport.OwnLe
 
     @Override
     public void doubt() {
-        lease.retire();
+        lease.doubt();
     }
 
     @Override
