@@ -24,6 +24,11 @@ final class TlsWire implements Wire {
     private final ByteBuffer arrived;
     private final ByteBuffer leaving;
 
+    /**
+     * The socket fills this one. For a heap buffer, the JDK would keep as much direct memory for each caller's thread.
+     */
+    private final ByteBuffer incoming;
+
     private boolean hasUnread;
     private int unanswered;
 
@@ -33,6 +38,7 @@ final class TlsWire implements Wire {
         int record = engine.getSession().getPacketBufferSize();
         arrived = ByteBuffer.allocate(4 * record).limit(0);
         leaving = ByteBuffer.allocate(record).limit(0);
+        incoming = ByteBuffer.allocateDirect(arrived.capacity());
     }
 
     @Override
@@ -122,7 +128,9 @@ final class TlsWire implements Wire {
     private int fill() throws IOException {
         arrived.compact();
         try {
-            return channel.read(arrived);
+            int count = channel.read(incoming.clear().limit(arrived.remaining()));
+            arrived.put(incoming.flip());
+            return count;
         } finally {
             arrived.flip();
         }

@@ -1,0 +1,59 @@
+package dev.pinwheel.etcd.transport.jdk;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pinwheel.etcd.spi.HttpRequest;
+import dev.pinwheel.etcd.spi.Transport;
+import dev.pinwheel.etcd.tck.fixture.Certificates;
+import dev.pinwheel.etcd.tck.fixture.RecordingListener;
+import dev.pinwheel.etcd.tck.server.Http2Peer;
+import dev.pinwheel.etcd.tck.server.RawServer;
+import java.lang.management.BufferPoolMXBean;
+import java.lang.management.ManagementFactory;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import org.junit.jupiter.api.Test;
+
+/** Containers often allow a JVM only 10 MB of direct memory, and a web server has 200 threads. */
+class DirectMemoryTest {
+    private static final int THREADS = 100;
+    private static final int CALLS = 3; // The connection's own thread may read the first response.
+
+    @Test
+    void callersOverTls_keepNoLargeBuffers() throws Exception {
+        Certificates certificates = Certificates.ofAnotherAuthority();
+        ExecutorService callers = Executors.newFixedThreadPool(THREADS); // Starts a thread for each task.
+        try (RawServer server =
+                        RawServer.tls(certificates.server().agreeingTo("h2"), Http2Peer.speaking(Scripted::answerAll));
+                Transport transport = new JdkTransport(
+                        Scripted.config().tls(certificates.client()).build())) {
+            HttpRequest request = Scripted.post(server).build();
+            call(transport, request);
+            long before = directMemory();
+
+            for (int i = 0; i < THREADS; i++) {
+                callers.submit(() -> call(transport, request)).get();
+            }
+
+            assertThat((directMemory() - before) / THREADS).isLessThan(16 * 1024);
+        } finally {
+            callers.shutdownNow();
+        }
+    }
+
+    private static Void call(Transport transport, HttpRequest request) throws Exception {
+        for (int i = 0; i < CALLS; i++) {
+            RecordingListener listener = RecordingListener.unlimited();
+            transport.executeOnCaller(request, listener);
+            listener.awaitBody("");
+        }
+        return null;
+    }
+
+    private static long directMemory() {
+        return ManagementFactory.getPlatformMXBeans(BufferPoolMXBean.class).stream()
+                .filter(pool -> pool.getName().equals("direct"))
+                .mapToLong(BufferPoolMXBean::getMemoryUsed)
+                .sum();
+    }
+}
