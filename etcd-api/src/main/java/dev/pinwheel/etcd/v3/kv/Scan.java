@@ -11,7 +11,8 @@ import java.util.stream.Stream;
  * the number of keys does. It is least on etcd 3.7, which streams the pages of a long scan without revision filters.
  *
  * <p>Each iterator and stream reads the range again, at the same revision. Reading can throw an
- * {@link dev.pinwheel.etcd.EtcdException}, as {@link Kv#get(Get)} does.
+ * {@link dev.pinwheel.etcd.EtcdException}, as {@link Kv#get(Get)} does. If the client has followed another cluster
+ * since the first page, that is a refusal with the reason {@code COMPACTED}.
  */
 public interface Scan extends Iterable<KeyValue> {
 

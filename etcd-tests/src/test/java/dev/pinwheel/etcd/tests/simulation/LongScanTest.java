@@ -12,14 +12,17 @@ import dev.pinwheel.etcd.tests.simulation.world.World;
 import dev.pinwheel.etcd.tests.simulation.world.WorldOptions;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import dev.pinwheel.etcd.v3.kv.Get;
+import dev.pinwheel.etcd.v3.kv.KeyRange;
 import dev.pinwheel.etcd.v3.kv.KeyValue;
 import dev.pinwheel.etcd.v3.kv.Put;
 import dev.pinwheel.etcd.v3.kv.Scan;
+import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -74,6 +77,18 @@ class LongScanTest {
         World.run(OPTIONS.withMembers(1), world -> {
             EtcdClient client = filled(world, 250).withDeadline(Duration.ofMillis(500));
             world.mishaps(request -> request.method().equals(STREAM) ? Mishap.REQUEST_SWALLOWED : Mishap.NONE);
+
+            assertThat(keys(client.kv().scan(ALL))).isEqualTo(KEYS);
+            assertThat(streams(world)).hasSize(1);
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"V3_6", "V3_7"}) // F11.3
+    void requestsNeedMostOfTheDeadline_scanSucceeds(EtcdVersion version) {
+        World.run(OPTIONS.withMembers(1).withVersion(version), world -> {
+            EtcdClient client = filled(world, 250).withDeadline(Duration.ofMillis(500));
+            world.network().slowDown(Duration.ofMillis(300));
 
             assertThat(keys(client.kv().scan(ALL))).isEqualTo(KEYS);
             assertThat(streams(world)).hasSize(1);
@@ -151,6 +166,55 @@ class LongScanTest {
                             .count())
                     .isEqualTo(KEYS.size());
             assertThat(streams(world).get(0).member()).isEqualTo(member);
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"V3_6", "V3_7"}) // K5.4
+    void clientFollowsAnotherCluster_scanDoesNotMixThem(EtcdVersion version) {
+        World.run(OPTIONS.withMembers(1).withVersion(version), world -> {
+            EtcdClient client = filled(world, 250);
+            Scan scan = client.kv().scan(ALL);
+            world.network().replaceByStranger(0);
+            world.client("stranger")
+                    .kv()
+                    .putAll(KEYS.stream().map(key -> Put.of(key, LARGE)).toList());
+            client.awaitAvailable(Duration.ofMinutes(2));
+
+            assertThatThrownBy(() -> keys(scan)).hasMessageContaining("another cluster");
+            assertThat(keys(client.kv().scan(ALL))).isEqualTo(KEYS);
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false}) // K5.4
+    void clusterIsReplacedAfterFirstPage_readBeginsAgain(boolean isMirror) {
+        World.run(OPTIONS, world -> {
+            List<URI> members = filled(world, 0).endpoints().stream().sorted().toList();
+            world.network().replaceByStranger(1);
+            List<String> others = KEYS.stream().map(key -> key + "x").toList();
+            world.client("stranger", builder -> builder.endpoints(List.of(members.get(1))))
+                    .kv()
+                    .putAll(others.stream().map(key -> Put.of(key, "w")).toList());
+            EtcdClient client = world.client("reader", builder -> builder.endpoints(List.of(members.get(0))));
+            client.kv().get("first");
+            AtomicInteger reads = new AtomicInteger();
+            world.mishaps(request -> {
+                if (request.method().startsWith("KV/") && reads.incrementAndGet() == 2) {
+                    world.after(Duration.ZERO, () -> world.network().replaceByStranger(0));
+                    return Mishap.REFUSED_STREAM;
+                }
+                return Mishap.NONE;
+            });
+
+            List<String> read = isMirror
+                    ? client.kv().mirror(KeyRange.prefix("key")).entries().stream()
+                            .map(KeyValue::key)
+                            .toList()
+                    : client.kv().children("");
+
+            assertThat(read.stream().filter(key -> key.endsWith("x")).count()).isEqualTo(others.size());
+            assertThat(read.size()).isEqualTo(others.size());
         });
     }
 

@@ -21,7 +21,7 @@ record Children(KvView view, String prefix) {
     private static final int ATTEMPTS = 3;
     private static final int MOST_READS = 128; // As many as etcd accepts in a transaction by default.
 
-    private record Found(List<Get.Result> results, long revision) {}
+    private record Found(List<Get.Result> results, long revision, String cluster) {}
 
     static Children of(KvView view, String prefix) {
         boolean isComplete = requireNonNull(prefix, "prefix").isEmpty() || prefix.endsWith("/");
@@ -36,7 +36,7 @@ record Children(KvView view, String prefix) {
     /** If the cluster has compacted the revision of the first request, begins again. */
     private Steps<List<String>> attempt(Calls calls, int attemptsLeft) {
         ChildSearch search = new ChildSearch(Bytes.utf8(prefix), ranges());
-        return readOn(calls, search, 0, MOST_READS).then(Steps::done, failure -> {
+        return readOn(calls, search, 0, OneCluster.UNKNOWN, MOST_READS).then(Steps::done, failure -> {
             if (attemptsLeft > 1 && Refusals.is(failure, Reason.COMPACTED)) {
                 return attempt(calls, attemptsLeft - 1);
             }
@@ -57,7 +57,7 @@ record Children(KvView view, String prefix) {
                 .orElseGet(() -> List.of(below));
     }
 
-    private Steps<List<String>> readOn(Calls calls, ChildSearch search, long revision, int mostReads) {
+    private Steps<List<String>> readOn(Calls calls, ChildSearch search, long revision, String cluster, int mostReads) {
         Get[] reads = search.next(mostReads).stream()
                 .map(read -> read.atRevision(revision))
                 .toArray(Get[]::new);
@@ -67,26 +67,32 @@ record Children(KvView view, String prefix) {
         Steps<Found> request = options -> request(reads).start(options.until(calls.newDeadline()));
         return request.then(
                 found -> {
+                    String source = OneCluster.require(cluster, found.cluster());
                     found.results().forEach(search::found);
-                    return readOn(calls, search, revision == 0 ? found.revision() : revision, mostReads);
+                    return readOn(calls, search, revision == 0 ? found.revision() : revision, source, mostReads);
                 },
                 failure -> {
                     if (reads.length == 1 || !Refusals.is(failure, Reason.TOO_LARGE)) {
                         throw failure;
                     }
-                    return readOn(calls, search, revision, reads.length / 2); // The servers accept less than usual.
+                    // The servers accept less than usual.
+                    return readOn(calls, search, revision, cluster, reads.length / 2);
                 });
     }
 
     private Steps<Found> request(Get[] reads) {
         if (reads.length == 1) {
-            return view.operations().get(reads[0]).map(result -> new Found(List.of(result), result.revision()));
+            return view.operations()
+                    .get(reads[0])
+                    .map(result -> new Found(
+                            List.of(result), result.revision(), result.header().clusterId()));
         }
         return view.operations()
                 .read(reads)
                 .map(all -> new Found(
                         IntStream.range(0, reads.length).mapToObj(all::get).toList(),
-                        all.header().revision()));
+                        all.header().revision(),
+                        all.header().clusterId()));
     }
 
     @Override

@@ -4,6 +4,7 @@ import dev.pinwheel.etcd.Bytes;
 import dev.pinwheel.etcd.ClusterException;
 import dev.pinwheel.etcd.EndpointFailure;
 import dev.pinwheel.etcd.WatchPosition;
+import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.engine.Steps;
 import dev.pinwheel.etcd.spi.TransportException.Kind;
 import dev.pinwheel.etcd.v3.kv.Get;
@@ -29,8 +30,9 @@ record Page(List<KeyValue> entries, WatchPosition position, Optional<Request> ne
      * @param size how many entries to read at once with {@code Range}
      * @param keysLeft at most so many keys are in the rest; 0 before the first page
      * @param hidden entries to leave out
+     * @param cluster the id of the cluster that the earlier pages come from
      */
-    record Request(Get rest, long size, long keysLeft, PageWidth width, Optional<KeyRange> hidden) {
+    record Request(Get rest, long size, long keysLeft, PageWidth width, Optional<KeyRange> hidden, String cluster) {
         private static final int FIRST_SIZE = 250;
         private static final int LARGEST_SIZE = 10_000;
         private static final int USUAL_BYTES = 1024 * 1024;
@@ -44,15 +46,16 @@ record Page(List<KeyValue> entries, WatchPosition position, Optional<Request> ne
                 throw new IllegalArgumentException("a scan reads entries in key order; leave out countOnly() and"
                         + " sortBy(), or use get, which returns everything in one response");
             }
-            return new Request(get, FIRST_SIZE, 0, PageWidth.UNKNOWN, hidden);
+            return new Request(get, FIRST_SIZE, 0, PageWidth.UNKNOWN, hidden, OneCluster.UNKNOWN);
         }
 
-        /** Returns how to read the page. */
-        Steps<Page> steps(KvOperations operations) {
+        /** Returns how to read the page. {@code Range} gets a new deadline after a stream has failed (F11.3). */
+        Steps<Page> steps(KvOperations operations, Calls calls) {
             Steps<Page> ranged = ranged(operations, size);
+            Steps<Page> substitute = options -> ranged.start(options.until(calls.newDeadline()));
             return isMany(withinLimit(keysLeft)) && size >= StreamedPage.FIRST_ENTRIES && !Gets.hasFilters(rest)
                     ? new StreamedPage(operations, rest, keysLeft)
-                            .steps(result -> page(result, Optional.empty()), ranged)
+                            .steps(result -> page(result, Optional.empty()), substitute)
                     : ranged;
         }
 
@@ -89,6 +92,7 @@ record Page(List<KeyValue> entries, WatchPosition position, Optional<Request> ne
 
         /** Returns the page of a read that has reached to {@code end}, or without one to the end of the scan. */
         private Page page(Get.Result result, Optional<Bytes> end) {
+            String source = OneCluster.require(cluster, result.header().clusterId());
             List<KeyValue> all = result.entries();
             List<KeyValue> entries = hidden.isEmpty()
                     ? all
@@ -107,7 +111,8 @@ record Page(List<KeyValue> entries, WatchPosition position, Optional<Request> ne
                     fitting,
                     (end.isEmpty() ? result.count() : keysLeft) - (isFull ? all.size() : result.count()),
                     width.after(all, isFull, fitting),
-                    hidden);
+                    hidden,
+                    source);
             return new Page(entries, result.position(), Optional.of(request));
         }
 

@@ -52,8 +52,8 @@ record StreamedPage(KvOperations operations, Get rest, long count) {
     Steps<Page> steps(Function<Get.Result, Page> toPage, Steps<Page> substitute) {
         return options -> {
             UnservedPaths unserved = options.engine().unserved();
-            CallOptions shorter =
-                    options.until(options.deadline().map(StreamedPage::half)); // The substitute needs time, too.
+            // If no member answers, the caller waits for the deadline of the substitute, too.
+            CallOptions shorter = options.until(options.deadline().map(StreamedPage::half));
             ApiCall<Streamed> stream = stream(shorter.deadline().map(StreamedPage::half));
             String path = stream.request().path();
             if (unserved.contains(path)) {
