@@ -45,11 +45,20 @@ final class EndRules {
         judge.require(journal.remains.isEmpty(), NOTHING_REMAINS, "a closed client has not stopped", journal.remains);
     }
 
+    /** Each page has a deadline, and a usage does not know how many keys others have put into its range. */
+    private int pagesOf(Call call) {
+        boolean readsRange = call.name.equals("mirror") || call.name.equals("watch");
+        return readsRange
+                        && judge.past.at(call.end.revision()).keySet().stream().anyMatch(ScanUsages::isOfLongScan)
+                ? ScanUsages.MOST_PAGES
+                : 1;
+    }
+
     private void check(Call call) {
         if (!judge.require(call.end.hasCome(), EVERYTHING_ENDS, "a call never ends", call)) {
             return;
         }
-        Duration limit = call.limit.plus(TOLERANCE).plus(journal.delayOf(call.client));
+        Duration limit = call.limit.multipliedBy(pagesOf(call)).plus(TOLERANCE).plus(journal.delayOf(call.client));
         judge.require(
                 !call.end.isAfter(call.start.time().plus(limit)),
                 EVERYTHING_ENDS,

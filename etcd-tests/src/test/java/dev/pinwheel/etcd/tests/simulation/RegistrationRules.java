@@ -124,11 +124,11 @@ final class RegistrationRules {
                     entry);
             return;
         }
+        boolean isOpening = !opening.hasReturned() || opening.end.revision() > entry.revision();
         boolean isGivenUp = !registered.closing.isAfter(entry.sentAt())
                 || !journal.closingOf(opening.client).isAfter(entry.sentAt())
-                || (!opening.hasReturned()
-                        && (opening.wasCancelled
-                                || deletion.previous().orElseThrow().version() == 1));
+                || (!opening.hasReturned() && opening.wasCancelled)
+                || (isOpening && deletion.previous().orElseThrow().version() == 1);
         judge.require(
                 entry.client().equals(opening.client)
                         && (isGivenUp

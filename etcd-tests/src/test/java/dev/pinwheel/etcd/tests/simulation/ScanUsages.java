@@ -17,7 +17,7 @@ final class ScanUsages {
     private static final int FIRST_PAGE = 250;
     private static final int IN_DIRECTORY = 260; // So the second page of a bounded range is short.
     private static final int KEYS = 800;
-    private static final int MOST_PAGES = 16;
+    static final int MOST_PAGES = 16;
 
     private ScanUsages() {}
 
@@ -49,5 +49,9 @@ final class ScanUsages {
                             opening.start.revision(),
                             actor.run.now().revision()));
         }
+    }
+
+    static boolean isOfLongScan(String key) {
+        return key.startsWith(View.ROOT + LONG);
     }
 }
