@@ -100,7 +100,8 @@ class WatchProgressTest {
     @Test // W11
     @Tag("slow") // Waits for the first check of the stream.
     void watchThatKeepsReportsAway_isReopenedEarlier() throws InterruptedException {
-        try (Watcher behind = watch(4);
+        // The first has another range, or the two would share one watch at the member.
+        try (Watcher behind = client.kv().watch(KeyRange.key("quiet"), WatchOptions.after(4));
                 Watcher atPresent = watch(9)) {
             ScriptedStream server = requested(etcd).send(created(FIRST, 9));
             assertThat(next(server)).isEqualTo(new Request(Kind.CREATE, 10));
