@@ -13,6 +13,8 @@ import java.time.Duration;
 /** Checks that each call ends in time and in a documented way, and that a closed client leaves nothing running. */
 final class EndRules {
 
+    private static final int FIRST_PAGE = 250;
+
     private static final Duration TOLERANCE = Duration.ofMillis(100);
 
     private final Judge judge;
@@ -49,7 +51,9 @@ final class EndRules {
     private int pagesOf(Call call) {
         boolean readsRange = call.name.equals("mirror") || call.name.equals("watch");
         return readsRange
-                        && judge.past.at(call.end.revision()).keySet().stream().anyMatch(ScanUsages::isOfLongScan)
+                        && judge.past
+                                .between(call.start.revision(), call.end.revision())
+                                .anyMatch(revision -> judge.past.at(revision).size() > FIRST_PAGE)
                 ? ScanUsages.MOST_PAGES
                 : 1;
     }

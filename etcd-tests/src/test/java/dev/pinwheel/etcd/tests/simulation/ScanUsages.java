@@ -50,8 +50,4 @@ final class ScanUsages {
                             actor.run.now().revision()));
         }
     }
-
-    static boolean isOfLongScan(String key) {
-        return key.startsWith(View.ROOT + LONG);
-    }
 }

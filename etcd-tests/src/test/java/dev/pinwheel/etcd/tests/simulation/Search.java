@@ -44,6 +44,8 @@ final class Search {
             if (!reports.containsKey(rule)) {
                 reports.put(rule, report(script, rule, replay));
                 System.out.println(reports.get(rule)); // A long search shows it at once.
+            } else {
+                System.out.println("again: " + rule + ", with " + replay);
             }
         }
         return results.stream().findFirst();
