@@ -68,7 +68,7 @@ class EndingJobsTest extends WithCluster {
         }
     }
 
-    /** A job may add its action only once, or leave work behind that the action has to stop. */
+    /** The action must outlast the job, because the job may have started work that the action stops. */
     @Test
     @Tag("slow") // Waits for the second start.
     @SuppressWarnings("try") // The worker only has to stay open.

@@ -32,7 +32,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** When joined calls are sent, and what each caller is told (K8). */
+/** Checks when the client sends joined calls, and which result each caller gets (K8). */
 class JoinedCallsTest {
     private static final Duration LIMIT = Duration.ofSeconds(30);
     private static final int FEW = 8;

@@ -22,7 +22,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** A get or a plain put that may share a transaction, and what its caller is told. Thread-safe. */
+/** A get or a plain put that may share a transaction. Gives its caller the result or the failure. Thread-safe. */
 final class JoinedCall<T extends OperationResult> extends Joinable {
     /** The reason for giving up at the deadline. Others follow "was cancelled, because ". */
     static final String DEADLINE = "";
