@@ -21,6 +21,7 @@ import dev.pinwheel.etcd.v2.EtcdV2Client;
 import dev.pinwheel.etcd.v2.keys.KeysResponse;
 import java.net.URI;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
@@ -192,17 +193,19 @@ class EndingTest {
 
     @Test
     void close_leavesNoThread() {
+        List<Thread> ofOtherTests = timers();
         transport.on("a", silence());
         try (EtcdV2Client client = warm(clientOf(transport, "a").responseTimeout(ScriptedClients.SHORT))) {
             assertThatThrownBy(() -> client.keys().get("/foo")).isInstanceOf(ClusterException.class);
-            assertThat(timers()).isTrue();
+            assertThat(timers()).anyMatch(timer -> !ofOtherTests.contains(timer));
         }
-        await().atMost(Duration.ofSeconds(10)).until(() -> !timers());
+        await().atMost(Duration.ofSeconds(10)).until(() -> ofOtherTests.containsAll(timers()));
     }
 
-    private static boolean timers() {
+    private static List<Thread> timers() {
         return Thread.getAllStackTraces().keySet().stream()
-                .anyMatch(thread -> thread.getName().startsWith("etcd-timer"));
+                .filter(thread -> thread.getName().startsWith("etcd-timer"))
+                .toList();
     }
 
     /** A thread that waits in a call. */

@@ -107,7 +107,7 @@ class PollProbesTest {
             Poll poll = poll(engine);
             time.await().until(() -> transport.count("b", "/health") == 1);
 
-            pollContinues.complete(null);
+            pollContinues.complete(null); // First: otherwise the poll moves to b.
             otherResponds.complete(null);
 
             time.await()

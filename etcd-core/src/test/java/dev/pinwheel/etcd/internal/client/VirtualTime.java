@@ -5,10 +5,12 @@ import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Collections;
-import java.util.HashMap;
+import java.util.ArrayDeque;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -19,17 +21,18 @@ import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 
 /**
- * A runtime with real threads, whose clock stands still while one of them works. When all of them and the test wait, it
- * jumps to the next timeout. So the test must wait only in blocking calls of the client, and in this class.
+ * A runtime whose threads and the test take turns, in the order in which they were woken. When all of them wait, its
+ * clock jumps to the next timeout. So the test must wait only in blocking calls of the client, and in this class.
  */
 class VirtualTime implements ClientRuntime {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
     private static final Duration PATIENCE = Duration.ofSeconds(10);
 
     private final Random random = new Random(1);
-    private final Map<Thread, Long> parkedUntil = new HashMap<>();
+    private final Map<Thread, Long> parkedUntil = new LinkedHashMap<>();
+    private final Queue<Thread> woken = new ArrayDeque<>();
     private final Set<Thread> permits = new HashSet<>();
-    private int working = 1; // The test.
+    private boolean isTurnTaken = true; // By the test.
     private volatile long now;
 
     /** Returns Awaitility's await(), with its default limit and interval in virtual time. */
@@ -81,22 +84,24 @@ class VirtualTime implements ClientRuntime {
         throw new UnknownHostException(host);
     }
 
+    /** Threads that get no turn before the test ends stay parked. Their names tell them from those of a real client. */
     @Override
     public ThreadFactory threads(String prefix) {
-        return task -> new Thread(prefix) {
+        return task -> new Thread("virtual-" + prefix) {
             @Override
             public synchronized void start() {
                 setDaemon(true);
-                addWorking(1);
+                enqueue(this);
                 super.start();
             }
 
             @Override
             public void run() {
+                awaitTurn();
                 try {
                     task.run();
                 } finally {
-                    addWorking(-1);
+                    endTurn();
                 }
             }
         };
@@ -110,47 +115,74 @@ class VirtualTime implements ClientRuntime {
                 return;
             }
             parkedUntil.put(thread, nanos > FOR_EVER - now ? FOR_EVER : now + nanos);
-            addWorking(-1);
+            endTurn();
         }
-        while (isParked(thread) && !thread.isInterrupted()) {
-            LockSupport.park(this);
-        }
-        wake(thread);
+        awaitTurn();
     }
 
     @Override
     public synchronized void unpark(Thread thread) {
-        if (!wake(thread)) {
+        if (parkedUntil.containsKey(thread)) {
+            enqueue(thread);
+        } else {
             permits.add(thread);
         }
     }
 
-    private synchronized boolean isParked(Thread thread) {
-        return parkedUntil.containsKey(thread);
+    private synchronized void enqueue(Thread thread) {
+        wake(thread);
+        giveTurn();
     }
 
-    private synchronized boolean wake(Thread thread) {
-        if (parkedUntil.remove(thread) == null) {
-            return false;
+    private void awaitTurn() {
+        Thread thread = Thread.currentThread();
+        boolean wasInterrupted = false;
+        while (isWaiting(thread)) {
+            LockSupport.park(this);
+            wasInterrupted |= takeInterrupt(thread);
         }
-        working++;
-        LockSupport.unpark(thread);
-        return true;
+        if (wasInterrupted) {
+            thread.interrupt();
+        }
     }
 
-    private synchronized void addWorking(int change) {
-        working += change;
-        if (working > 0 || parkedUntil.keySet().stream().anyMatch(Thread::isInterrupted)) {
+    private synchronized boolean isWaiting(Thread thread) {
+        return parkedUntil.containsKey(thread) || woken.contains(thread);
+    }
+
+    private synchronized boolean takeInterrupt(Thread thread) {
+        boolean isInterrupted = Thread.interrupted();
+        if (isInterrupted && parkedUntil.containsKey(thread)) {
+            enqueue(thread);
+        }
+        return isInterrupted;
+    }
+
+    private synchronized void endTurn() {
+        isTurnTaken = false;
+        giveTurn();
+    }
+
+    private void giveTurn() {
+        if (isTurnTaken) {
             return;
         }
-        long next = Collections.min(parkedUntil.values());
-        if (next != FOR_EVER) {
-            now = Math.max(now, next);
-            Map.copyOf(parkedUntil).forEach((thread, until) -> {
-                if (until == next) {
-                    wake(thread);
-                }
-            });
+        List.copyOf(parkedUntil.keySet()).stream().filter(Thread::isInterrupted).forEach(this::wake);
+        if (woken.isEmpty()) {
+            parkedUntil.entrySet().stream()
+                    .filter(parked -> parked.getValue() != FOR_EVER)
+                    .min(Map.Entry.comparingByValue())
+                    .ifPresent(first -> {
+                        now = Math.max(now, first.getValue());
+                        wake(first.getKey());
+                    });
         }
+        isTurnTaken = !woken.isEmpty();
+        LockSupport.unpark(woken.poll());
+    }
+
+    private void wake(Thread thread) {
+        parkedUntil.remove(thread);
+        woken.add(thread);
     }
 }
