@@ -83,16 +83,15 @@ final class Connection {
     }
 
     /**
-     * The member has not processed a request, for example because it is cut off or a learner. If that lasts and there
-     * is no other target, a new connection is the only way to another member behind a balancer.
+     * The member has not processed a request, for example because it is cut off or a learner. If that lasts, a new
+     * connection is the way to another member behind a balancer. Other targets may all be down.
      */
     void refused() {
         long now = engine.runtime().nanoTime();
         if (!isRefusing) {
             refusingSince = now;
             isRefusing = true;
-        } else if (now - refusingSince >= limits.refusals().toNanos()
-                && engine.rings().current().endpointCount() == 1) {
+        } else if (now - refusingSince >= limits.refusals().toNanos()) {
             engine.connections().replace(this);
         }
     }

@@ -19,7 +19,7 @@ import java.util.function.UnaryOperator;
  */
 final class Recovery {
 
-    /** How long to try again while every endpoint says that it has not processed the request (F3). */
+    /** How long to try again while every endpoint that is up says that it has not processed the request (F3). */
     private static final Duration LONGEST_ELECTION = Duration.ofSeconds(2);
 
     /** How long to try again while rights or connections change, if the call has no deadline (K4, F3). */

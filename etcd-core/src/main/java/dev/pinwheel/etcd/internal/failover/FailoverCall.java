@@ -126,9 +126,10 @@ public record FailoverCall(
         return isHarmless || !kind.isWrite() ? Outcome.NOT_APPLIED : Outcome.UNKNOWN;
     }
 
-    /** Whether all endpoints have said that they have not processed the request. */
+    /** Whether an endpoint has said that it has not processed the request, and no other one can have done so. */
     public boolean isUnprocessed() {
-        return failures.stream().allMatch(EndpointFailure.NotProcessed.class::isInstance);
+        return failures.stream().anyMatch(EndpointFailure.NotProcessed.class::isInstance)
+                && failures.stream().allMatch(failure -> failure.outcome() == Outcome.NOT_APPLIED);
     }
 
     /** Whether a server or a load balancer has refused the request. Another stream or connection may serve it. */

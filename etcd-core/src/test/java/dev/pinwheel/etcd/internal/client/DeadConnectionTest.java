@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** One endpoint, whose connections die or lead to a member that is of no use (F19). */
+/** Connections that die, or lead to a member that is of no use (F19). */
 class DeadConnectionTest {
     private final FakeMember member = new FakeMember();
 
@@ -96,6 +96,24 @@ class DeadConnectionTest {
                     .await()
                     .ignoreException(ClusterException.class)
                     .until(() -> client.kv().put("k", "v").header().revision() > 0);
+        }
+        assertThat(member.count("Put")).isEqualTo(1);
+    }
+
+    @Test
+    void memberThatRefusesAll_isLeftThroughBalancer_whileOtherEndpointsAreDown() {
+        FakeMember useless = new FakeMember();
+        useless.refusal = "etcdserver: no leader";
+        AtomicInteger chosen = new AtomicInteger();
+        FakeNetwork network = new FakeNetwork(at -> {
+            if (at.equals("down")) {
+                return request -> ScriptedTransport.refuse();
+            }
+            return chosen.getAndIncrement() == 0 ? useless : member;
+        });
+        try (EtcdClient client =
+                network.client("http://down:1", "http://balancer:1").build()) {
+            client.kv().put("k", "v");
         }
         assertThat(member.count("Put")).isEqualTo(1);
     }

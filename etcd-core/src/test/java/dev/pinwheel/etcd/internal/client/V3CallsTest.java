@@ -63,6 +63,18 @@ class V3CallsTest {
         assertThat(etcd.store().entries()).containsEntry("a", "1");
     }
 
+    @Test // F3
+    void writeAfterTheLeadersCrash_waitsForTheNextLeader() {
+        for (int i = 0; i < 5; i++) {
+            etcd.then(request -> grpcError(14, "etcdserver: no leader"));
+        }
+        try (EtcdClient client = etcd.client()) {
+            etcd.transport().on("a", ScriptedTransport.refuse());
+            client.kv().put("a", "1");
+        }
+        assertThat(etcd.store().entries()).containsEntry("a", "1");
+    }
+
     @Test // K4
     void refusedToken_leadsToOneLoginForAllCalls() {
         etcd.transport().onAny(this::withAuthentication);
