@@ -177,7 +177,7 @@ final class AttemptTimeout {
     }
 
     private boolean probesPauses() {
-        return request.cutoff() != null && !probeAfter().isZero();
+        return !probeAfter().isZero();
     }
 
     private Duration probeAfter() {
@@ -202,11 +202,10 @@ final class AttemptTimeout {
             checkAfter(TermCheck.INTERVAL);
         } else if (isOver) {
             abort.accept(Abort.RESPONSE_TIMEOUT);
-        } else if (probesPauses()) { // The body may begin and pause before the time is over.
-            checkAfter(isLimited() ? shorter(probeAfter(), left) : probeAfter());
-        } else if (isLimited()) {
-            Duration next = untilNextCheck(left);
-            checkAfter(write.isPresent() && next.compareTo(TermCheck.INTERVAL) > 0 ? TermCheck.INTERVAL : next);
+        } else if (isLimited() || probesPauses()) {
+            Duration next = isLimited() ? untilNextCheck(left) : probeAfter();
+            next = probesPauses() ? shorter(next, probeAfter()) : next; // The body may begin and pause meanwhile.
+            checkAfter(write.isPresent() ? shorter(next, TermCheck.INTERVAL) : next);
         }
     }
 

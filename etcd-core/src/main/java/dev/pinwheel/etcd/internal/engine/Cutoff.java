@@ -6,8 +6,6 @@ import java.util.function.Predicate;
 /**
  * Ends a response of which the client needs only the beginning. The {@link Response} then has the body so far, and no
  * trailers. The body limit ends it in the same way.
- *
- * <p>The server computes such a body while it sends it, so its endpoint is probed whenever the body pauses.
  */
 @FunctionalInterface
 public interface Cutoff {

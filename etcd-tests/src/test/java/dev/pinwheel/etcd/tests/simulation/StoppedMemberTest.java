@@ -2,6 +2,7 @@ package dev.pinwheel.etcd.tests.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pinwheel.etcd.tests.simulation.world.Access;
 import dev.pinwheel.etcd.tests.simulation.world.World;
 import dev.pinwheel.etcd.tests.simulation.world.WorldOptions;
 import dev.pinwheel.etcd.v3.EtcdClient;
@@ -12,12 +13,14 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** How soon a client leaves a member that stops, wherever that falls between two probes (F13). */
 class StoppedMemberTest {
     private static final Duration SECOND = Duration.ofSeconds(1);
     private static final Duration LIMIT = Duration.ofSeconds(10);
+    private static final Duration STEP = Duration.ofNanos(50_000);
     private static final Get GET = Get.key("key");
 
     static IntStream phases() {
@@ -38,6 +41,28 @@ class StoppedMemberTest {
             world.cluster().freeze(member);
 
             assertThat(timeUntil(world, client.async().kv().get(GET))).isBetween(SECOND.dividedBy(2), SECOND);
+        });
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, 0, 800", "false, 300, 800", "true, 0, 1150", "true, 300, 1150"})
+    void read_whoseResponseStopsHalfway_movesAsWithoutOne(boolean isBalanced, int headMillis, int mostMillis) {
+        WorldOptions options = WorldOptions.of(1);
+        World.run(isBalanced ? options.withAccess(Access.BALANCER) : options, world -> {
+            EtcdClient client = connect(world, false);
+            int member = memberOf(world, "KV/Range");
+            CompletableFuture<?> read = readUntilMessage(world, client, member, headMillis);
+            while (read.isDone()) { // The status has arrived with the message.
+                read = readUntilMessage(world, client, member, headMillis);
+            }
+
+            world.network().silenceConnections("client"); // It holds back the end of the response.
+            if (!isBalanced) { // A balancer could choose the same member again.
+                world.cluster().freeze(member);
+                world.network().goAway("client"); // So the other members get connections that work.
+            }
+
+            assertThat(timeUntil(world, read)).isBetween(SECOND.dividedBy(2), Duration.ofMillis(mostMillis));
         });
     }
 
@@ -93,6 +118,20 @@ class StoppedMemberTest {
             world.settle();
         }
         return client;
+    }
+
+    /** Starts a read that the member delays, and returns just after the message of its response has arrived. */
+    private static CompletableFuture<?> readUntilMessage(World world, EtcdClient client, int member, int millis) {
+        String arrival = "#" + world.requests().size() + " client gets";
+        world.cluster().freeze(member);
+        CompletableFuture<?> read = client.async().kv().get(GET);
+        world.sleep(Duration.ofMillis(millis));
+        world.cluster().thaw(member);
+        for (int i = 0; i < 1_000 && !world.trace().last(5).toString().contains(arrival); i++) {
+            world.sleep(STEP);
+        }
+        world.sleep(STEP);
+        return read;
     }
 
     private static int memberOf(World world, String method) {
