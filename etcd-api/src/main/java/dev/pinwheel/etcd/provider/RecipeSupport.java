@@ -126,6 +126,9 @@ public interface RecipeSupport {
         /** Notes that a request with this lease had no response, and so may still arrive. */
         void doubt();
 
+        /** Notes the only key that the user had at a revision. The client deletes older keys from a reused lease. */
+        default void waitsWith(String key, long revision) {}
+
         /**
          * Returns the only key of the lease as a lock, which takes the lease over.
          *

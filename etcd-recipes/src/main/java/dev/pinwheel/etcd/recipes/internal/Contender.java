@@ -164,6 +164,7 @@ final class Contender {
         if (left() <= 0) {
             return false;
         }
+        lease.waitsWith(step.ownKey(), step.revision());
         CompletableFuture<Void> woken = support.deletionIn(step.blockers(), step.revision());
         wait = woken;
         try {

@@ -48,9 +48,12 @@ record ReadWriteRules(String name, String prefix, List<KeyRange> blockers) imple
     @Override
     public Send enter(long lease, RandomGenerator random) {
         String key = StoredKeys.of(prefix, lease);
+        Txn enter = Txn.when(Condition.missing(key)) // A restore can bring back the key of an earlier hold.
+                .then(newestBlockers(Long.MAX_VALUE))
+                .then(StoredKeys.put(key, lease));
         return new Send(
-                peek().then(StoredKeys.put(key, lease)),
-                result -> decide(key, result.header().revision(), result));
+                enter,
+                result -> result.succeeded() ? decide(key, result.header().revision(), result) : new Gone());
     }
 
     private Step decide(String key, long entered, Txn.Result result) {

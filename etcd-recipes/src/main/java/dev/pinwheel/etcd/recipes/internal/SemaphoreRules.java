@@ -70,13 +70,14 @@ record SemaphoreRules(String name, int permits) implements QueueRules {
         Txn look = Txn.when(Condition.createRevision(place(lease)).is(entered))
                 .then(Get.prefix(held()), waitersBefore(entered))
                 .otherwise(Get.prefix(held()));
-        return new Send(look, result -> result.succeeded() ? decide(lease, entered, result) : taken(lease, result));
+        return new Send(
+                look, result -> result.succeeded() ? decide(lease, entered, result) : taken(lease, entered, result));
     }
 
-    /** Finds the permit that a transaction without a response has taken. */
-    private static Step taken(long lease, Txn.Result result) {
+    /** Finds the permit that a transaction without a response has taken. An older one is from a restored backup. */
+    private static Step taken(long lease, long entered, Txn.Result result) {
         return result.get(0).entries().stream()
-                .filter(entry -> entry.leaseId() == lease)
+                .filter(entry -> entry.leaseId() == lease && entry.createRevision() > entered)
                 .<Step>map(own -> new Held(
                         own.key(), own.createRevision(), result.header().revision()))
                 .findFirst()

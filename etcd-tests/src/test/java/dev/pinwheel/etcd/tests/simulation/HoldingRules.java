@@ -48,26 +48,14 @@ final class HoldingRules {
                 .filter(held -> held.isLock() && judge.knowsPastOf(held.opening))
                 .toList();
         locks.forEach(first -> locks.forEach(second -> checkOrder(first, second)));
-        List<KeyValue> queued = judge.past.at(journal.released.revision()).values().stream()
-                .filter(Keys::isQueued)
-                .toList();
-        if (queued.stream().noneMatch(key -> outlivesReuse(key, queued))) {
-            queued.forEach(
-                    key -> judge.require(mayRemain(key), NOTHING_REMAINS, "the key of a contender remains", key));
+        for (KeyValue key : judge.past.at(journal.released.revision()).values()) {
+            judge.require(
+                    !Keys.isQueued(key) || mayRemain(key), NOTHING_REMAINS, "the key of a contender remains", key);
         }
         journal.calls.stream()
                 .flatMap(call -> call.contendsFor.stream())
                 .distinct()
                 .forEach(this::checkQueue);
-    }
-
-    /** Rule L3.2: a key that a restore has brought back stays while its lease serves a later contender. */
-    private boolean outlivesReuse(KeyValue key, List<KeyValue> queued) {
-        return journal.restored.hasCome()
-                && isRevived(key)
-                && queued.stream()
-                        .anyMatch(later ->
-                                later.leaseId() == key.leaseId() && later.createRevision() > key.createRevision());
     }
 
     private boolean mayRemain(KeyValue key) {

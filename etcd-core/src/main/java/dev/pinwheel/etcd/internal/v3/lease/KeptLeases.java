@@ -53,9 +53,10 @@ public final class KeptLeases implements KeyLeases {
         this.random = random;
         this.firstRenewal = 0.2 + 0.8 * random.nextDouble();
         this.renewals = new Renewals(streams, timer);
-        this.revocations = new Revocations(calls.within(Duration.ofSeconds(10)), timer, random);
+        Calls background = calls.within(Duration.ofSeconds(10));
+        this.revocations = new Revocations(background, timer, random);
         this.grants = new Grants(revocations);
-        this.pool = new LeasePool(this, timer);
+        this.pool = new LeasePool(this, background, timer);
     }
 
     /** Returns the pool for the leases of locks. */

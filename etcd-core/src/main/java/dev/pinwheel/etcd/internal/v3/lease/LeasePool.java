@@ -18,12 +18,13 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LeasePool {
     /**
-     * How long after its grant a lease can be lent again. Counting from its last use would keep a key for ever that the
-     * client does not know of: one that another client has attached, or that a restore has brought back.
+     * How long after its grant a lease can be lent again. Counting from its last use would let short holds keep a key
+     * for ever that another client has attached, or that a restore has brought back; see {@link LeftoverKeys}.
      */
-    private static final Duration TIME_FOR_REUSE = Duration.ofSeconds(10);
+    static final Duration TIME_FOR_REUSE = Duration.ofSeconds(10);
 
     private final KeptLeases leases;
+    private final Calls background;
     private final Timer timer;
 
     /** The leases that are not retired, by their ids. */
@@ -44,8 +45,9 @@ public final class LeasePool {
         }
     }
 
-    LeasePool(KeptLeases leases, Timer timer) {
+    LeasePool(KeptLeases leases, Calls background, Timer timer) {
         this.leases = leases;
+        this.background = background;
         this.timer = timer;
     }
 
@@ -66,7 +68,7 @@ public final class LeasePool {
         for (Entry entry : idle) {
             if (entry.wantedTtl.equals(ttl)) {
                 idle.remove(entry);
-                LeaseUse use = new LeaseUse(leases, entry.lease, true);
+                LeaseUse use = new LeaseUse(leases, entry.lease, new LeftoverKeys(background, entry.lease));
                 entry.use = use;
                 return Optional.of(use);
             }
@@ -81,7 +83,7 @@ public final class LeasePool {
 
     private LeaseUse add(KeptLease lease, Duration ttl) {
         Entry entry = new Entry(lease, ttl);
-        LeaseUse first = new LeaseUse(leases, lease, false);
+        LeaseUse first = new LeaseUse(leases, lease, null);
         entry.use = first;
         reusable.put(lease.id(), entry);
         entry.retirement = timer.after(TIME_FOR_REUSE, () -> retire(lease.id()));

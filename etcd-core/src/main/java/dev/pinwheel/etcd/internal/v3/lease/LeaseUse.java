@@ -1,9 +1,11 @@
 package dev.pinwheel.etcd.internal.v3.lease;
 
+import dev.pinwheel.etcd.Bytes;
 import dev.pinwheel.etcd.internal.engine.Calls;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A lease of the {@link LeasePool} while one contender has it. Once the use has ended, it can no longer affect the
@@ -12,16 +14,15 @@ import java.util.concurrent.atomic.AtomicBoolean;
 public final class LeaseUse {
     private final KeptLeases leases;
     private final KeptLease lease;
-    private final boolean isReused;
+    private final @Nullable LeftoverKeys leftovers; // A new lease has none.
     private final CompletableFuture<String> loss = new CompletableFuture<>();
     private final AtomicBoolean hasEnded = new AtomicBoolean();
     private volatile boolean holdsLock;
-    private volatile boolean isInDoubt;
 
-    LeaseUse(KeptLeases leases, KeptLease lease, boolean isReused) {
+    LeaseUse(KeptLeases leases, KeptLease lease, @Nullable LeftoverKeys leftovers) {
         this.leases = leases;
         this.lease = lease;
-        this.isReused = isReused;
+        this.leftovers = leftovers;
     }
 
     KeptLease lease() {
@@ -35,7 +36,7 @@ public final class LeaseUse {
 
     /** Returns whether the lease was idle before. Another client may have revoked it unnoticed in that time. */
     public boolean isReused() {
-        return isReused;
+        return leftovers != null;
     }
 
     /** Returns whether the use goes on, and the lease is certain to exist. */
@@ -53,6 +54,17 @@ public final class LeaseUse {
         return lease.lossReason();
     }
 
+    /**
+     * The contender had only this key at a revision. Other keys of the lease that are older belong to earlier holds.
+     *
+     * @param key with all namespaces
+     */
+    public void hasKey(String key, long revision) {
+        if (leftovers != null) {
+            leftovers.allBefore(revision, Bytes.utf8(key));
+        }
+    }
+
     /** The contender holds its lock, and writes no more keys. */
     public void lockAcquired() {
         holdsLock = true;
@@ -62,20 +74,10 @@ public final class LeaseUse {
         return holdsLock;
     }
 
-    /** A write had no response. Only a revocation makes etcd refuse a late copy, whose key would block the lock. */
-    public void doubt() {
-        isInDoubt = true;
-        retire();
-    }
-
-    /** The holder's key is gone. A late copy could create it again, long before the application closes its lock. */
-    public void keyDeleted() {
-        if (isInDoubt) {
-            discard();
-        }
-    }
-
-    /** Keeps the lease from returning to the pool. */
+    /**
+     * Keeps the lease from returning to the pool. If a write had no response, only a revocation makes etcd refuse a
+     * late copy, whose key would block the lock.
+     */
     public void retire() {
         if (!hasEnded.get()) {
             leases.pool().retire(id());
@@ -84,7 +86,7 @@ public final class LeaseUse {
 
     /** Ends the use after etcd has deleted its key. Revokes the lease if it is retired, as {@link #revoke} does. */
     public CompletableFuture<?> giveBack(Calls calls) {
-        return hasEnded.getAndSet(true) || leases.pool().giveBack(lease)
+        return !end() || leases.pool().giveBack(lease)
                 ? CompletableFuture.completedFuture(false)
                 : leases.end(lease, calls);
     }
@@ -102,10 +104,17 @@ public final class LeaseUse {
     }
 
     private boolean endForGood() {
-        boolean isFirst = !hasEnded.getAndSet(true);
+        boolean isFirst = end();
         if (isFirst) {
             leases.pool().retire(id());
         }
         return isFirst;
+    }
+
+    private boolean end() {
+        if (leftovers != null) {
+            leftovers.stop();
+        }
+        return !hasEnded.getAndSet(true);
     }
 }

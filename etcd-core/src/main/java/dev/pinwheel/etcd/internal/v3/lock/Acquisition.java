@@ -206,7 +206,7 @@ final class Acquisition {
     /** Waits until an outage is over, or a full disk has space again: a contender waits as long as it takes. */
     private Contender failed(Throwable failure) {
         if (lease != null) {
-            lease.doubt();
+            lease.retire();
         }
         return Refusals.is(failure, Reason.LEASE_NOT_FOUND)
                 ? lostPlace()
@@ -231,7 +231,9 @@ final class Acquisition {
     private Contender arrived(Place place) {
         retries.succeeded();
         if (ownDeletion == null && place instanceof Place.Entered own) {
-            ownDeletion = queues.deletion(queue.keyOf(lease().id()), own.entered(), own.revision());
+            String key = queue.keyOf(lease().id());
+            lease().hasKey(queues.namespace() + key, own.entered());
+            ownDeletion = queues.deletion(key, own.entered(), own.revision());
             follow(ownDeletion, lease());
         }
         return state.arrived(place, queue);

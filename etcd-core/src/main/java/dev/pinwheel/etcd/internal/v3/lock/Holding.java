@@ -23,13 +23,13 @@ record Holding(
         lease.lockAcquired();
         Holding holding = new Holding(queue, lease, token, keyDeletion, new CompletableFuture<>());
         Futures.onSuccess(lease.loss(), reason -> holding.lose());
+        // A late entry or a restore could leave a key on the lease, long before the application closes its lock.
+        Futures.onSuccess(holding.loss, reason -> lease.discard());
         Futures.whenDone(keyDeletion, (done, failure) -> {
             if (failure == null) {
                 holding.lose();
-                lease.keyDeleted();
             } else if (!keyDeletion.isCancelled()) {
                 holding.loss.complete(String.valueOf(failure.getMessage())); // A deletion would not be noticed.
-                lease.discard();
             }
         });
         return holding;

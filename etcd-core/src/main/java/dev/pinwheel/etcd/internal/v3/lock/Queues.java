@@ -86,7 +86,7 @@ record Queues(LockServices services, Calls calls, String namespace, KvOperations
         ApiCall<Place> entered = new ApiCall<>(enter.request(), (request, response) -> {
             Txn.Result result = enter.reader().read(request, response);
             if (!result.succeeded() || response.isRepeated()) {
-                lease.doubt();
+                lease.retire();
             }
             return queue.entered(result);
         });

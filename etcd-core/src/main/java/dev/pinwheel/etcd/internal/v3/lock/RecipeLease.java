@@ -36,11 +36,17 @@ record RecipeLease(Queues queues, LeaseUse lease) implements RecipeSupport.OwnLe
 
     @Override
     public void doubt() {
-        lease.doubt();
+        lease.retire();
+    }
+
+    @Override
+    public void waitsWith(String key, long revision) {
+        lease.hasKey(queues.namespace() + key, revision);
     }
 
     @Override
     public Lock hold(String name, String key, long token, long revision) {
+        lease.hasKey(queues.namespace() + key, token);
         CompletableFuture<Void> deletion = queues.deletion(key, token, revision);
         Holding holding = Holding.of(LockQueue.heldAt(name, key), lease, token, deletion);
         return Handover.of(
