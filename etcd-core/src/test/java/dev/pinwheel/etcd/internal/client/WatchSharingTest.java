@@ -204,6 +204,21 @@ class WatchSharingTest {
     }
 
     @Test
+    void eventThatWaitsForManyWatches_countsOnce() throws InterruptedException {
+        for (int i = 0; i < 80; i++) {
+            openAfter(4);
+            assertCancelled(SECOND + i);
+        }
+        for (long revision = 5; revision < 10; revision++) {
+            server.send(FakeWatches.puts(FIRST, "a", 1_000_000, List.of(revision)));
+            assertGets(first, revision);
+        }
+
+        others.forEach(other -> assertGets(other, 5, 6, 7, 8, 9));
+        assertThat(etcd.transport().hasStream()).isFalse();
+    }
+
+    @Test
     void slowConsumer_leavesAndTheOtherGoesOn() throws InterruptedException {
         Watcher slow = openShared();
         for (long revision = 5; revision < 30; revision++) {

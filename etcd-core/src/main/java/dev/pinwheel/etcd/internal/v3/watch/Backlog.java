@@ -6,7 +6,6 @@ import dev.pinwheel.etcd.internal.stream.Source;
 import dev.pinwheel.etcd.v3.kv.KeyValue;
 import dev.pinwheel.etcd.v3.watch.WatchEvent;
 import java.util.ArrayDeque;
-import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -29,14 +28,14 @@ final class Backlog {
     private final WatchLag lag;
     private long wanted;
     private final AtomicLong bytes = new AtomicLong();
-    private final AtomicLong bytesOfAll;
+    private final WaitingBytes bytesOfAll;
 
     /**
      * An empty backlog.
      *
      * @param bytesOfAll the sum of all backlogs of the client
      */
-    Backlog(Source.Listener<WatchEvent> listener, AtomicLong bytesOfAll, ClientRuntime runtime) {
+    Backlog(Source.Listener<WatchEvent> listener, WaitingBytes bytesOfAll, ClientRuntime runtime) {
         this.lag = new WatchLag(runtime);
         this.runtime = runtime;
         this.listener = listener;
@@ -51,13 +50,13 @@ final class Backlog {
     /** Returns whether this backlog is very large, or all of them together are and this one has a part in it. */
     boolean isFull() {
         long own = bytes.get();
-        return own > LARGEST || (own > 0 && bytesOfAll.get() > LARGEST_OF_ALL);
+        return own > LARGEST || (own > 0 && bytesOfAll.total() > LARGEST_OF_ALL);
     }
 
     /** Counts bytes that are under way to the backlog. */
     void reserve(long count) {
         bytes.addAndGet(count);
-        bytesOfAll.addAndGet(count);
+        bytesOfAll.add(count);
     }
 
     /** Forgets bytes that {@link #reserve} has counted. */
@@ -66,7 +65,7 @@ final class Backlog {
     }
 
     void add(WatchEvent event) {
-        reserve(sizeOf(event));
+        count(event, 1);
         boolean hasToWait = events.size() >= wanted; // Most events do not, and need no clock.
         events.add(new Waiting(event, hasToWait ? runtime.nanoTime() : 0));
     }
@@ -90,7 +89,7 @@ final class Backlog {
         while (wanted > 0 && !events.isEmpty()) {
             wanted--;
             WatchEvent event = events.remove().event();
-            release(sizeOf(event));
+            count(event, -1);
             listener.event(event);
         }
         if (events.isEmpty()) {
@@ -102,22 +101,27 @@ final class Backlog {
     }
 
     void clear() {
-        events.forEach(waiting -> release(sizeOf(waiting.event())));
+        events.forEach(waiting -> count(waiting.event(), -1));
         events.clear();
     }
 
-    /** Returns about how much memory an event needs. */
-    private static long sizeOf(WatchEvent event) {
+    /** Counts about as much memory as an event needs if the sign is 1, and forgets it if the sign is -1. */
+    private void count(WatchEvent event, int sign) {
         if (event instanceof WatchEvent.Put put) {
-            return sizeOf(put.entry()) + sizeOf(put.previous());
+            count(put.entry(), sign);
+            put.previous().ifPresent(previous -> count(previous, sign));
+        } else if (event instanceof WatchEvent.Delete delete) {
+            reserve(sign * (BYTES_BESIDE_TEXT + delete.keyBytes().length()));
+            delete.previous().ifPresent(previous -> count(previous, sign));
+        } else {
+            reserve(sign * BYTES_BESIDE_TEXT); // Only one snapshot waits at a time.
         }
-        return event instanceof WatchEvent.Delete delete
-                ? BYTES_BESIDE_TEXT + delete.keyBytes().length() + sizeOf(delete.previous())
-                : BYTES_BESIDE_TEXT; // Only one snapshot waits at a time.
     }
 
-    private static long sizeOf(Optional<KeyValue> entry) {
-        return entry.map(Backlog::sizeOf).orElse(0L);
+    private void count(KeyValue entry, int sign) {
+        long size = sizeOf(entry);
+        bytes.addAndGet(sign * size);
+        bytesOfAll.add(sign * (size - bytesOfAll.share(entry, sign)));
     }
 
     static long sizeOf(KeyValue entry) {

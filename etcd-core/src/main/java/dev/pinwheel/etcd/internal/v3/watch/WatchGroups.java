@@ -2,11 +2,12 @@ package dev.pinwheel.etcd.internal.v3.watch;
 
 import dev.pinwheel.etcd.internal.v3.wire.Namespace;
 import dev.pinwheel.etcd.v3.kv.KeyRange;
-import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.Set;
 
 /**
  * Decides which watches of a stream share one watch at the member (V2.5). Has no I/O or clock. Thread-safe.
@@ -45,7 +46,7 @@ final class WatchGroups {
         private final long id;
         private final long number;
         private final boolean mayShare;
-        private final List<MemberWatch> watches = new ArrayList<>(1);
+        private final Set<MemberWatch> watches = new LinkedHashSet<>(2);
         private Remainder remainder;
         private boolean isReceiving;
 
@@ -144,7 +145,7 @@ final class WatchGroups {
         }
         byRemainder.remove(group.remainder, group);
         reports.remove(id);
-        return group.watches;
+        return List.copyOf(group.watches);
     }
 
     /** Returns the watches of all groups. */

@@ -53,7 +53,7 @@ public final class Watches implements AutoCloseable {
     private final ClientEvents events;
     private final Set<Watch> open = new OrderedSet<>();
     private final Set<Watch> internal = new OrderedSet<>(); // Not in statistics and reports.
-    private final AtomicLong backlogs = new AtomicLong();
+    private final WaitingBytes backlogs = new WaitingBytes();
     private final AtomicLong lastId = new AtomicLong(FIRST_ID);
     private final AtomicReference<@Nullable WatchStream> current = new AtomicReference<>();
     private final Semaphore ownStreams = new Semaphore(OWN_STREAMS);

@@ -1,0 +1,51 @@
+package dev.pinwheel.etcd.internal.v3.watch;
+
+import dev.pinwheel.etcd.v3.kv.KeyValue;
+import java.util.IdentityHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * The memory that all backlogs of a client take. Watches that share a watch at the member get the same entries, which
+ * count once. Thread-safe.
+ */
+final class WaitingBytes {
+    /** A shorter text needs less memory than the event of each watch, so it is not worth an element of the map. */
+    private static final long SHORT_TEXT = 200;
+
+    private final AtomicLong total = new AtomicLong();
+
+    /** How many backlogs have each entry. */
+    private final IdentityHashMap<KeyValue, Integer> backlogs = new IdentityHashMap<>();
+
+    long total() {
+        return total.get();
+    }
+
+    /** Counts bytes, or forgets them if the number is negative. */
+    void add(long bytes) {
+        total.addAndGet(bytes);
+    }
+
+    /**
+     * Notes that one more backlog has an entry, or one fewer.
+     *
+     * @param change 1 or -1
+     * @return the bytes of the entry that count for another backlog
+     */
+    long share(KeyValue entry, int change) {
+        long text = (long) entry.keyBytes().length() + entry.valueBytes().length();
+        if (text <= SHORT_TEXT) {
+            return 0;
+        }
+        synchronized (backlogs) {
+            int before = backlogs.getOrDefault(entry, 0);
+            int after = before + change;
+            if (after == 0) {
+                backlogs.remove(entry);
+            } else {
+                backlogs.put(entry, after);
+            }
+            return before > 0 && after > 0 ? text : 0;
+        }
+    }
+}
