@@ -236,8 +236,10 @@ public interface Kv {
      *       twice as long to fail, within its deadline.
      *   <li>If a transaction is not answered, or the database is full, all its puts have the outcome {@code UNKNOWN}.
      *       So has a put that is cancelled or reaches its deadline while its transaction goes on.
+     *   <li>A transaction has up to 1 MB of keys and values. If a proxy accepts less, its puts fail as {@code UNKNOWN}.
+     *   <li>A learner refuses transactions, so serializable gets move to a voter, or else are sent again one by one.
      *   <li>etcd's metrics and logs show {@code Txn} instead of {@code Range} and {@code Put}.
-     *   <li>The client aims at responses of at most 1 MiB, by the size of recent values. A response can be larger when
+     *   <li>The client aims at responses of at most 1 MB, by the size of recent values. A response can be larger when
      *       large values follow small ones.
      * </ul>
      *

@@ -86,7 +86,10 @@ final class Recovery {
             wasRefusedBefore = true;
             return beginAgain(failed);
         }
-        boolean isElection = options.monitor().isPresent() && isWithin(LONGEST_ELECTION) && failed.isUnprocessed();
+        boolean isElection = options.monitor().isPresent()
+                && request.waitsForLeader()
+                && isWithin(LONGEST_ELECTION)
+                && failed.isUnprocessed();
         return isElection ? pause(failed, ELECTION_PAUSE, () -> beginAgain(failed)) : giveUp(failed, Reason.EXHAUSTED);
     }
 

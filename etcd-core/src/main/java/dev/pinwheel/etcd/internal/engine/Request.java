@@ -85,6 +85,14 @@ public record Request(
         return body == null ? 0 : body.bytes().length;
     }
 
+    /**
+     * Whether to try again while no endpoint processes the request. Serializable gets need no leader, so their
+     * transaction was refused by a learner, which answers each of them alone.
+     */
+    boolean waitsForLeader() {
+        return !(subject instanceof Shared && kind.isLocal());
+    }
+
     /** Returns the advice as the end of a message. */
     String advice() {
         return subject instanceof Subject known && !known.advice().isEmpty() ? "; " + known.advice() : "";

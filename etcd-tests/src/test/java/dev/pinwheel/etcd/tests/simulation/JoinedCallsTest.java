@@ -19,6 +19,7 @@ import dev.pinwheel.etcd.v3.kv.AsyncKv;
 import dev.pinwheel.etcd.v3.kv.Get;
 import dev.pinwheel.etcd.v3.kv.KeyValue;
 import dev.pinwheel.etcd.v3.kv.Put;
+import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -218,6 +219,36 @@ class JoinedCallsTest {
 
             IntStream.range(0, 20).forEach(i -> results(world, List.of(gets.get(2 * i + 1))));
             assertThat(failure(world, gets.get(38))).isInstanceOf(ClusterException.class);
+        });
+    }
+
+    @Test
+    void serializableGets_atALearner_succeedAtOnce() {
+        run((world, all) -> {
+            int learner = (world.cluster().leader().orElseThrow() + 1) % 3;
+            URI endpoint = all.endpoints().stream().sorted().toList().get(learner);
+            EtcdClient client = world.client("reader", builder -> builder.endpoints(List.of(endpoint)));
+            client.kv().get("first");
+            world.cluster().setLearner(learner, true);
+            AsyncKv kv = within(client, 100);
+
+            results(world, start(FEW + 2, i -> kv.get(Get.key("k" + i).serializable())));
+
+            assertThat(sent(world, "KV/Txn")).hasSize(1);
+        });
+    }
+
+    @Test
+    void fullTransaction_fitsTheDefaultLimitOfNginx() {
+        run((world, client) -> {
+            AsyncKv kv = client.async().kv().joined();
+            String value = "v".repeat(16 * 1024 - 4); // With their keys, 64 of these are 1 MiB.
+
+            results(world, start(FEW + 64, i -> kv.put("k" + (100 + i), value)));
+
+            assertThat(sent(world, "KV/Txn"))
+                    .map(request -> request.message().messages(2).size())
+                    .containsExactly(61, 3);
         });
     }
 

@@ -2,8 +2,8 @@ package dev.pinwheel.etcd.internal.v3.join;
 
 /** Learns how many calls fit into a transaction. etcd tells neither its limits nor the size of a value beforehand. */
 final class BatchSize {
-    /** The aim for requests and responses. etcd accepts requests of 1.5 MiB by default. */
-    static final long MOST_BYTES = 1024 * 1024;
+    /** The aim for keys and values. By default, etcd accepts requests of 1.5 MiB in all, and nginx of 1 MiB. */
+    static final long MOST_BYTES = 1_000_000;
 
     private static final int REQUESTS_UNTIL_NEXT_TRY = 256;
 
