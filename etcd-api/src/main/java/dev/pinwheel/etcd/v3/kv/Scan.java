@@ -12,7 +12,8 @@ import java.util.stream.Stream;
  *
  * <p>Each iterator and stream reads the range again, at the same revision. Reading can throw an
  * {@link dev.pinwheel.etcd.EtcdException}, as {@link Kv#get(Get)} does. If the client has followed another cluster
- * since the first page, that is a refusal with the reason {@code COMPACTED}.
+ * since the first page, that is a refusal with the reason {@code COMPACTED}. If the cluster is restored from an older
+ * backup meanwhile, keeps its id and reaches the scan's revision again, the later pages show its new history.
  */
 public interface Scan extends Iterable<KeyValue> {
 

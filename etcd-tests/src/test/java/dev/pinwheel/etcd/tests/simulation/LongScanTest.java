@@ -218,6 +218,23 @@ class LongScanTest {
         });
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"V3_6", "V3_7"})
+    void restoreBetweenPages_failsTheScanWhileItsRevisionIsMissing(EtcdVersion version) {
+        World.run(OPTIONS.withVersion(version), world -> {
+            Scan scan = filled(world, 250).kv().scan(ALL);
+            world.cluster().restore(scan.position().revision() - 1);
+            world.settle();
+
+            assertThatThrownBy(() -> keys(scan))
+                    .isInstanceOf(RefusedException.class)
+                    .hasMessageContaining("future revision");
+
+            world.cluster().put("key1799", "new"); // The limit that Scan describes.
+            assertThat(scan.stream().map(KeyValue::value)).endsWith("new");
+        });
+    }
+
     @Test
     void closeInTheStream_endsTheSubscription() {
         World.run(OPTIONS, world -> {
