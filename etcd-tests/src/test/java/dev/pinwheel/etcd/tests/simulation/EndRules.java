@@ -3,12 +3,15 @@ package dev.pinwheel.etcd.tests.simulation;
 import static dev.pinwheel.etcd.tests.simulation.Judge.Promise.EVERYTHING_ENDS;
 import static dev.pinwheel.etcd.tests.simulation.Judge.Promise.EVERYTHING_RETURNS;
 import static dev.pinwheel.etcd.tests.simulation.Judge.Promise.NOTHING_REMAINS;
+import static java.util.stream.Collectors.toMap;
 
 import dev.pinwheel.etcd.CallCancelledException;
 import dev.pinwheel.etcd.EtcdException;
 import dev.pinwheel.etcd.LockLostException;
 import dev.pinwheel.etcd.RefusedException;
+import dev.pinwheel.etcd.v3.kv.KeyRange;
 import java.time.Duration;
+import java.util.Map;
 
 /** Checks that each call ends in time and in a documented way, and that a closed client leaves nothing running. */
 final class EndRules {
@@ -19,10 +22,15 @@ final class EndRules {
 
     private final Judge judge;
     private final Journal journal;
+    private final Map<Call, KeyRange> ranges;
+
+    /** A call with the limit of one page, which reads all entries of a range. */
+    record PagedRead(Call call, KeyRange range) {}
 
     private EndRules(Judge judge) {
         this.judge = judge;
         this.journal = judge.journal;
+        this.ranges = journal.notes(PagedRead.class).stream().collect(toMap(PagedRead::call, PagedRead::range));
     }
 
     static void check(Judge judge) {
@@ -49,13 +57,14 @@ final class EndRules {
 
     /** Each page has a deadline, and a usage does not know how many keys others have put into its range. */
     private int pagesOf(Call call) {
-        boolean readsRange = call.name.equals("mirror") || call.name.equals("watch");
-        return readsRange
-                        && judge.past
-                                .between(call.start.revision(), call.end.revision())
-                                .anyMatch(revision -> judge.past.at(revision).size() > FIRST_PAGE)
-                ? ScanUsages.MOST_PAGES
-                : 1;
+        KeyRange range = ranges.get(call);
+        if (range == null) {
+            return 1;
+        }
+        Past past = judge.pastOf(call);
+        boolean isLarge = past.between(call.start.revision(), call.end.revision())
+                .anyMatch(revision -> past.at(revision, range).size() > FIRST_PAGE);
+        return isLarge ? ScanUsages.MOST_PAGES : 1;
     }
 
     private void check(Call call) {

@@ -10,8 +10,13 @@ import dev.pinwheel.etcd.WatchGapException;
 import dev.pinwheel.etcd.WatchPosition;
 import dev.pinwheel.etcd.WatchPosition.ApiVersion;
 import dev.pinwheel.etcd.tests.simulation.Judge.Promise;
+import dev.pinwheel.etcd.tests.simulation.MirrorUsages.Heard;
+import dev.pinwheel.etcd.tests.simulation.MirrorUsages.Listening;
 import dev.pinwheel.etcd.tests.simulation.Script.Step;
 import dev.pinwheel.etcd.tests.simulation.world.WorldOptions;
+import dev.pinwheel.etcd.v3.watch.KeyChange;
+import dev.pinwheel.etcd.v3.watch.Mirror;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -21,6 +26,9 @@ import org.junit.jupiter.api.Test;
 
 /** The judge objects if the journal of a correct run is falsified. */
 class JudgeTest {
+    // Variants of the usage "keyChanges".
+    private static final int DATA_KEYS = 8;
+    private static final int ALL_KEYS_FOR_LONG = 9;
 
     @Test
     void appliedPut_reportedAsNotApplied_isFound() {
@@ -129,12 +137,50 @@ class JudgeTest {
                 journal -> journal.holdings.forEach(held -> held.closing = held.since));
     }
 
+    @Test
+    void lateMirror_ofASmallRangeInALargeStore_isFound() {
+        List<Step> steps = List.of(use(0, "b", "longScan", 0), use(3_000, "a", "keyChanges", DATA_KEYS));
+        assertFinds(Promise.EVERYTHING_ENDS, steps, journal -> {
+            Call mirror = journal.notes(Listening.class).get(0).opening();
+            mirror.end = new Moment(mirror.start.time().plus(Run.DEADLINE.multipliedBy(2)), mirror.end.revision());
+        });
+    }
+
+    @Test
+    void joinedRevisions_afterTheListenerHasCaughtUp_areFound() {
+        List<Step> steps = List.of(
+                use(0, "a", "keyChanges", ALL_KEYS_FOR_LONG),
+                use(50, "b", "longScan", 0),
+                new Step(new Script.At(2_000), "a", new Script.Disturb(Fault.OTHERS_PUT, 0)),
+                new Step(new Script.At(2_100), "a", new Script.Disturb(Fault.OTHERS_PUT, 1)));
+        assertFinds(Promise.WATCHES_ARE_COMPLETE, steps, journal -> {
+            List<Heard> calls = journal.notes(Listening.class).get(1).calls();
+            int index = (int) calls.stream()
+                    .filter(call -> call.moment().isBefore(Duration.ofSeconds(2)))
+                    .count();
+            List<KeyChange> keys = new ArrayList<>(calls.remove(index).changes().keys());
+            Heard second = calls.get(index);
+            keys.addAll(second.changes().keys());
+            calls.set(
+                    index,
+                    new Heard(new Mirror.Changes(keys, false, second.changes().position()), second.moment()));
+        });
+    }
+
+    private static Step use(int millis, String client, String usage, int variant) {
+        return new Step(new Script.At(millis), client, new Script.Use(Usage.named(usage), View.PLAIN, variant));
+    }
+
     private static void assertFinds(Promise promise, String usage, Consumer<Journal> forgery) {
         List<Step> steps = new ArrayList<>();
         for (int key = 0; key < 6; key++) {
             steps.add(new Step(new Script.At(key / 3 * 500), "a", new Script.Disturb(Fault.OTHERS_PUT, key)));
         }
-        steps.add(new Step(new Script.At(100), "a", new Script.Use(Usage.named(usage), View.PLAIN, 0)));
+        steps.add(use(100, "a", usage, 0));
+        assertFinds(promise, steps, forgery);
+    }
+
+    private static void assertFinds(Promise promise, List<Step> steps, Consumer<Journal> forgery) {
         Run.Result result = Run.of(new Script(WorldOptions.of(1), steps));
         assertEquals(List.of(), result.violations());
 

@@ -10,9 +10,12 @@ import dev.pinwheel.etcd.v3.watch.KeyChange;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Follows the calls of each listener of a mirror's changes through the past. */
 final class MirrorRules {
+    private static final long FULL = 4 << 20;
+    private static final long BYTES_BESIDE_TEXT = 200; // As the client counts an entry.
 
     private MirrorRules() {}
 
@@ -70,7 +73,9 @@ final class MirrorRules {
             boolean isOneStep = past.at(revision - 1, listening.range()).equals(past.at(before, listening.range()));
             judge.require(
                     revision > before
-                            && (isOneStep || past.compactedAt(call.moment()) > before || mayBeFull(listening, index)),
+                            && (isOneStep
+                                    || past.compactedAt(call.moment()) > before
+                                    || mayBeFull(past, listening, index)),
                     WATCHES_ARE_COMPLETE,
                     "changes go back, or join revisions without a gap",
                     listening.opening(),
@@ -79,12 +84,27 @@ final class MirrorRules {
         }
     }
 
-    /** While 4 MiB wait for a listener, its next call has the difference. The client also counts keys and overhead. */
-    private static boolean mayBeFull(Listening listening, int index) {
+    /**
+     * While 4 MiB wait for a listener, its next call has the difference. When the mirror reached the first revision
+     * that this call covers, only those calls can have waited that were heard at that revision or later.
+     */
+    private static boolean mayBeFull(Past past, Listening listening, int index) {
+        long before = listening.calls().get(index - 1).changes().position().revision();
+        List<KeyValue> known = past.at(before, listening.range());
+        long first = past.between(before, Long.MAX_VALUE)
+                .filter(revision -> !past.at(revision, listening.range()).equals(known))
+                .findFirst()
+                .orElse(Long.MAX_VALUE);
         long bytes = listening.calls().subList(1, index).stream()
+                .filter(call -> call.moment().revision() >= first)
                 .flatMap(call -> call.changes().keys().stream())
-                .mapToLong(change -> change.entry().value().length())
+                .flatMap(change -> change instanceof KeyChange.Updated updated
+                        ? Stream.of(updated.entry(), updated.previous())
+                        : Stream.of(change.entry()))
+                .mapToLong(entry -> BYTES_BESIDE_TEXT
+                        + entry.keyBytes().length()
+                        + entry.valueBytes().length())
                 .sum();
-        return bytes >= 2 << 20;
+        return bytes >= FULL;
     }
 }

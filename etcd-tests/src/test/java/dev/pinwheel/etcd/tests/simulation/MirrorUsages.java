@@ -29,7 +29,7 @@ final class MirrorUsages {
 
     private static void keyChanges(Actor actor) {
         KeyRange range = actor.random.nextBoolean() ? actor.dataRange() : KeyRange.all();
-        Call opening = actor.begin("mirror", 1);
+        Call opening = WatchUsages.beginMirror(actor, range);
         try (Mirror mirror = actor.make(opening, () -> actor.kv().mirror(range))) {
             Listening first = listen(actor, opening, range, mirror);
             write(actor, "putAll");

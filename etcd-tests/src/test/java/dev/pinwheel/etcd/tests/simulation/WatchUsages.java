@@ -70,7 +70,8 @@ final class WatchUsages {
     /** Opens one watch after the other, while a mirror on the same stream waits for each write. */
     private static void shortWatches(Actor actor) {
         KeyRange range = newRange(actor);
-        try (Mirror mirror = actor.call("mirror", 1, () -> actor.kv().mirror(range))) {
+        try (Mirror mirror =
+                actor.make(beginMirror(actor, range), () -> actor.kv().mirror(range))) {
             for (int i = 0; i < 6 && !actor.run.releasing.isDone(); i++) {
                 Optional<WatchPosition> written = write(actor);
                 Duration delay = Duration.ofMillis(actor.random.nextInt(1 << actor.random.nextInt(8)));
@@ -121,7 +122,7 @@ final class WatchUsages {
     }
 
     static WatchPosition iterate(Actor actor, KeyRange range, WatchOptions options, Duration time, Runnable first) {
-        Watched watch = new Watched(actor.begin("watch", 1), range, options, true);
+        Watched watch = new Watched(beginWatch(actor, range, options), range, options, true);
         Watcher watcher = actor.make(
                 watch.opening,
                 () -> options.equals(WatchOptions.fromNow())
@@ -148,7 +149,7 @@ final class WatchUsages {
 
     private static void listen(Actor actor, KeyRange range, WatchOptions options, boolean isPublisher, Duration time) {
         boolean throwsAlways = actor.random.nextBoolean();
-        Watched watch = new Watched(actor.begin("watch", 1), range, options, false);
+        Watched watch = new Watched(beginWatch(actor, range, options), range, options, false);
         CompletableFuture<Void> end = actor.make(
                 watch.opening,
                 () -> isPublisher
@@ -170,7 +171,7 @@ final class WatchUsages {
 
     private static void mirror(Actor actor) {
         KeyRange range = newRange(actor);
-        Call opening = actor.begin("mirror", 1);
+        Call opening = beginMirror(actor, range);
         try (Mirror mirror = actor.make(opening, () -> actor.kv().mirror(range))) {
             List<Sight> heard = newCopy(actor, opening, (past, revision) -> past.at(revision, range));
             List<Sight> read = newCopy(actor, opening, (past, revision) -> past.at(revision, range));
@@ -198,6 +199,20 @@ final class WatchUsages {
             actor.journal.note(new Journal.Age(opening, actor.call("age", 1, mirror::age), actor.run.now()));
             heard.add(finalSight(actor, heard.get(heard.size() - 1).value()));
         }
+    }
+
+    static Call beginMirror(Actor actor, KeyRange range) {
+        return actor.journal
+                .note(new EndRules.PagedRead(actor.begin("mirror", 1), range))
+                .call();
+    }
+
+    private static Call beginWatch(Actor actor, KeyRange range, WatchOptions options) {
+        Call opening = actor.begin("watch", 1);
+        if (options.hasSnapshotAtStart()) {
+            actor.journal.note(new EndRules.PagedRead(opening, range));
+        }
+        return opening;
     }
 
     static List<Sight> newCopy(Actor actor, Call opening, Journal.Truth truth) {
