@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pinwheel.etcd.CallObserver;
 import dev.pinwheel.etcd.RefusedException;
+import dev.pinwheel.etcd.embedded.state.v3.Range;
 import dev.pinwheel.etcd.embedded.version.EtcdVersion;
 import dev.pinwheel.etcd.tests.simulation.world.Mishap;
 import dev.pinwheel.etcd.tests.simulation.world.Request;
@@ -16,6 +17,7 @@ import dev.pinwheel.etcd.v3.kv.KeyRange;
 import dev.pinwheel.etcd.v3.kv.KeyValue;
 import dev.pinwheel.etcd.v3.kv.Put;
 import dev.pinwheel.etcd.v3.kv.Scan;
+import dev.pinwheel.etcd.v3.watch.Mirror;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -235,6 +237,34 @@ class LongScanTest {
         });
     }
 
+    @Test // V4
+    void compactionsOvertakeEachReadAfterAGap_mirrorGoesOnWhenTheyStop() {
+        World.run(OPTIONS.withMembers(1), world -> {
+            Mirror mirror = filled(world, 0).kv().mirror(KeyRange.prefix("key"));
+            world.network().cutOff("client");
+            world.network().resetConnections("client");
+            world.cluster().delete("key1799");
+            compact(world);
+            AtomicInteger laterPages = new AtomicInteger();
+            world.mishaps(request -> {
+                if (request.operation().orElse(null) instanceof Range range
+                        && range.revision() > 0
+                        && laterPages.incrementAndGet() <= 7) {
+                    world.after(Duration.ZERO, () -> compact(world));
+                }
+                return Mishap.NONE;
+            });
+            world.network().slowDown(Duration.ofMillis(50));
+            world.network().reconnect("client");
+
+            world.sleep(Duration.ofSeconds(15));
+
+            assertThat(mirror.entries()).hasSize(KEYS.size() - 1);
+            assertThat(laterPages).hasValue(8);
+            mirror.close();
+        });
+    }
+
     @Test
     void closeInTheStream_endsTheSubscription() {
         World.run(OPTIONS, world -> {
@@ -286,6 +316,12 @@ class LongScanTest {
                         .mapToObj(i -> Put.of(KEYS.get(i), i < large ? LARGE : "v"))
                         .toList());
         return client;
+    }
+
+    /** Leaves no earlier revision, nor the present one. */
+    private static void compact(World world) {
+        world.cluster().put("other", "1");
+        world.cluster().compact();
     }
 
     /** A stopped leader would add the time of an election. */

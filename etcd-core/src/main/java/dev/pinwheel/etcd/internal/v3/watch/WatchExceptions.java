@@ -11,11 +11,14 @@ final class WatchExceptions {
 
     /**
      * Returns whether a failure ends the watch: a fault of the client, or a refusal that concerns the watch, such as
-     * that of its user. Proxies refuse requests for reasons of their own, for example while they restart.
+     * that of its user. Proxies refuse requests for reasons of their own, for example while they restart. A compaction
+     * between two pages ends only that read.
      */
     static boolean isFinal(RuntimeException failure) {
         return isBroken(failure)
-                || (failure instanceof RefusedException refused && refused.reason() != RefusedException.Reason.OTHER);
+                || (failure instanceof RefusedException refused
+                        && refused.reason() != RefusedException.Reason.OTHER
+                        && refused.reason() != RefusedException.Reason.COMPACTED);
     }
 
     /** Returns whether work has ended because the client's own code threw. */
