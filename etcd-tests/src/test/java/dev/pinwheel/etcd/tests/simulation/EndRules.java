@@ -62,9 +62,15 @@ final class EndRules {
             return 1;
         }
         Past past = judge.pastOf(call);
-        boolean isLarge = past.between(call.start.revision(), call.end.revision())
-                .anyMatch(revision -> past.at(revision, range).size() > FIRST_PAGE);
-        return isLarge ? ScanUsages.MOST_PAGES : 1;
+        long keys = past.between(call.start.revision(), call.end.revision())
+                .map(revision -> past.at(revision, range).size())
+                .max()
+                .orElse(0);
+        if (keys > FIRST_PAGE) {
+            return ScanUsages.MOST_PAGES;
+        }
+        // After a timeout the client asks for a shorter page, because the response may have been too large.
+        return keys > 1 && isInTrouble(call) ? 2 : 1;
     }
 
     private void check(Call call) {
@@ -103,11 +109,8 @@ final class EndRules {
         }
         judge.require(isDocumented, EVERYTHING_ENDS, "a call ends with an exception that is not documented", call);
 
-        boolean isInTrouble = call.start.isBefore(journal.recovered)
-                && (!call.end.isBefore(journal.failuresExcused)
-                        || (!call.end.isBefore(journal.slowDisks) && !call.isSingleWrite()));
         judge.require(
-                isLeft || isInTrouble || isAnswer(call, failure),
+                isLeft || isInTrouble(call) || isAnswer(call, failure),
                 EVERYTHING_RETURNS,
                 "a call fails while the cluster works",
                 call);
@@ -124,6 +127,12 @@ final class EndRules {
                     "an exactly-once write is not settled",
                     call);
         }
+    }
+
+    private boolean isInTrouble(Call call) {
+        return call.start.isBefore(journal.recovered)
+                && (!call.end.isBefore(journal.failuresExcused)
+                        || (!call.end.isBefore(journal.slowDisks) && !call.isSingleWrite()));
     }
 
     /** Returns whether a working cluster can cause the failure, with the help of other programs. */

@@ -80,9 +80,13 @@ final class KeyUsages {
 
     static void scan(Actor actor, KeyRange range, int pages) {
         Get get = Get.range(range);
+        Call scan = actor.begin("scan", pages);
+        if (pages == 1) {
+            actor.journal.note(new EndRules.PagedRead(scan, range));
+        }
         call(
                 actor,
-                actor.begin("scan", pages),
+                scan,
                 Txn.when().then(get),
                 () -> {
                     if (!actor.view.futures()) {
