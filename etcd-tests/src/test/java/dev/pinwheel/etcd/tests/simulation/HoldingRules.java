@@ -124,15 +124,15 @@ final class HoldingRules {
     }
 
     /** A grant without a response is repeated with the same id. Others may have revoked the lease in between. */
-    private boolean mayBeGrantedAgain(Holding held, Entry end) {
-        return !held.isLock() && journal.hadTrouble && held.opening.end.isAfter(end.time());
+    private boolean isGrantedAgain(Holding held, Entry end) {
+        return !held.isLock() && judge.past.grantedAgain.contains(held.id) && held.opening.end.isAfter(end.time());
     }
 
     private void checkEnd(Holding held) {
         Call opening = held.opening;
         Optional<Entry> end = held.isLock() ? judge.past.endOfKey(held.id) : judge.past.endOfLease(held.id);
         end.ifPresent(entry -> judge.require(
-                !held.isBelievedAfter(knowable(held, entry)) || mayBeGrantedAgain(held, entry),
+                !held.isBelievedAfter(knowable(held, entry)) || isGrantedAgain(held, entry),
                 BELIEFS_ARE_TRUE,
                 "something that has ended was believed to exist",
                 held,

@@ -9,10 +9,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
@@ -60,6 +62,14 @@ public final class Past {
                     + time.toMillis() + " ms";
         }
     }
+
+    /** The deletion of a key below {@link #GUARDS}, such as the fence of a session's key. */
+    public record GuardDeletion(long lease, long revision) {}
+
+    public final List<GuardDeletion> guardDeletions = new ArrayList<>();
+
+    /** The leases that a repeated or late grant has brought back after their end, or on real etcd may have. */
+    public final Set<Long> grantedAgain = new HashSet<>();
 
     private final List<Entry> entries;
     private final Map<Long, Entry> leaseEnds;

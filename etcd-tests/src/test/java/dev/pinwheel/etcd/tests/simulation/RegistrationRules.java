@@ -89,20 +89,25 @@ final class RegistrationRules {
     }
 
     /**
-     * Returns whether an attempt from before an update has created the key after others had replaced or deleted it. It
-     * overwrites nothing, and its condition cannot tell that absence from the first one.
+     * Returns whether an attempt from before an update has created the key after others had replaced or deleted it, or
+     * the fence of the closed key. It overwrites nothing, and its condition cannot tell that absence from the first
+     * one.
      */
     private boolean isLateCreation(Registered registered, Change change, Call update) {
         return change.previous().isEmpty()
                 && update.end.isAfter(judge.past.entryOf(change).sentAt())
-                && judge.past
-                        .changes()
-                        .filter(earlier ->
-                                earlier.revision() < change.revision() && isOwn(registered, earlier.previous()))
-                        .reduce((earlier, later) -> later)
-                        .filter(loss -> loss.entry().isPresent()
-                                || judge.past.entryOf(loss).origin() == Origin.OTHERS)
-                        .isPresent();
+                && (wasTakenAway(registered, change.revision())
+                        || SessionRules.hasLostFence(judge, change.entry().orElseThrow(), registered.closing));
+    }
+
+    private boolean wasTakenAway(Registered registered, long before) {
+        return judge.past
+                .changes()
+                .filter(earlier -> earlier.revision() < before && isOwn(registered, earlier.previous()))
+                .reduce((earlier, later) -> later)
+                .filter(loss ->
+                        loss.entry().isPresent() || judge.past.entryOf(loss).origin() == Origin.OTHERS)
+                .isPresent();
     }
 
     /** A client deletes a registered key only if its application has given it up, or has been told of the loss. */
@@ -124,7 +129,13 @@ final class RegistrationRules {
                     entry);
             return;
         }
-        boolean isOpening = !opening.hasReturned() || opening.end.revision() > entry.revision();
+        // A call of register may replace its lease, if it writes the key again before it returns.
+        boolean isOpening = !opening.hasReturned()
+                || judge.past
+                        .changes()
+                        .filter(later ->
+                                later.revision() > entry.revision() && later.revision() <= opening.end.revision())
+                        .anyMatch(later -> isOwn(registered, later.entry()));
         boolean isGivenUp = !registered.closing.isAfter(entry.sentAt())
                 || !journal.closingOf(opening.client).isAfter(entry.sentAt())
                 || (!opening.hasReturned() && opening.wasCancelled)

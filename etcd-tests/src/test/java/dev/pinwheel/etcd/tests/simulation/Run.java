@@ -188,9 +188,6 @@ public final class Run {
             if (disturb.fault().isTrouble()) {
                 troubleFrom(now());
             }
-            if (disturb.fault() == Fault.OTHERS_DELETE || disturb.fault() == Fault.OTHERS_DELETE_ALL) {
-                journal.note(new SessionRules.AnyKeyDeleted(now()));
-            }
             disturb.fault().cause(this, step.client(), disturb.variant());
         } else if (step.action() instanceof Script.Hit hit) {
             troubleFrom(now());

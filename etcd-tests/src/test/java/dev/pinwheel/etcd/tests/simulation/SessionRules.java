@@ -19,9 +19,6 @@ import java.util.Optional;
 /** Checks what sessions add to {@link RegistrationRules}: their state, and keys that end before their lease. */
 final class SessionRules {
 
-    /** Another program has deleted keys, perhaps a fence. The past does not show those. */
-    record AnyKeyDeleted(Moment moment) {}
-
     private final Judge judge;
     private final Journal journal;
 
@@ -46,17 +43,24 @@ final class SessionRules {
     }
 
     /**
-     * Returns whether a late write had help that the client cannot prevent: its fence may have been deleted, or a late
+     * Returns whether a late write had help that the client cannot prevent: others have deleted its fence, or a late
      * grant has brought its lease back.
      */
     static boolean isExcused(Judge judge, KeyValue written, Moment closing) {
-        return judge.journal.notes(AnyKeyDeleted.class).stream()
-                        .map(AnyKeyDeleted::moment)
-                        .anyMatch(moment -> !moment.isBefore(closing) && moment.revision() < written.modRevision())
+        return hasLostFence(judge, written, closing)
                 || judge.past
                         .endOfLease(written.leaseId())
                         .filter(end -> end.revision() < written.modRevision())
                         .isPresent();
+    }
+
+    /** Returns whether a fence of the lease was deleted between the closing of a key and a late write. */
+    static boolean hasLostFence(Judge judge, KeyValue written, Moment closing) {
+        return judge.past.guardDeletions.stream()
+                .anyMatch(fence -> fence.lease() == written.leaseId()
+                        && closing.hasCome()
+                        && fence.revision() > closing.revision()
+                        && fence.revision() < written.modRevision());
     }
 
     private void check(Opened session) {

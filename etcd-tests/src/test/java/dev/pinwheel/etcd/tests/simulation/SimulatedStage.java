@@ -2,6 +2,7 @@ package dev.pinwheel.etcd.tests.simulation;
 
 import dev.pinwheel.etcd.Bytes;
 import dev.pinwheel.etcd.embedded.state.v3.Compaction;
+import dev.pinwheel.etcd.embedded.state.v3.LeaseGrant;
 import dev.pinwheel.etcd.embedded.state.v3.LeaseRevocation;
 import dev.pinwheel.etcd.tests.simulation.Past.Change;
 import dev.pinwheel.etcd.tests.simulation.Past.Entry;
@@ -140,11 +141,28 @@ final class SimulatedStage implements Stage {
             }
         }
         Past past = new Past(entries, leaseEnds, compactions);
+        history.commits().forEach(commit -> addHidden(past, commit));
         past.withoutLeader.putAll(world.network().refusedWithoutLeader().stream()
                 .filter(request -> !request.isProbe())
                 .collect(Collectors.groupingBy(
                         Request::client, Collectors.mapping(Request::sentAt, Collectors.toList()))));
         return past;
+    }
+
+    /** Adds what the entries of the past do not show. */
+    private static void addHidden(Past past, Commit commit) {
+        if (commit.operation() instanceof LeaseGrant grant
+                && commit.result().isPresent()
+                && past.endOfLease(grant.id())
+                        .filter(end -> end.time().compareTo(commit.time()) <= 0)
+                        .isPresent()) {
+            past.grantedAgain.add(grant.id());
+        }
+        commit.changes().stream()
+                .filter(event -> event.keyValue().isDeletion())
+                .flatMap(event -> event.previous().stream())
+                .filter(key -> key.key().toString().startsWith(Past.GUARDS))
+                .forEach(key -> past.guardDeletions.add(new Past.GuardDeletion(key.lease(), commit.revision())));
     }
 
     private static Entry entry(Commit commit) {

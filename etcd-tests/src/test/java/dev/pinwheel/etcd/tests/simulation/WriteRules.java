@@ -115,13 +115,14 @@ final class WriteRules {
                 .toList();
     }
 
-    /** Rule K3: {@code putIfAbsent} misses its unanswered copy if the key is deleted before the repetition. */
+    /** Rule K3: {@code putIfAbsent} misses its unanswered copy if the repetition finds a key that was created later. */
     private boolean isMissed(Call call, Txn part, Entry copy) {
         Past past = judge.pastOf(call);
         return call.name.equals("putIfAbsent")
                 && !fits(call, part, copy)
                 && past.between(copy.revision(), call.end.revision())
-                        .anyMatch(revision -> Model.of(part, past, revision).writes());
+                        .dropWhile(revision -> !Model.of(part, past, revision).writes())
+                        .anyMatch(revision -> !Model.of(part, past, revision).writes());
     }
 
     /** Rule K3: a copy of an earlier run can be applied after the last run, or if the call fails. */

@@ -45,7 +45,12 @@ final class Attribution {
 
     Past past(long compacted) {
         List<Entry> entries = new ArrayList<>();
+        List<Past.GuardDeletion> guardDeletions = new ArrayList<>();
         witness.changes(prefix).forEach((revision, changes) -> {
+            changes.stream()
+                    .filter(change -> change.isDeletion() && name(change).startsWith(Past.GUARDS))
+                    .flatMap(change -> Stream.ofNullable(keys.get(change.key())))
+                    .forEach(key -> guardDeletions.add(new Past.GuardDeletion(key.lease(), revision)));
             Entry entry = entry(revision, changes);
             if (!entry.changes().isEmpty()) {
                 entries.add(entry);
@@ -57,7 +62,15 @@ final class Attribution {
                 .map(Sent::lease)
                 .filter(lease -> !leaseEnds.containsKey(lease))
                 .forEach(this::endWithoutKeys);
-        return new Past(entries, leaseEnds, compacted);
+        Past past = new Past(entries, leaseEnds, compacted);
+        past.guardDeletions.addAll(guardDeletions);
+        Set<Long> asked = new HashSet<>();
+        for (Sent request : requests) {
+            if (request.isGrant() && !asked.add(request.lease())) {
+                past.grantedAgain.add(request.lease());
+            }
+        }
+        return past;
     }
 
     private Entry entry(long revision, List<KeyValue> stored) {
