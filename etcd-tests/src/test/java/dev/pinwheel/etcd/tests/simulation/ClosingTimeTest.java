@@ -1,8 +1,11 @@
 package dev.pinwheel.etcd.tests.simulation;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.pinwheel.etcd.tests.simulation.world.Job;
 import dev.pinwheel.etcd.tests.simulation.world.Mishap;
 import dev.pinwheel.etcd.tests.simulation.world.World;
 import dev.pinwheel.etcd.tests.simulation.world.WorldOptions;
@@ -10,7 +13,7 @@ import dev.pinwheel.etcd.v3.EtcdClient;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/** All that a client does while it closes shares one deadline. */
+/** Calls that are under way while a client closes. All that it does then shares one deadline. */
 class ClosingTimeTest {
 
     @Test
@@ -31,6 +34,26 @@ class ClosingTimeTest {
                     world.now().minus(start).compareTo(deadline) <= 0,
                     "close() took " + world.now().minus(start));
             assertFalse(world.remains().leases().contains(kept));
+        });
+    }
+
+    @Test
+    void keepAlive_answeredWhileTheClientCloses_failsAndLeavesTheLease() {
+        World.run(WorldOptions.of(1), world -> {
+            Duration ttl = Duration.ofMinutes(5);
+            EtcdClient client = world.client("a");
+            long id = client.leases().grantOnce(ttl);
+            var unused = world.keep(client.leases().grant(ttl)); // Its revocation takes time.
+            world.network().slowDown(Duration.ofMillis(90));
+            Job<Throwable> keeper = world.spawn(
+                    "a", () -> catchThrowable(() -> world.keep(client.leases().keepAlive(id))));
+            world.sleep(Duration.ofMillis(45));
+
+            client.close();
+
+            world.settle();
+            assertThat(keeper.result().join()).hasMessageContaining("closed");
+            assertThat(world.remains().leases()).containsExactly(id);
         });
     }
 }

@@ -108,8 +108,15 @@ public final class KeptLeases implements KeyLeases {
         return isClosed ? CompletableFuture.failedFuture(ClientClosed.exception()) : work.get();
     }
 
-    /** Keeps a lease alive that exists. */
-    KeptLease keep(long id, LeaseTiming timing) {
+    /** Keeps a lease alive that the application has named. A closing client leaves it alone, for a successor. */
+    KeptLease takeOver(long id, LeaseTiming timing) {
+        if (isClosed) {
+            throw ClientClosed.exception();
+        }
+        return keep(id, timing);
+    }
+
+    private KeptLease keep(long id, LeaseTiming timing) {
         KeptLease lease =
                 new KeptLease(id, timing.renewedFirstAfter(firstRenewal), renewals, timer, losses, this::lost);
         kept.add(lease);
