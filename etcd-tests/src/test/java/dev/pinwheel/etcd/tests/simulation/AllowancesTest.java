@@ -32,6 +32,18 @@ class AllowancesTest {
     }
 
     @Test
+    void releasedKey_mayComeBackOnlyIfItsLeaseWasGrantedAgain() {
+        Run.Result result = allowed(
+                new Step(new At(100), "a", new Hit(Mishap.HELD, 0)),
+                new Step(new At(100), "a", new Hit(Mishap.HELD, 2)),
+                new Step(new At(100), "a", new Use(Usage.named("campaign"), View.PLAIN, 0)));
+
+        result.past().grantedAgain.clear();
+
+        assertThat(result.violations()).extracting(Judge.Violation::rule).contains("an older value came back");
+    }
+
+    @Test
     void revokedLease_mayBeBelievedOnlyIfItWasGrantedAgain() {
         Run.Result result = allowed(
                 new Step(new At(100), "a", new Hit(Mishap.RESPONSE_LOST, 0)),

@@ -90,14 +90,14 @@ final class RegistrationRules {
 
     /**
      * Returns whether an attempt from before an update has created the key after others had replaced or deleted it, or
-     * the fence of the closed key. It overwrites nothing, and its condition cannot tell that absence from the first
-     * one.
+     * as {@link SessionRules#isExcused} allows. It overwrites nothing, and its condition cannot tell that absence from
+     * the first one.
      */
     private boolean isLateCreation(Registered registered, Change change, Call update) {
         return change.previous().isEmpty()
                 && update.end.isAfter(judge.past.entryOf(change).sentAt())
                 && (wasTakenAway(registered, change.revision())
-                        || SessionRules.hasLostFence(judge, change.entry().orElseThrow(), registered.closing));
+                        || SessionRules.isExcused(judge, change.entry().orElseThrow(), registered.closing));
     }
 
     private boolean wasTakenAway(Registered registered, long before) {

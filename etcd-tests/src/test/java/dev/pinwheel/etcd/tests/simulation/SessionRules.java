@@ -51,11 +51,12 @@ final class SessionRules {
                 || judge.past
                         .endOfLease(written.leaseId())
                         .filter(end -> end.revision() < written.modRevision())
+                        .filter(end -> judge.past.grantedAgain.contains(written.leaseId()))
                         .isPresent();
     }
 
     /** Returns whether a fence of the lease was deleted between the closing of a key and a late write. */
-    static boolean hasLostFence(Judge judge, KeyValue written, Moment closing) {
+    private static boolean hasLostFence(Judge judge, KeyValue written, Moment closing) {
         return judge.past.guardDeletions.stream()
                 .anyMatch(fence -> fence.lease() == written.leaseId()
                         && closing.hasCome()
