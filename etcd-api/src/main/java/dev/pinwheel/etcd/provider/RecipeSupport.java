@@ -126,7 +126,7 @@ public interface RecipeSupport {
         /** Notes that a request with this lease had no response, and so may still arrive. */
         void doubt();
 
-        /** Notes the only key that the user had at a revision. The client deletes older keys from a reused lease. */
+        /** Notes the only key that the user had at a revision. A reused lease loses the keys of earlier users. */
         default void waitsWith(String key, long revision) {}
 
         /**

@@ -24,9 +24,9 @@ public interface Lock extends AutoCloseable {
      *
      * <p>Becomes false before the lock's lease can expire, even if the connection is lost. Once false, it stays false.
      *
-     * <p>It can still be true while another process holds the lock in three cases: someone has deleted the key or
-     * revoked its lease, an etcd leader that was paused has revoked the lease, or this machine was suspended. Only
-     * fencing is safe then.
+     * <p>It can still be true while another process holds the lock in four cases: someone has deleted the key or
+     * revoked its lease, an etcd leader that was paused has revoked the lease, the cluster was restored from a backup,
+     * or this machine was suspended. Only fencing is safe then.
      */
     boolean isHeld();
 

@@ -37,10 +37,18 @@ record SemaphoreRules(String name, int permits) implements QueueRules {
         String guess = held() + random.nextInt(permits);
         Txn enter = Txn.when(Condition.missing(KeyRange.prefix(waiting())), Condition.missing(guess))
                 .then(StoredKeys.put(guess, lease))
-                .otherwise(Get.prefix(held()), waitersBefore(Long.MAX_VALUE), StoredKeys.put(place(lease), lease));
+                .otherwise(
+                        Get.prefix(held()),
+                        waitersBefore(Long.MAX_VALUE),
+                        Get.key(place(lease)),
+                        StoredKeys.put(place(lease), lease));
         return new Send(enter, result -> {
             long revision = result.header().revision();
-            return result.succeeded() ? new Held(guess, revision, revision) : decide(lease, revision, result);
+            if (result.succeeded()) {
+                return new Held(guess, revision, revision);
+            }
+            // A restore can bring back the place of an earlier wait, and the contender would wait for itself.
+            return result.get(2).first().isPresent() ? new Gone() : decide(lease, revision, result);
         });
     }
 

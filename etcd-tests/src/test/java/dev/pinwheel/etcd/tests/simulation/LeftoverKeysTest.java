@@ -127,6 +127,71 @@ class LeftoverKeysTest {
         });
     }
 
+    @ParameterizedTest
+    @EnumSource
+    void keyAttachedDuringTheWait_staysUntilTheHoldEnds(Kind kind) {
+        run((world, root) -> {
+            EtcdClient client = root.withNamespace("team/");
+            EtcdClient other = world.client("b").withNamespace("team/");
+            kind.acquire(client, "first").close();
+            long lease = world.remains().leases().get(0);
+            Lock blocker = kind.acquire(other, "second");
+            var waiter = world.spawn("a", () -> world.keep(kind.acquire(client, "second")));
+            world.sleep(SECOND);
+            other.kv().put(Put.of("note", "").withLease(lease));
+
+            blocker.close();
+            world.sleep(MINUTE);
+
+            assertThat(keysOf(world)).hasSize(2).contains("team/note");
+            waiter.result().join().close();
+            assertThat(keysOf(world)).isEmpty();
+        });
+    }
+
+    @Test
+    void sparedKey_isForgottenWhenItLeavesTheLease() {
+        run((world, client) -> {
+            long backup = backupDuringHold(world, Kind.LOCK, client);
+            String revived =
+                    world.history().at(backup).keySet().iterator().next().toString();
+            world.keep(client.locks().acquire("second"));
+            EtcdClient other = world.client("b");
+            other.kv()
+                    .put(Put.of(revived, "").withLease(world.remains().leases().get(0)));
+            world.sleep(FIRST_CHECK);
+            other.kv().delete(revived);
+            world.sleep(MINUTE);
+
+            world.cluster().restore(backup);
+            List.of("1", "2", "3", "4", "5").forEach(value -> world.cluster().put("data", value));
+            world.sleep(Duration.ofSeconds(31));
+
+            assertThat(keysOf(world)).containsExactly("data");
+        });
+    }
+
+    @Test
+    void waiterWhoseKeyWasRevived_doesNotWaitForItself() {
+        run((world, client) -> {
+            Lock blocker = Kind.SEMAPHORE.acquire(world.client("b"), "first");
+            var first = world.spawn("a", () -> Kind.SEMAPHORE.acquire(client, "first"));
+            world.sleep(SECOND);
+            long backup = world.history().revision() + 1; // The permit is free, and the waiter has not taken it.
+            blocker.close();
+            world.sleep(SECOND);
+            first.result().join().close();
+            restore(world, backup);
+            assertThat(keysOf(world)).singleElement().asString().startsWith("first/waiting/");
+            Duration start = world.now();
+
+            try (Lock permit = Kind.SEMAPHORE.acquire(client, "first")) {
+                assertThat(world.now().minus(start)).isLessThan(SECOND);
+                assertThat(keysOf(world)).containsExactly("first/held/0");
+            }
+        });
+    }
+
     @Test
     void lateDeletion_sparesThePermitThatTheWaiterHasTaken() {
         run((world, client) -> {

@@ -55,13 +55,13 @@ public final class LeaseUse {
     }
 
     /**
-     * The contender had only this key at a revision. Other keys of the lease that are older belong to earlier holds.
+     * The contender had only this key at a revision. Other keys that the lease had at the first call are left over.
      *
      * @param key with all namespaces
      */
     public void hasKey(String key, long revision) {
         if (leftovers != null) {
-            leftovers.allBefore(revision, Bytes.utf8(key));
+            leftovers.allUpTo(revision, Bytes.utf8(key));
         }
     }
 

@@ -51,12 +51,12 @@ final class LeftoverKeys {
         this.lease = lease;
     }
 
-    /** See {@link LeaseUse#hasKey}. The first call starts the checks. */
-    synchronized void allBefore(long revision, Bytes except) {
+    /** See {@link LeaseUse#hasKey}. The first call starts the checks, and only its revision counts. */
+    synchronized void allUpTo(long revision, Bytes except) {
         if (own == null) {
             checkAfter(FIRST_CHECK);
         }
-        own = new Own(except, revision);
+        own = new Own(except, own == null ? revision : own.revision());
     }
 
     synchronized void stop() {
@@ -73,8 +73,10 @@ final class LeftoverKeys {
     private void check() {
         if (lease.isAlive()) {
             whenAnswered(
-                    calls.startInBackground(LeaseOperations.timeToLive(lease.id(), ALL_KEYS.namespace())),
-                    found -> deleteNext(found.keys().iterator()));
+                    calls.startInBackground(LeaseOperations.timeToLive(lease.id(), ALL_KEYS.namespace())), found -> {
+                        spared.retainAll(Set.copyOf(found.keys()));
+                        deleteNext(found.keys().iterator());
+                    });
         }
     }
 
@@ -104,7 +106,7 @@ final class LeftoverKeys {
         KeyRange range = KeyRange.key(key);
         return Txn.when(
                         Condition.lease(range).is(lease.id()),
-                        Condition.modRevision(range).lessThan(now.revision()))
+                        Condition.modRevision(range).lessThan(now.revision() + 1))
                 .then(Delete.range(range));
     }
 
