@@ -122,16 +122,27 @@ final class SilenceCheck {
     }
 
     private void probe() {
-        boolean isBusy = !engine.shared().first().isReceived()
-                || waiters.stream().anyMatch(one -> one.what == Waiting.LARGE_CALL);
+        boolean isBusy =
+                (!engine.shared().first().isReceived() && connection.limits().isEarly())
+                        || waiters.stream().anyMatch(one -> one.what == Waiting.LARGE_CALL);
         Duration timeout = connection.limits().silence(isBusy);
-        unlessArrived(timeout, this::replace);
+        awaitProbe(timeout);
         Request probe = engine.protocol().localProbe();
         engine.execute(
                 connection.carry(probe, "", Optional.empty(), true),
                 new AnyResponse(timeout),
                 Optional.empty(),
                 Futures::log);
+    }
+
+    /** Looks after each unit, because the connection is not checked again before this wait has ended. */
+    private void awaitProbe(Duration left) {
+        Duration unit = connection.limits().unit();
+        if (left.compareTo(unit) > 0) {
+            unlessArrived(unit, () -> awaitProbe(left.minus(unit)));
+        } else {
+            unlessArrived(left, this::replace);
+        }
     }
 
     private void replace() {

@@ -31,6 +31,11 @@ public record ConnectionLimits(Duration unit, int replacements) {
         return unit.multipliedBy(halves * (isBusy ? UNITS_PER_RESPONSE : 1L)).dividedBy(2);
     }
 
+    /** Returns whether a new process may still load its classes. By default, its first four connections have 17 s. */
+    public boolean isEarly() {
+        return replacements < MOST_REPLACEMENTS - 1;
+    }
+
     /**
      * Returns how long a member may refuse all requests before a balancer is asked for another one: 1, 2 or 4 s. After
      * an outage, calls fail for so long if this member stays cut off.
