@@ -2,6 +2,7 @@ package dev.pinwheel.etcd.tests.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.pinwheel.etcd.EtcdException;
 import dev.pinwheel.etcd.Outcome;
@@ -153,6 +154,26 @@ class SessionRacesTest {
 
             assertThat(isDetached).isCompletedWithValue(true);
             assertThat(world.client("b").leases().list()).containsExactly(lease.id());
+        });
+    }
+
+    @Test
+    void register_answeredAfterItsLeaseWasLost_returnsWithTheNextLease() {
+        World.run(WorldOptions.of(1), world -> {
+            EtcdClient client = world.client("a", builder -> builder.responseTimeout(Duration.ofSeconds(20)))
+                    .withDeadline(Duration.ofSeconds(30));
+            Session session = world.keep(client.leases().openSession(Duration.ofSeconds(5)));
+            long first = world.remains().leases().iterator().next();
+            world.mishaps(request -> request.method().endsWith("Txn") ? Mishap.RESPONSE_LATE : Mishap.NONE);
+            world.after(Duration.ofMillis(20), () -> {
+                world.mishaps(request -> Mishap.NONE);
+                world.cluster().revoke(first);
+                world.spawn("a", () -> catchThrowable(() -> session.register(Put.of("other", "value"))));
+            });
+
+            var unused = world.keep(session.register(Put.of("key", "value")));
+
+            assertThat(world.history().current().keySet()).map(String::valueOf).contains("key");
         });
     }
 }

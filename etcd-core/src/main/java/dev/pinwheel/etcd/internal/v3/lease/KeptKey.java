@@ -211,6 +211,8 @@ final class KeptKey {
             KeyChange claim = changes.remove();
             end(waiting -> closed());
             claim.done().complete(null);
+        } else if (hasValue && change != null && lease == null && !reports.wasRegistered()) {
+            change.sent(true); // The key goes with its lost lease, and nobody has heard of that loss.
         } else if (hasValue && change != null) {
             reports.registered();
             change.done().complete(null);
