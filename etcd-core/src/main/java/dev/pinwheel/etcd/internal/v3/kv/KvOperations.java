@@ -103,7 +103,19 @@ public final class KvOperations {
     }
 
     ApiCall<Txn.Result> commit(Txn txn) {
+        if (txn.thenBranch().isEmpty()
+                && txn.otherwiseBranch().isEmpty()
+                && !txn.conditions().isEmpty()) {
+            return compare(txn);
+        }
         return isReadOnly(txn) ? unguarded(txn, CallKind.READ) : commit(txn, CallKind.WRITE);
+    }
+
+    /** Adds a read, which the user has the right to: without one, etcd takes the transaction for serializable. */
+    private ApiCall<Txn.Result> compare(Txn txn) {
+        Get read = Get.range(txn.conditions().get(0).range()).countOnly();
+        return unguarded(txn.otherwise(read), CallKind.READ, txn)
+                .map(result -> new Txn.Result(result.header(), result.succeeded(), List.of()));
     }
 
     /** Returns reads that belong to one revision. */
