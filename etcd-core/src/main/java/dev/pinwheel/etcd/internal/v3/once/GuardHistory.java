@@ -5,59 +5,108 @@ import dev.pinwheel.etcd.RefusedException.Reason;
 import dev.pinwheel.etcd.WatchGapException;
 import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.runtime.Futures;
+import dev.pinwheel.etcd.internal.runtime.Timer;
 import dev.pinwheel.etcd.internal.stream.Source;
 import dev.pinwheel.etcd.internal.v3.Refusals;
 import dev.pinwheel.etcd.internal.v3.kv.KvOperations;
 import dev.pinwheel.etcd.internal.v3.once.Answer.FirstChange;
+import dev.pinwheel.etcd.internal.v3.once.Answer.Found;
 import dev.pinwheel.etcd.internal.v3.once.Answer.Plain;
 import dev.pinwheel.etcd.internal.v3.watch.Watches;
 import dev.pinwheel.etcd.v3.kv.Get;
 import dev.pinwheel.etcd.v3.kv.KeyRange;
+import dev.pinwheel.etcd.v3.kv.KeyValue;
 import dev.pinwheel.etcd.v3.watch.WatchEvent;
 import dev.pinwheel.etcd.v3.watch.WatchOptions;
+import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** Finds the first change of a lost guard after the revision that the client knows. */
 final class GuardHistory implements Source.Listener<WatchEvent> {
     private static final KvOperations OPERATIONS = KvOperations.of("");
 
+    /** A restore can take the change out of the history, and the watch cannot always notice that. */
+    private static final Duration NEXT_CHECK = Duration.ofSeconds(2);
+
+    private final Calls calls;
+    private final String guard;
+    private final long revision;
     private final CompletableFuture<Reply> answer = new CompletableFuture<>();
 
-    private GuardHistory() {}
+    private GuardHistory(Calls calls, String guard, long revision) {
+        this.calls = calls;
+        this.guard = guard;
+        this.revision = revision;
+    }
 
     /** Starts to look. The future fails only if a step throws; cancel it to stop. */
     static CompletableFuture<Reply> read(Calls calls, Watches watches, String guard, long revision) {
-        GuardHistory history = new GuardHistory();
-        Get known = Get.key(guard).atRevision(revision);
-        Futures.whenDone(
-                calls.start(OPERATIONS.get(known)),
-                (found, failure) -> {
-                    if (failure != null) {
-                        history.end(isMissing(failure) ? Plain.COMPACTED : Plain.UNANSWERED);
-                    } else if (found.first()
-                            .filter(entry -> entry.modRevision() == revision)
-                            .isEmpty()) {
-                        history.end(Plain.RESTORED);
-                    } else {
-                        history.watch(calls, watches, guard, revision);
-                    }
-                },
-                history.answer::completeExceptionally);
+        GuardHistory history = new GuardHistory(calls, guard, revision);
+        history.ifInHistory(() -> history.watch(watches));
         return history.answer;
     }
 
-    /** The last answer had a later revision. So only another cluster can say that this one is in the future. */
+    private void ifInHistory(Runnable then) {
+        get(Get.key(guard).atRevision(revision), found -> {
+            if (known(found).isPresent()) {
+                then.run();
+            } else {
+                end(Plain.RESTORED);
+            }
+        });
+    }
+
+    private void checkLater() {
+        Timer.Task check = calls.engine()
+                .timer()
+                .after(NEXT_CHECK, () -> Futures.guard(this::checkStillLost, answer::completeExceptionally));
+        Futures.whenDone(answer, (done, cancelled) -> check.cancel());
+    }
+
+    private void checkStillLost() {
+        get(
+                Get.key(guard),
+                found -> known(found)
+                        .ifPresentOrElse(
+                                entry -> end(
+                                        new Found(found.header().revision(), revision, Mark.of(entry.valueBytes()))),
+                                () -> ifInHistory(this::checkLater)));
+    }
+
+    private Optional<KeyValue> known(Get.Result found) {
+        return found.first().filter(entry -> entry.modRevision() == revision);
+    }
+
+    private void get(Get get, Consumer<Get.Result> then) {
+        Futures.whenDone(
+                calls.start(OPERATIONS.get(get)),
+                (found, failure) -> {
+                    if (failure != null) {
+                        end(isMissing(failure) ? Plain.COMPACTED : Plain.UNANSWERED);
+                    } else if (!answer.isDone()) {
+                        then.accept(found);
+                    }
+                },
+                answer::completeExceptionally);
+    }
+
+    /**
+     * An earlier answer had a later revision. So only another or a restored cluster can say that it is in the future.
+     */
     private static boolean isMissing(Throwable failure) {
         return Refusals.is(failure, Reason.COMPACTED)
                 || (Refusals.is(failure, Reason.OTHER)
                         && String.valueOf(failure.getMessage()).contains("required revision is a future revision"));
     }
 
-    private void watch(Calls calls, Watches watches, String guard, long revision) {
+    private void watch(Watches watches) {
         Source watch = watches.open(OPERATIONS.watched(KeyRange.key(guard), calls), WatchOptions.after(revision), this);
         Futures.whenDone(answer, (done, cancelled) -> watch.cancel());
         watch.request(1);
+        checkLater();
     }
 
     private void end(Answer found) {

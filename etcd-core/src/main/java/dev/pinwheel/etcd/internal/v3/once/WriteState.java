@@ -71,6 +71,8 @@ record WriteState(WriteTask task, long guard, boolean isOpen, Cause cause) {
             return writeWith(revision); // By an earlier copy of the same request.
         } else if (revision > guard && found.mark() != Mark.MADE) {
             return settled(revision, found.mark(), revision);
+        } else if (revision == guard && task == Request.READ_HISTORY) {
+            return new WriteState(Request.FENCE, guard, true, cause); // A restore has brought the guard back.
         } else if (revision == guard) {
             return task == Request.WRITE ? without(Cause.CONDITIONS) : this;
         }

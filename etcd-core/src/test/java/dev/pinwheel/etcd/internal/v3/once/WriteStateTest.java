@@ -45,6 +45,7 @@ class WriteStateTest {
                 Arguments.of(WriteState.begin(0), Plain.OUT_OF_SPACE, new NotApplied(Cause.REFUSED)),
                 Arguments.of(LOST, new FirstChange(6, Mark.APPLIED), new Applied(6, false)),
                 Arguments.of(LOST, new FirstChange(6, Mark.MISSING), Request.MAKE_GUARD),
+                Arguments.of(LOST, new Found(9, 5, Mark.MADE), Request.FENCE),
                 Arguments.of(LOST, Plain.COMPACTED, new Unknown()));
     }
 

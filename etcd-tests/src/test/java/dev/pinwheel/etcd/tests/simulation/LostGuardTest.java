@@ -1,0 +1,45 @@
+package dev.pinwheel.etcd.tests.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pinwheel.etcd.tests.simulation.world.Mishap;
+import dev.pinwheel.etcd.tests.simulation.world.World;
+import dev.pinwheel.etcd.tests.simulation.world.WorldOptions;
+import dev.pinwheel.etcd.v3.EtcdClient;
+import dev.pinwheel.etcd.v3.kv.KeyValue;
+import java.time.Duration;
+import java.util.stream.IntStream;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** An exactly-once write looks for the deletion of its guard, and a restore takes that out of the history. */
+class LostGuardTest {
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void restoreThatTheWatchMisses_stillSettlesTheWrite(boolean hasBackupTheGuard) {
+        World.run(WorldOptions.of(1).withMembers(1), world -> {
+            EtcdClient client = world.client("a").withDeadline(Duration.ofSeconds(30));
+            client.kv().exactlyOnce().put("key", "first");
+            long guard = world.history().revision();
+            int[] step = {0};
+            world.mishaps(request -> {
+                if (request.method().endsWith("Txn") && step[0] < 2) {
+                    if (++step[0] == 1) {
+                        return Mishap.REQUEST_LOST;
+                    }
+                    world.cluster().deleteAll();
+                } else if (request.method().endsWith("Watch") && step[0]++ == 2) {
+                    world.cluster().restore(hasBackupTheGuard ? guard : 1);
+                    IntStream.range(0, 5).forEach(i -> world.cluster().put("other", "value"));
+                }
+                return Mishap.NONE;
+            });
+
+            client.kv().exactlyOnce().put("key", "second");
+
+            assertThat(step[0]).isGreaterThan(2);
+            assertThat(client.kv().get("key").map(KeyValue::version)).contains(hasBackupTheGuard ? 2L : 1L);
+        });
+    }
+}
