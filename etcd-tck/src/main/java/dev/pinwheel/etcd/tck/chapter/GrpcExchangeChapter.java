@@ -180,24 +180,29 @@ public abstract class GrpcExchangeChapter {
             }
         }));
         RecordingListener listener = fixture.execute(Grpc.transport(tls, fixture), Grpc.stream(server.uri("/")));
-        long median = 0;
+        long delay = 0;
         for (int run = 0; run < RUNS; run++) {
-            median = medianMillisOfRound(listener, fixture);
-            if (median < DELAYED_MILLIS) {
+            delay = medianMillisOfRound(listener, fixture, "head", "rest.");
+            if (delay >= DELAYED_MILLIS) { // A busy machine also delays a message in one part.
+                delay -= medianMillisOfRound(listener, fixture, "whole.");
+            }
+            if (delay < DELAYED_MILLIS) {
                 listener.cancel();
                 return;
             }
         }
-        fail("a message in two parts and its answer take " + median + " ms");
+        fail("a message in two parts and its answer take " + delay + " ms more than one in one part");
     }
 
-    private static long medianMillisOfRound(RecordingListener listener, Fixture fixture) throws InterruptedException {
+    private static long medianMillisOfRound(RecordingListener listener, Fixture fixture, String... parts)
+            throws InterruptedException {
         List<Long> times = new ArrayList<>();
         for (int i = 0; i < ROUNDS; i++) {
             int answers = listener.body().length();
             long started = System.nanoTime();
-            listener.exchange().send(bytes("head"), false);
-            listener.exchange().send(bytes("rest."), false);
+            for (String part : parts) {
+                listener.exchange().send(bytes(part), false);
+            }
             fixture.timeouts().await(() -> listener.body().length() > answers, "the answer to an open request");
             times.add(Duration.ofNanos(System.nanoTime() - started).toMillis());
         }
