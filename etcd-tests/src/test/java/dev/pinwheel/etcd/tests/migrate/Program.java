@@ -59,6 +59,9 @@ record Program(Process process, Path log) implements AutoCloseable {
         try {
             assertThat(process.waitFor()).as(output()).isEqualTo(status);
             return output();
+        } catch (InterruptedException timeout) {
+            timeout.addSuppressed(new AssertionError("the program still runs, after this output:\n" + output()));
+            throw timeout;
         } finally {
             close();
         }
