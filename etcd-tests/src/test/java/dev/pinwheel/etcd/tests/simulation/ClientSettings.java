@@ -3,6 +3,7 @@ package dev.pinwheel.etcd.tests.simulation;
 import dev.pinwheel.etcd.CallObserver;
 import dev.pinwheel.etcd.ClientListener;
 import dev.pinwheel.etcd.v3.EtcdClient;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
@@ -70,6 +71,11 @@ public record ClientSettings(
             public void registrationLost(String key, String reason) {
                 run.journal.note(new Journal.LostRegistration(client, key, run.now()));
                 Throwing.when(hasThrowingHooks, run.now().revision());
+            }
+
+            @Override
+            public void leaseLost(long id, Duration ttl, String reason) {
+                run.journal.note(new Journal.LostLease(id));
             }
 
             @Override

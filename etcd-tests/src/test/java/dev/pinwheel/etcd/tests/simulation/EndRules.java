@@ -6,18 +6,23 @@ import static dev.pinwheel.etcd.tests.simulation.Judge.Promise.NOTHING_REMAINS;
 import static java.util.stream.Collectors.toMap;
 
 import dev.pinwheel.etcd.CallCancelledException;
+import dev.pinwheel.etcd.DeadlineExceededException;
 import dev.pinwheel.etcd.EtcdException;
 import dev.pinwheel.etcd.LockLostException;
 import dev.pinwheel.etcd.RefusedException;
 import dev.pinwheel.etcd.v3.kv.KeyRange;
 import java.time.Duration;
 import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** Checks that each call ends in time and in a documented way, and that a closed client leaves nothing running. */
 final class EndRules {
 
     private static final int FIRST_PAGE = 250;
 
+    private static final Pattern REPEATED = Pattern.compile("the transaction was repeated (\\d+) times");
+    private static final int MANY_CONFLICTS = 5;
     private static final Duration TOLERANCE = Duration.ofMillis(100);
 
     private final Judge judge;
@@ -143,8 +148,19 @@ final class EndRules {
                             && judge.past.compactedAt(call.end) > call.start.revision());
         }
         return failure instanceof LockLostException
+                || isOutrun(call, failure)
                 || (call.name.equals("tryAcquire")
                         && (judge.past.hasLostContender(call.start, call.end)
                                 || judge.past.hasLostLease(call.start, call.end)));
+    }
+
+    /** An optimistic transaction has no place in a queue. On a slow network, others can win until its deadline. */
+    private boolean isOutrun(Call call, Throwable failure) {
+        Matcher repeated = REPEATED.matcher(String.valueOf(failure.getMessage()));
+        if (!(failure instanceof DeadlineExceededException) || !repeated.lookingAt()) {
+            return false;
+        }
+        long conflicts = Long.parseLong(repeated.group(1));
+        return conflicts >= MANY_CONFLICTS && call.end.revision() - call.start.revision() >= conflicts;
     }
 }

@@ -108,6 +108,9 @@ final class Journal {
     /** A call of {@code registrationLost}. The key is that of the registration's view. */
     record LostRegistration(String client, String key, Moment moment) {}
 
+    /** A call of {@code leaseLost}. */
+    record LostLease(long id) {}
+
     /** What a mirror has said about its age. */
     record Age(Call opening, Duration age, Moment moment) {}
 

@@ -136,10 +136,12 @@ final class RegistrationRules {
                         .filter(later ->
                                 later.revision() > entry.revision() && later.revision() <= opening.end.revision())
                         .anyMatch(later -> isOwn(registered, later.entry()));
+        KeyValue deleted = deletion.previous().orElseThrow();
+        boolean isLeaseLost = journal.notes(Journal.LostLease.class).contains(new Journal.LostLease(deleted.leaseId()));
         boolean isGivenUp = !registered.closing.isAfter(entry.sentAt())
                 || !journal.closingOf(opening.client).isAfter(entry.sentAt())
                 || (!opening.hasReturned() && opening.wasCancelled)
-                || (isOpening && deletion.previous().orElseThrow().version() == 1);
+                || (isOpening && (deleted.version() == 1 || isLeaseLost));
         judge.require(
                 entry.client().equals(opening.client)
                         && (isGivenUp
