@@ -10,14 +10,14 @@ import dev.pinwheel.etcd.v3.kv.KeyValue;
 import java.time.Duration;
 import java.util.stream.IntStream;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** An exactly-once write looks for the deletion of its guard, and a restore takes that out of the history. */
 class LostGuardTest {
 
     @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void restoreThatTheWatchMisses_stillSettlesTheWrite(boolean hasBackupTheGuard) {
+    @CsvSource({"true, 5", "false, 5", "true, 0", "false, 0"})
+    void restoreThatTheWatchMisses_stillSettlesTheWrite(boolean hasBackupTheGuard, int laterWrites) {
         World.run(WorldOptions.of(1).withMembers(1), world -> {
             EtcdClient client = world.client("a").withDeadline(Duration.ofSeconds(30));
             client.kv().exactlyOnce().put("key", "first");
@@ -31,7 +31,7 @@ class LostGuardTest {
                     world.cluster().deleteAll();
                 } else if (request.method().endsWith("Watch") && step[0]++ == 2) {
                     world.cluster().restore(hasBackupTheGuard ? guard : 1);
-                    IntStream.range(0, 5).forEach(i -> world.cluster().put("other", "value"));
+                    IntStream.range(0, laterWrites).forEach(i -> world.cluster().put("other", "value"));
                 }
                 return Mishap.NONE;
             });

@@ -67,13 +67,17 @@ final class GuardHistory implements Source.Listener<WatchEvent> {
     }
 
     private void checkStillLost() {
-        get(
-                Get.key(guard),
-                found -> known(found)
-                        .ifPresentOrElse(
-                                entry -> end(
-                                        new Found(found.header().revision(), revision, Mark.of(entry.valueBytes()))),
-                                () -> ifInHistory(this::checkLater)));
+        get(Get.key(guard), found -> {
+            long now = found.header().revision();
+            Optional<KeyValue> back = known(found);
+            if (now < revision) {
+                end(Plain.RESTORED);
+            } else if (back.isPresent()) {
+                end(new Found(now, revision, Mark.of(back.get().valueBytes())));
+            } else {
+                ifInHistory(this::checkLater);
+            }
+        });
     }
 
     private Optional<KeyValue> known(Get.Result found) {
