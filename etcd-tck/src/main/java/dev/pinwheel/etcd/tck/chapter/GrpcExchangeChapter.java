@@ -33,6 +33,7 @@ import java.util.TreeMap;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -169,12 +170,14 @@ public abstract class GrpcExchangeChapter {
     @ValueSource(booleans = {false, true})
     @Certifies(Rule.T8_3)
     void partsOfOpenRequest_leaveAtOnce(boolean tls, Fixture fixture) throws Exception {
+        AtomicLong arrival = new AtomicLong();
         RawServer server = Grpc.server(tls, fixture, Http2Peer.speaking(peer -> {
             int stream = peer.awaitRequest();
             peer.head(stream, 0);
             while (true) {
                 String part = new String(peer.await(Frame.DATA).payload(), ISO_8859_1);
                 if (part.endsWith(".")) {
+                    arrival.set(System.nanoTime());
                     peer.data(stream, 0, "x");
                 }
             }
@@ -182,29 +185,27 @@ public abstract class GrpcExchangeChapter {
         RecordingListener listener = fixture.execute(Grpc.transport(tls, fixture), Grpc.stream(server.uri("/")));
         long delay = 0;
         for (int run = 0; run < RUNS; run++) {
-            delay = medianMillisOfRound(listener, fixture, "head", "rest.");
-            if (delay >= DELAYED_MILLIS) { // A busy machine also delays a message in one part.
-                delay -= medianMillisOfRound(listener, fixture, "whole.");
-            }
+            delay = medianDelayMillis(listener, arrival, fixture);
             if (delay < DELAYED_MILLIS) {
                 listener.cancel();
                 return;
             }
         }
-        fail("a message in two parts and its answer take " + delay + " ms more than one in one part");
+        fail("a message in two parts takes " + delay + " ms longer than its answer");
     }
 
-    private static long medianMillisOfRound(RecordingListener listener, Fixture fixture, String... parts)
+    /** Compares the way to the server with the way back, because a busy machine delays both. */
+    private static long medianDelayMillis(RecordingListener listener, AtomicLong arrival, Fixture fixture)
             throws InterruptedException {
         List<Long> times = new ArrayList<>();
         for (int i = 0; i < ROUNDS; i++) {
             int answers = listener.body().length();
             long started = System.nanoTime();
-            for (String part : parts) {
-                listener.exchange().send(bytes(part), false);
-            }
+            listener.exchange().send(bytes("head"), false);
+            listener.exchange().send(bytes("rest."), false);
             fixture.timeouts().await(() -> listener.body().length() > answers, "the answer to an open request");
-            times.add(Duration.ofNanos(System.nanoTime() - started).toMillis());
+            long back = System.nanoTime() - arrival.get();
+            times.add(Duration.ofNanos(arrival.get() - started - back).toMillis());
         }
         Collections.sort(times);
         return times.get(ROUNDS / 2);

@@ -17,6 +17,7 @@ import java.net.ProtocolException;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -256,7 +257,14 @@ final class Http2Connection {
     }
 
     void send(Frame frame) {
-        write(frame.encoded());
+        byte[] bytes = frame.encoded();
+        if (flaws.has(Flaw.DELAYS_PAYLOADS) && frame.type() == Frame.DATA) {
+            int head = bytes.length - frame.payload().length; // Nagle's algorithm holds back what follows it.
+            write(Arrays.copyOf(bytes, head));
+            write(frame.payload());
+        } else {
+            write(bytes);
+        }
     }
 
     private void write(byte[] bytes) {

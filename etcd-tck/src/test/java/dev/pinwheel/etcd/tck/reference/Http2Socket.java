@@ -23,7 +23,7 @@ final class Http2Socket {
      */
     static Socket connect(Socket bare, Origin origin, TransportConfig config, Flaws flaws) throws IOException {
         int timeout = (int) Timeouts.millis(config.connectTimeout());
-        bare.setTcpNoDelay(!flaws.has(Flaw.DELAYS_PARTS));
+        bare.setTcpNoDelay(!flaws.has(Flaw.DELAYS_PARTS) && !flaws.has(Flaw.DELAYS_PAYLOADS));
         bare.connect(
                 origin.address(flaws)
                         .map(chosen -> new InetSocketAddress(chosen, origin.port()))
