@@ -2,6 +2,8 @@ package dev.pinwheel.etcd.tests.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pinwheel.etcd.DeadlineExceededException;
+import dev.pinwheel.etcd.Outcome;
 import dev.pinwheel.etcd.tests.simulation.Script.At;
 import dev.pinwheel.etcd.tests.simulation.Script.AtRequest;
 import dev.pinwheel.etcd.tests.simulation.Script.Disturb;
@@ -10,8 +12,11 @@ import dev.pinwheel.etcd.tests.simulation.Script.Step;
 import dev.pinwheel.etcd.tests.simulation.Script.Use;
 import dev.pinwheel.etcd.tests.simulation.world.Mishap;
 import dev.pinwheel.etcd.tests.simulation.world.WorldOptions;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** The judge allows what no client can prevent, and objects to the same history without its cause. */
@@ -72,6 +77,46 @@ class AllowancesTest {
         assertThat(Judge.violations(result.journal(), new Past(withoutCreation, Map.of(), 0)))
                 .extracting(Judge.Violation::rule)
                 .contains("the result of a write is not what it did");
+    }
+
+    @Test
+    void transact_mayReachItsDeadlineOnlyIfOthersGoOnChangingItsKeys() {
+        List<Step> steps = new ArrayList<>(List.of(
+                new Step(new At(0), "a", new Disturb(Fault.SLOW_NETWORK, 0)),
+                new Step(new At(100), "a", new Use(Usage.named("transact"), View.PLAIN, 0))));
+        for (int i = 0; i < 600; i++) {
+            steps.add(new Step(new At(i * 10), "a", new Disturb(Fault.OTHERS_PUT, i)));
+        }
+        Run.Result result = allowed(steps.toArray(Step[]::new));
+        Call call = result.journal().calls.get(0);
+        assertThat(call.failure.orElseThrow()).hasMessageStartingWith("the transaction was repeated");
+
+        for (Duration quietFrom : List.of(Duration.ZERO, Duration.ofMillis(2400))) {
+            List<Past.Entry> earlier = result.past().entries().stream()
+                    .filter(entry -> entry.time().compareTo(quietFrom) < 0)
+                    .toList();
+            assertThat(Judge.violations(result.journal(), new Past(earlier, Map.of(), 0)))
+                    .extracting(Judge.Violation::rule)
+                    .contains("a call fails while the cluster works");
+        }
+    }
+
+    @Test
+    void failedRegister_mayRevokeOnlyALeaseThatItHadLostBefore() {
+        Run.Result result = allowed(new Step(new At(100), "a", new Use(Usage.named("register"), View.PLAIN, 0)));
+        Journal journal = result.journal();
+        Journal.Registered registered = journal.registrations.get(0);
+        Moment revoked = registered.closing;
+        long lease = result.past().at(revoked.revision()).get(registered.key).leaseId();
+        registered.opening().failure = Optional.of(new DeadlineExceededException("forged", Outcome.UNKNOWN));
+        registered.closing = Moment.NEVER;
+        String rule = "a client has deleted a registered key";
+
+        journal.note(new Journal.LostLease(lease, new Moment(revoked.time().plusSeconds(2), revoked.revision() + 1)));
+        assertThat(result.violations()).extracting(Judge.Violation::rule).contains(rule);
+
+        journal.note(new Journal.LostLease(lease, revoked));
+        assertThat(result.violations()).extracting(Judge.Violation::rule).doesNotContain(rule);
     }
 
     private static Run.Result allowed(Step... steps) {

@@ -75,7 +75,7 @@ public record ClientSettings(
 
             @Override
             public void leaseLost(long id, Duration ttl, String reason) {
-                run.journal.note(new Journal.LostLease(id));
+                run.journal.note(new Journal.LostLease(id, run.now()));
             }
 
             @Override

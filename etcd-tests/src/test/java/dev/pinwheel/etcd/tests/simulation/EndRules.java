@@ -5,6 +5,7 @@ import static dev.pinwheel.etcd.tests.simulation.Judge.Promise.EVERYTHING_RETURN
 import static dev.pinwheel.etcd.tests.simulation.Judge.Promise.NOTHING_REMAINS;
 import static java.util.stream.Collectors.toMap;
 
+import dev.pinwheel.etcd.Bytes;
 import dev.pinwheel.etcd.CallCancelledException;
 import dev.pinwheel.etcd.DeadlineExceededException;
 import dev.pinwheel.etcd.EtcdException;
@@ -12,6 +13,7 @@ import dev.pinwheel.etcd.LockLostException;
 import dev.pinwheel.etcd.RefusedException;
 import dev.pinwheel.etcd.v3.kv.KeyRange;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -160,7 +162,20 @@ final class EndRules {
         if (!(failure instanceof DeadlineExceededException) || !repeated.lookingAt()) {
             return false;
         }
-        long conflicts = Long.parseLong(repeated.group(1));
-        return conflicts >= MANY_CONFLICTS && call.end.revision() - call.start.revision() >= conflicts;
+        List<Duration> changes = judge.pastOf(call).entries().stream()
+                .filter(entry -> entry.revision() > call.start.revision() && entry.revision() <= call.end.revision())
+                .filter(entry -> entry.changes().stream().anyMatch(change -> isRead(call, change.key())))
+                .map(Past.Entry::time)
+                .toList();
+        Duration halfTime = call.start.time().plus(call.end.time()).dividedBy(2);
+        return Long.parseLong(repeated.group(1)) >= MANY_CONFLICTS
+                && changes.size() >= MANY_CONFLICTS
+                && changes.stream().anyMatch(time -> time.compareTo(halfTime) > 0);
+    }
+
+    private static boolean isRead(Call call, String key) {
+        return call.parts.stream()
+                .flatMap(txn -> txn.conditions().stream())
+                .anyMatch(condition -> condition.range().contains(Bytes.utf8(key)));
     }
 }

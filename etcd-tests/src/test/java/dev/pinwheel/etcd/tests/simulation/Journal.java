@@ -109,7 +109,7 @@ final class Journal {
     record LostRegistration(String client, String key, Moment moment) {}
 
     /** A call of {@code leaseLost}. */
-    record LostLease(long id) {}
+    record LostLease(long id, Moment moment) {}
 
     /** What a mirror has said about its age. */
     record Age(Call opening, Duration age, Moment moment) {}

@@ -137,16 +137,17 @@ final class RegistrationRules {
                                 later.revision() > entry.revision() && later.revision() <= opening.end.revision())
                         .anyMatch(later -> isOwn(registered, later.entry()));
         KeyValue deleted = deletion.previous().orElseThrow();
-        boolean isLeaseLost = journal.notes(Journal.LostLease.class).contains(new Journal.LostLease(deleted.leaseId()));
+        Duration reportedBy = entry.sentAt().plus(SOON).plus(journal.delayOf(opening.client));
+        boolean isLeaseLost = entry.origin() == Origin.REVOCATION
+                && journal.notes(Journal.LostLease.class).stream()
+                        .anyMatch(loss ->
+                                loss.id() == deleted.leaseId() && !loss.moment().isAfter(reportedBy));
         boolean isGivenUp = !registered.closing.isAfter(entry.sentAt())
                 || !journal.closingOf(opening.client).isAfter(entry.sentAt())
                 || (!opening.hasReturned() && opening.wasCancelled)
                 || (isOpening && (deleted.version() == 1 || isLeaseLost));
         judge.require(
-                entry.client().equals(opening.client)
-                        && (isGivenUp
-                                || isReportedLost(
-                                        registered, entry.sentAt().plus(SOON).plus(journal.delayOf(opening.client)))),
+                entry.client().equals(opening.client) && (isGivenUp || isReportedLost(registered, reportedBy)),
                 NOTHING_IS_UNDONE,
                 "a client has deleted a registered key",
                 registered,
