@@ -174,6 +174,9 @@ final class EndRules {
     }
 
     private static boolean isRead(Call call, String key) {
+        if (call.name.equals("next")) { // The journal does not have the transactions of a recipe.
+            return key.equals(call.view.key(RecipeHold.SEQUENCE));
+        }
         return call.parts.stream()
                 .flatMap(txn -> txn.conditions().stream())
                 .anyMatch(condition -> condition.range().contains(Bytes.utf8(key)));
