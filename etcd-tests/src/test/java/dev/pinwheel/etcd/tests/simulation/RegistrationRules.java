@@ -195,7 +195,9 @@ final class RegistrationRules {
         Optional<KeyValue> last =
                 Optional.ofNullable(judge.past.at(journal.released.revision()).get(registered.key));
         judge.require(
-                mayExpire || !isOwn(registered, last),
+                mayExpire
+                        || !isOwn(registered, last)
+                        || SessionRules.isExcused(judge, last.orElseThrow(), registered.closing),
                 NOTHING_REMAINS,
                 "the key of a registration remains",
                 registered,
