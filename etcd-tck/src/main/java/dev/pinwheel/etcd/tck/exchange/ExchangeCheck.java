@@ -69,7 +69,7 @@ public final class ExchangeCheck implements AutoCloseable {
         if (step instanceof ExchangeScript.Request request) {
             listener.request(request.chunks());
         } else if (step instanceof ExchangeScript.Pause pause) {
-            fixture.timeouts().pause(Duration.ofNanos(pause.micros() * 1_000L));
+            fixture.timeouts().pause(fixture.timeouts().scaled(Duration.ofNanos(pause.micros() * 1_000L)));
         } else if (step instanceof ExchangeScript.Cancel) {
             listener.cancel();
         } else if (step instanceof ExchangeScript.Close) {

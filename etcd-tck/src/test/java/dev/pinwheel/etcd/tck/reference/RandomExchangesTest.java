@@ -23,6 +23,12 @@ class RandomExchangesTest {
         protected TransportFactory factory() {
             return new ReferenceTransportFactory(Flaws.only(Flaw.DELIVERS_WITHOUT_DEMAND));
         }
+
+        /** The flaw shows only if a chunk arrives within a pause of the script, and a busy machine needs over 10 ms. */
+        @Override
+        protected double timeFactor() {
+            return 10;
+        }
     }
 
     static class HidesTruncation extends TransportTck {
