@@ -23,6 +23,7 @@ import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("real-etcd")
@@ -80,6 +81,7 @@ class MigrationOnRealEtcdTest {
 
     @Test
     @Tag("slow")
+    @Timeout(480) // Four JVMs in a row, each with TLS, while other tests use the machine.
     void eachSide_hasItsOwnCertificatesAndUser(@TempDir Path dir) throws Exception {
         Path a = dir.resolve("a");
         Path b = dir.resolve("b");
