@@ -10,6 +10,7 @@ import dev.pinwheel.etcd.v2.keys.WatchOptions;
 import dev.pinwheel.etcd.v2.keys.Watcher;
 import java.time.Duration;
 import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Timeout;
@@ -19,14 +20,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
 
 /** A watch of a directory without changes, while other keys change more often than the history of a member holds. */
-@Timeout(120)
+@Timeout(360)
 class QuietWatchTest {
     private static final int HISTORY = 1_000;
 
     @ParameterizedTest
     @FieldSource("dev.pinwheel.etcd.tests.Transports#SELECTED")
     @Execution(ExecutionMode.CONCURRENT)
-    @SuppressWarnings("FutureReturnValueIgnored") // The writer runs until its executor ends.
     void quietWatch_followsHistory(String transport) throws InterruptedException { // W4
         ScheduledExecutorService writer = Executors.newSingleThreadScheduledExecutor();
         try (EmbeddedEtcd cluster = EmbeddedEtcd.start(1);
@@ -39,9 +39,12 @@ class QuietWatchTest {
             long start = watcher.position().revision();
             // At most 500 changes a second: the client knows their rate after a second, when the history must not be
             // full.
-            writer.scheduleWithFixedDelay(() -> etcd.keys().set("/busy", "value"), 0, 2, TimeUnit.MILLISECONDS);
+            Future<?> writes =
+                    writer.scheduleWithFixedDelay(() -> etcd.keys().set("/busy", "value"), 0, 2, TimeUnit.MILLISECONDS);
 
-            await().atMost(Duration.ofSeconds(60)).until(() -> {
+            // On a busy machine each of the 1,500 writes can take 40 ms.
+            await().atMost(Duration.ofMinutes(5)).until(() -> {
+                assertThat(writes).isNotDone();
                 assertThat(watcher.next(Duration.ZERO)).isEmpty();
                 return watcher.position().revision() > start + HISTORY * 3 / 2;
             });
