@@ -135,7 +135,7 @@ final class SilenceCheck {
                 Futures::log);
     }
 
-    /** Looks after each unit, because the connection is not checked again before this wait has ended. */
+    /** Waits in short steps, so that the next check can begin soon after the probe is answered. */
     private void awaitProbe(Duration left) {
         Duration unit = connection.limits().unit();
         if (left.compareTo(unit) > 0) {

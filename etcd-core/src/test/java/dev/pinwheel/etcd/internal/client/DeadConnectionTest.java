@@ -101,7 +101,7 @@ class DeadConnectionTest {
     }
 
     @Test
-    void memberThatRefusesAll_isLeftThroughBalancer_whileOtherEndpointsAreDown() {
+    void refusingMember_isLeft_whileOtherEndpointsAreDown() {
         FakeMember useless = new FakeMember();
         useless.refusal = "etcdserver: no leader";
         AtomicInteger chosen = new AtomicInteger();

@@ -38,7 +38,7 @@ class ClosingTimeTest {
     }
 
     @Test
-    void keepAlive_answeredWhileTheClientCloses_failsAndLeavesTheLease() {
+    void keepAlive_whileTheClientCloses_failsAndLeavesTheLease() {
         World.run(WorldOptions.of(1), world -> {
             Duration ttl = Duration.ofMinutes(5);
             EtcdClient client = world.client("a");

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 class ConditionsAloneTest {
 
     @Test
-    void transactionWithoutOperations_atMemberThatLags_seesEarlierWrites() {
+    void conditionsAlone_atLaggingMember_seeEarlierWrites() {
         World.run(WorldOptions.of(1), world -> {
             Kv kv = world.client("a").kv();
             kv.get("key");

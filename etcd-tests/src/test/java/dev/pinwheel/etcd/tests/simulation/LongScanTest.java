@@ -238,7 +238,7 @@ class LongScanTest {
     }
 
     @Test // V4
-    void compactionsOvertakeEachReadAfterAGap_mirrorGoesOnWhenTheyStop() {
+    void mirror_outlastsCompactionsDuringItsSnapshots() {
         World.run(OPTIONS.withMembers(1), world -> {
             Mirror mirror = filled(world, 0).kv().mirror(KeyRange.prefix("key"));
             world.network().cutOff("client");

@@ -158,7 +158,7 @@ class SessionRacesTest {
     }
 
     @Test
-    void register_answeredAfterItsLeaseWasLost_returnsWithTheNextLease() {
+    void register_leaseLostMeanwhile_writesAgain() {
         World.run(WorldOptions.of(1), world -> {
             EtcdClient client = world.client("a", builder -> builder.responseTimeout(Duration.ofSeconds(20)))
                     .withDeadline(Duration.ofSeconds(30));

@@ -25,7 +25,7 @@ class LeftoverKeysOnRealEtcdTest {
     static final SharedEtcd SERVER = new SharedEtcd();
 
     @Test
-    void keyOfAnEarlierHold_endsAtTheFirstCheck_andOneOfThisHoldAtTheLoss() {
+    void firstCheck_deletesOnlyKeysOfEarlierHolds() {
         EtcdClient client = SERVER.client().withNamespace("team/");
         try (EtcdClient other = SERVER.newClient()) {
             Kv kv = other.kv();

@@ -111,7 +111,7 @@ public final class KvOperations {
         return isReadOnly(txn) ? unguarded(txn, CallKind.READ) : commit(txn, CallKind.WRITE);
     }
 
-    /** Adds a read, which the user has the right to: without one, etcd takes the transaction for serializable. */
+    /** Adds a read, because etcd treats a transaction without one as serializable. It needs no further rights. */
     private ApiCall<Txn.Result> compare(Txn txn) {
         Get read = Get.range(txn.conditions().get(0).range()).countOnly();
         return unguarded(txn.otherwise(read), CallKind.READ, txn)

@@ -212,7 +212,7 @@ final class KeptKey {
             end(waiting -> closed());
             claim.done().complete(null);
         } else if (hasValue && change != null && lease == null && !reports.wasRegistered()) {
-            change.sent(true); // The key goes with its lost lease, and nobody has heard of that loss.
+            change.sent(true); // The lost lease will delete the key, so write it again with a new one.
         } else if (hasValue && change != null) {
             reports.registered();
             change.done().complete(null);

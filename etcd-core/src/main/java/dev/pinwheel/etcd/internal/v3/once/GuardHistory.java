@@ -97,9 +97,7 @@ final class GuardHistory implements Source.Listener<WatchEvent> {
                 answer::completeExceptionally);
     }
 
-    /**
-     * An earlier answer had a later revision. So only another or a restored cluster can say that it is in the future.
-     */
+    /** The guard's revision has existed. So only another cluster or a restored one can call it a future revision. */
     private static boolean isMissing(Throwable failure) {
         return Refusals.is(failure, Reason.COMPACTED)
                 || (Refusals.is(failure, Reason.OTHER)
