@@ -140,10 +140,16 @@ class ExactlyOnceOnRealEtcdTest {
                     .mapToObj(i -> (i % 2 == 0 ? joined : guarded)
                             .put(Put.of("key" + i, "1").withLease(lease)))
                     .toList();
-            CompletableFuture<Put.Result> refused =
-                    joined.put(Put.of("other", "1").withLease(lease.id() + 1));
             assertThat(puts.stream().map(put -> put.join().header().revision()).distinct())
                     .hasSizeLessThan(40);
+
+            // Only now: after a refusal, each put of that transaction is sent alone.
+            List<CompletableFuture<Put.Result>> others = IntStream.range(0, 10)
+                    .mapToObj(i -> joined.put("beside" + i, "1"))
+                    .toList();
+            CompletableFuture<Put.Result> refused =
+                    joined.put(Put.of("other", "1").withLease(lease.id() + 1));
+            assertThat(others).allSatisfy(put -> assertThat(put).succeedsWithin(Duration.ofSeconds(10)));
             assertThatThrownBy(refused::join).hasCauseInstanceOf(RefusedException.class);
             assertThat(client.kv().get(Get.prefix("team/key")).entries())
                     .hasSize(40)
