@@ -43,6 +43,7 @@
     <module>etcd-spring-boot-starter</module>
     <module>etcd-dagger</module>
     <module>etcd-examples</module>
+    <module>testing/etcd-test-support</module>
     <module>etcd-tests</module>
   </modules>
 
@@ -83,7 +84,7 @@
 
     <!-- The tags of the tests that bin/test leaves out. CI runs all but the full ones, and bin/test has an option to run all. -->
     <!-- Those with other-transports repeat what the JDK transport has to pass in every run. Those with programs start JVMs of their own. -->
-    <excludedGroups>full,slow,other-transports,programs</excludedGroups>
+    <excludedGroups>full,slow,other-transports,programs,real-time</excludedGroups>
     <!-- Tests end before the JVM's optimizing compiler pays off: it would double their CPU time. Only a run of all tests uses it. -->
     <!-- With only that compiler, the code cache has 48 MB by default, and a JVM can fail when it is full. Also see .mvn/jvm.config. -->
     <test.jit>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=256m</test.jit>
@@ -140,6 +141,11 @@
       <dependency>
         <groupId>dev.pinwheel.etcd</groupId>
         <artifactId>etcd-tck</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.pinwheel.etcd</groupId>
+        <artifactId>etcd-test-support</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -621,6 +627,7 @@
             <configuration>
               <excludeArtifacts>
                 <excludeArtifact>etcd-examples</excludeArtifact>
+                <excludeArtifact>etcd-test-support</excludeArtifact>
                 <excludeArtifact>etcd-tests</excludeArtifact>
                 <excludeArtifact>etcd-benchmarks</excludeArtifact>
               </excludeArtifacts>

@@ -139,6 +139,10 @@ etcd_program() {
     esac
     dir=${XDG_CACHE_HOME:-$HOME/.cache}/pinwheel/etcd/$release
     if [ ! -x "$dir/etcd" ]; then
+        if [ "${PINWHEEL_BUILD:-}" = no ]; then
+            echo "$1 $2 is missing. bin/real-etcd --tool $1 $2 builds it." >&2
+            return 1
+        fi
         if ! go version >/dev/null 2>&1; then
             echo "etcd $2 is missing. Install Go, 1.21 or later, and try again: this command builds etcd with it. Or put $1 $2 on the PATH." >&2
             return 1

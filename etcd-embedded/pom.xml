@@ -59,5 +59,10 @@
       <version>${errorprone.version}</version>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>dev.pinwheel.etcd</groupId>
+      <artifactId>etcd-test-support</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 </project>

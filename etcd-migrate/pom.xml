@@ -43,6 +43,11 @@
       <artifactId>etcd-embedded</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>dev.pinwheel.etcd</groupId>
+      <artifactId>etcd-test-support</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>

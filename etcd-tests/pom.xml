@@ -111,6 +111,11 @@
       <version>3.7.12</version>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>dev.pinwheel.etcd</groupId>
+      <artifactId>etcd-test-support</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>

@@ -1,6 +1,12 @@
     <!-- What the starter's own tests need in the pom.xml of the example, instead of its web server. -->
     <dependency>
       <groupId>dev.pinwheel.etcd</groupId>
+      <artifactId>etcd-test-support</artifactId>
+      <version>${pinwheel.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.pinwheel.etcd</groupId>
       <artifactId>etcd-transport-apache</artifactId>
       <version>${pinwheel.version}</version>
     </dependency>

@@ -11,6 +11,8 @@ import dev.pinwheel.etcd.embedded.tls.CertificateAuthority;
 import dev.pinwheel.etcd.embedded.tls.CertificateSpec;
 import dev.pinwheel.etcd.embedded.tls.Identity;
 import dev.pinwheel.etcd.embedded.tls.ServerTls.ClientAuth;
+import dev.pinwheel.etcd.testing.EtcdVersions;
+import dev.pinwheel.etcd.testing.RealEtcd;
 import dev.pinwheel.etcd.tests.v3.V3Clients;
 import dev.pinwheel.etcd.v2.EtcdV2Client;
 import dev.pinwheel.etcd.v3.EtcdClient;
@@ -126,7 +128,7 @@ class AddressMistakesTest {
 
     @Test
     void wrongPort_andDisabledV2Api_areExplained() throws Exception {
-        try (RealEtcd etcd = RealEtcd.start(1)) {
+        try (RealEtcd etcd = RealEtcd.startVersion(EtcdVersions.V3, 1)) {
             URI endpoint = etcd.members().get(0).endpoint();
             assertExplained(
                     client -> client.endpoints(withScheme("https", endpoint)).tls(trusting), "https on a plain port");

@@ -8,6 +8,8 @@ import dev.pinwheel.etcd.Bytes;
 import dev.pinwheel.etcd.RefusedException;
 import dev.pinwheel.etcd.RefusedException.Reason;
 import dev.pinwheel.etcd.auth.PermissionType;
+import dev.pinwheel.etcd.testing.Ports;
+import dev.pinwheel.etcd.testing.RealEtcd;
 import dev.pinwheel.etcd.tests.v3.V3Clients;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import dev.pinwheel.etcd.v3.admin.Auth;
@@ -104,7 +106,7 @@ class AdministrationTest {
             Member first = members.leader();
             assertThat(members.list()).containsExactly(first);
 
-            URI peer = URI.create("http://127.0.0.1:" + RealEtcd.freePorts(1).get(0));
+            URI peer = URI.create("http://127.0.0.1:" + Ports.free(1).get(0));
             Member added = members.addLearner(peer.toString());
             assertThat(added.isLearner()).isTrue();
             assertThat(added.hasStarted()).isFalse();

@@ -1,6 +1,7 @@
 package dev.pinwheel.etcd.tests;
 
 import dev.pinwheel.etcd.embedded.EmbeddedEtcd;
+import dev.pinwheel.etcd.testing.RealEtcd;
 import java.net.URI;
 import java.util.List;
 
@@ -19,7 +20,7 @@ interface Cluster extends AutoCloseable {
         }
 
         Cluster start(int members) {
-            return this == REAL ? new Real(RealEtcd.start(members, "--enable-v2")) : new Embedded(members);
+            return this == REAL ? new Real(RealEtcd.startWithV2(members)) : new Embedded(members);
         }
     }
 

@@ -2,6 +2,7 @@ package dev.pinwheel.etcd.tests;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pinwheel.etcd.testing.Project;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
@@ -26,7 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Every Java code block of the documentation compiles, if the variables exist that it uses. */
 class CodeBlocksTest {
     private static final List<Path> SPRING_PAGES =
-            List.of(Path.of("../docs/start/spring-boot.md"), Path.of("../docs/start/spring-cloud.md"));
+            List.of(Project.file("docs/start/spring-boot.md"), Project.file("docs/start/spring-cloud.md"));
     private static final JavaCompiler COMPILER = ToolProvider.getSystemJavaCompiler();
     // Shared, because each one would read all jars again.
     private static final StandardJavaFileManager FILES = COMPILER.getStandardFileManager(null, null, null);
@@ -100,9 +101,9 @@ class CodeBlocksTest {
     private Path dir;
 
     static Stream<Path> pages() throws IOException {
-        try (Stream<Path> docs = Files.walk(Path.of("../docs"))) {
+        try (Stream<Path> docs = Files.walk(Project.file("docs"))) {
             return Stream.concat(
-                    Stream.of(Path.of("../README.md")),
+                    Stream.of(Project.file("README.md")),
                     docs.filter(page -> page.toString().endsWith(".md"))
                             .filter(page -> !SPRING_PAGES.contains(page))
                             .sorted())
@@ -150,7 +151,7 @@ class CodeBlocksTest {
     @ParameterizedTest
     @ValueSource(strings = {"from-v3-clients.md", "from-jetcd.md"})
     void everyCallInTheTableOfOtherClients_compiles(String page) throws IOException {
-        Matcher calls = LAST_COLUMN.matcher(Files.readString(Path.of("../docs/migration", page)));
+        Matcher calls = LAST_COLUMN.matcher(Files.readString(Project.file("docs/migration/" + page)));
         String statements = calls.results().map(call -> call.group(1) + ";\n").collect(Collectors.joining());
 
         StringWriter errors = new StringWriter();

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
+import dev.pinwheel.etcd.testing.Project;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,7 +19,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** What the commands in {@code bin} say before they build anything. */
 class CommandsTest {
-    private static final Path BIN = Path.of("../bin");
+    private static final Path BIN = Project.file("bin");
 
     static List<Path> commands() throws IOException {
         try (Stream<Path> files = Files.list(BIN)) {

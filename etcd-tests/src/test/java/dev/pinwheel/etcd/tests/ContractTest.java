@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pinwheel.etcd.tck.rule.Level;
 import dev.pinwheel.etcd.tck.rule.Rule;
+import dev.pinwheel.etcd.testing.Project;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,7 +16,7 @@ import org.junit.jupiter.api.Test;
 
 /** The form of docs/internals/contract.md. */
 class ContractTest {
-    private static final Path CONTRACT = Path.of("../docs/internals/contract.md");
+    private static final Path CONTRACT = Project.file("docs/internals/contract.md");
     private static final Pattern NUMBER = Pattern.compile("\\*\\*[A-Z]+[0-9.]+\\*\\*");
 
     @Test

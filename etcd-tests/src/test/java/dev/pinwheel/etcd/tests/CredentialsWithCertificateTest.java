@@ -7,6 +7,8 @@ import dev.pinwheel.etcd.RefusedException;
 import dev.pinwheel.etcd.RefusedException.Reason;
 import dev.pinwheel.etcd.Tls;
 import dev.pinwheel.etcd.auth.PermissionType;
+import dev.pinwheel.etcd.testing.EtcdVersions;
+import dev.pinwheel.etcd.testing.RealEtcdCommand;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import dev.pinwheel.etcd.v3.kv.KeyRange;
 import dev.pinwheel.etcd.v3.watch.WatchOptions;
@@ -27,7 +29,7 @@ class CredentialsWithCertificateTest {
     private Path dir;
 
     @ParameterizedTest // K4
-    @FieldSource("dev.pinwheel.etcd.tests.RealEtcd#VERSIONS")
+    @FieldSource(EtcdVersions.EACH_VERSION)
     void credentials_countInsteadOfTheCertificate(String version) {
         try (RealEtcdCommand cluster = RealEtcdCommand.start(version, "--tls", dir.toString(), "--client-cert-auth")) {
             run(cluster, "root", "secret", etcd -> {

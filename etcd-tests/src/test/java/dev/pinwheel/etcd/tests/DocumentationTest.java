@@ -2,6 +2,7 @@ package dev.pinwheel.etcd.tests;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pinwheel.etcd.testing.Project;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,14 +33,15 @@ class DocumentationTest {
 
     @Test
     void guideToEmbeddedCluster_containsTestThatRuns() throws IOException {
-        Path test = Path.of("../etcd-embedded/src/test/java/dev/pinwheel/etcd/embedded/api/v3/JetcdTest.java");
-        assertContains(Path.of("../docs/start/embedded.md"), "embedded.md", test);
+        Path test = Project.module("etcd-embedded")
+                .resolve("src/test/java/dev/pinwheel/etcd/embedded/api/v3/JetcdTest.java");
+        assertContains(Project.file("docs/start/embedded.md"), "embedded.md", test);
     }
 
     @Test
     void guideToKeyChanges_containsTestThatRuns() throws IOException {
         Path test = Path.of("src/test/java/dev/pinwheel/etcd/tests/v3/KeyChangesTest.java");
-        assertContains(Path.of("../docs/programming/watches.md"), "watches.md", test);
+        assertContains(Project.file("docs/programming/watches.md"), "watches.md", test);
     }
 
     private static void assertContains(Path document, String marker, Path program) throws IOException {
@@ -55,6 +57,6 @@ class DocumentationTest {
     void readme_beginsWithAProgramThatRuns() throws IOException {
         String program = Files.readString(Path.of("src/test/resources/v3-programs/Hello.java"));
 
-        assertThat(Path.of("../README.md")).content().contains("```java\n" + program + "```");
+        assertThat(Project.file("README.md")).content().contains("```java\n" + program + "```");
     }
 }

@@ -3,6 +3,7 @@ package dev.pinwheel.etcd.tests;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pinwheel.etcd.embedded.EmbeddedEtcd;
+import dev.pinwheel.etcd.testing.Project;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -57,7 +58,8 @@ class GuideProgramsTest {
     }
 
     private String save(String page, String file) throws IOException {
-        Matcher block = Pattern.compile("(?s)```\\w+\n(.*?)```").matcher(Files.readString(Path.of("../docs", page)));
+        Matcher block =
+                Pattern.compile("(?s)```\\w+\n(.*?)```").matcher(Files.readString(Project.file("docs/" + page)));
         assertThat(block.find()).as("%s has a program", page).isTrue();
         return Files.writeString(dir.resolve(file), block.group(1)).toString();
     }

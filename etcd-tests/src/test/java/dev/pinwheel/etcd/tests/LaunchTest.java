@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pinwheel.etcd.embedded.EmbeddedEtcd;
+import dev.pinwheel.etcd.testing.EtcdVersions;
+import dev.pinwheel.etcd.testing.RealEtcd;
 import dev.pinwheel.etcd.v2.EtcdV2Client;
 import java.io.File;
 import java.io.IOException;
@@ -155,7 +157,7 @@ class LaunchTest {
     @Test
     @Tag("real-etcd")
     void exampleOfKeysAndValues_runs() {
-        try (RealEtcd etcd = RealEtcd.start(1)) {
+        try (RealEtcd etcd = RealEtcd.startVersion(EtcdVersions.V3, 1)) {
             Run run = java(
                     "-cp",
                     pathWithOnly("jetty"),

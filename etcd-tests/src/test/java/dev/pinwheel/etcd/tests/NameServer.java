@@ -1,7 +1,7 @@
 package dev.pinwheel.etcd.tests;
 
+import dev.pinwheel.etcd.testing.Ports;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -41,12 +41,8 @@ public record NameServer(Process process, InetSocketAddress address) implements 
     }
 
     private static InetSocketAddress freeAddress() {
-        try {
-            return new InetSocketAddress(
-                    InetAddress.getLoopbackAddress(), RealEtcd.freePorts(1).get(0));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return new InetSocketAddress(
+                InetAddress.getLoopbackAddress(), Ports.free(1).get(0));
     }
 
     private static NameServer launch(InetSocketAddress address, String... records) {

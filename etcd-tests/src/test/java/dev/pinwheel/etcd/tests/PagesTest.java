@@ -2,6 +2,7 @@ package dev.pinwheel.etcd.tests;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pinwheel.etcd.testing.Project;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,7 +20,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** The links and the line lengths of the documentation. */
 class PagesTest {
-    private static final Path ROOT = Path.of("..");
+    private static final Path ROOT = Project.ROOT;
     private static final Path DRIVERS = ROOT.resolve("etcd-benchmarks/v3/drivers.md");
     private static final int LONGEST_LINE = 160;
     /** Matches {@code [text](file#anchor)}, and the definition {@code [label]: file#anchor}. */

@@ -12,6 +12,7 @@ import dev.pinwheel.etcd.embedded.tls.CertificateSpec;
 import dev.pinwheel.etcd.embedded.tls.Identity;
 import dev.pinwheel.etcd.embedded.tls.PemFiles;
 import dev.pinwheel.etcd.examples.TlsExample;
+import dev.pinwheel.etcd.testing.RealEtcdCommand;
 import dev.pinwheel.etcd.tests.v3.V3Clients;
 import dev.pinwheel.etcd.v2.EtcdV2Client;
 import dev.pinwheel.etcd.v3.EtcdClient;

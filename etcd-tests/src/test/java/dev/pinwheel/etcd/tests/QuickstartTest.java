@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pinwheel.etcd.examples.Quickstart;
+import dev.pinwheel.etcd.testing.RealEtcd;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import org.junit.jupiter.api.Tag;
@@ -74,7 +75,7 @@ class QuickstartTest {
     @Test
     @Tag("real-etcd")
     void onRealCluster_stopsNoMember() {
-        try (RealEtcd etcd = RealEtcd.start(1, "--enable-v2")) {
+        try (RealEtcd etcd = RealEtcd.startWithV2(1)) {
             int code = run("--endpoints", String.join(",", etcd.endpoints()), "--api", "v2", "--transport", "jetty");
 
             assertThat(err.toString(UTF_8)).isEmpty();

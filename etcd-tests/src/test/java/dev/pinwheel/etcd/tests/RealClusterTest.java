@@ -8,6 +8,8 @@ import dev.pinwheel.etcd.ClusterException;
 import dev.pinwheel.etcd.EndpointFailure;
 import dev.pinwheel.etcd.InvalidResponseException;
 import dev.pinwheel.etcd.Outcome;
+import dev.pinwheel.etcd.testing.EtcdVersions;
+import dev.pinwheel.etcd.testing.RealEtcd;
 import dev.pinwheel.etcd.v2.EtcdV2Client;
 import dev.pinwheel.etcd.v2.keys.GetOptions;
 import dev.pinwheel.etcd.v2.keys.Node;
@@ -29,7 +31,7 @@ class RealClusterTest {
 
     @Test
     void killedMember_isReplacedByNext() { // F5
-        try (RealEtcd cluster = RealEtcd.start(3, "--enable-v2");
+        try (RealEtcd cluster = RealEtcd.startWithV2(3);
                 EtcdV2Client etcd = client(cluster, Duration.ofSeconds(2))) {
             setOnAllMembers(cluster, etcd, "/foo", "bar");
             URI killed = etcd.endpoints().get(0);
@@ -44,7 +46,7 @@ class RealClusterTest {
 
     @Test
     void stoppedMember_isReplacedByNext_andTriedLast() { // F11, F14
-        try (RealEtcd cluster = RealEtcd.start(3, "--enable-v2");
+        try (RealEtcd cluster = RealEtcd.startWithV2(3);
                 EtcdV2Client etcd = client(cluster, Duration.ofMillis(500))) {
             setOnAllMembers(cluster, etcd, "/foo", "bar");
             URI stopped = etcd.endpoints().get(0);
@@ -60,7 +62,7 @@ class RealClusterTest {
 
     @Test
     void stoppedMember_isLeftBeforeResponseTimeout() { // F13
-        try (RealEtcd cluster = RealEtcd.start(3, "--enable-v2");
+        try (RealEtcd cluster = RealEtcd.startWithV2(3);
                 EtcdV2Client etcd = client(cluster, Duration.ofSeconds(60))) {
             setOnAllMembers(cluster, etcd, "/foo", "bar");
             URI stopped = etcd.endpoints().get(0);
@@ -77,7 +79,7 @@ class RealClusterTest {
     @Test
     @Execution(ExecutionMode.CONCURRENT) // etcd needs six seconds to report the loss.
     void lostQuorum_isReportedWithMessageOfEtcd() { // F4, F8
-        try (RealEtcd cluster = RealEtcd.start(3, "--enable-v2");
+        try (RealEtcd cluster = RealEtcd.startWithV2(3);
                 EtcdV2Client etcd = client(cluster, Duration.ofSeconds(20))) {
             setOnAllMembers(cluster, etcd, "/foo", "bar");
             URI survivor = etcd.endpoints().get(0);
@@ -99,7 +101,7 @@ class RealClusterTest {
 
     @Test
     void createInOrder_whileMembersStop_isNeverRepeated() { // F6
-        try (RealEtcd cluster = RealEtcd.start(3, "--enable-v2");
+        try (RealEtcd cluster = RealEtcd.startWithV2(3);
                 EtcdV2Client etcd = client(cluster, Duration.ofMillis(300))) {
             set(etcd, "/warm", "up");
             int acknowledged = 0;
@@ -133,7 +135,7 @@ class RealClusterTest {
 
     @Test
     void disabledV2Api_isReported() { // C8
-        try (RealEtcd server = RealEtcd.start(1);
+        try (RealEtcd server = RealEtcd.startVersion(EtcdVersions.V3, 1);
                 EtcdV2Client etcd = client(server, Duration.ofSeconds(2))) {
             InvalidResponseException disabled = catchThrowableOfType(
                     InvalidResponseException.class, () -> etcd.keys().get("/foo"));

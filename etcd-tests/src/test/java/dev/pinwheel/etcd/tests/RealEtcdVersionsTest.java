@@ -3,6 +3,9 @@ package dev.pinwheel.etcd.tests;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.pinwheel.etcd.testing.EtcdVersions;
+import dev.pinwheel.etcd.testing.RealEtcd;
+import dev.pinwheel.etcd.testing.RealEtcdCommand;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -17,7 +20,7 @@ class RealEtcdVersionsTest {
     private final HttpClient http = HttpClient.newHttpClient();
 
     @ParameterizedTest
-    @FieldSource("dev.pinwheel.etcd.tests.RealEtcd#VERSIONS")
+    @FieldSource(EtcdVersions.EACH_VERSION)
     void startVersion_startsThatVersion(String version) throws Exception {
         try (RealEtcd etcd = RealEtcd.startVersion(version, 1)) {
             assertThat(version(etcd.members().get(0).endpoint())).contains("\"etcdserver\":\"" + version + ".");
@@ -25,7 +28,7 @@ class RealEtcdVersionsTest {
     }
 
     @ParameterizedTest
-    @FieldSource("dev.pinwheel.etcd.tests.RealEtcd#VERSIONS")
+    @FieldSource(EtcdVersions.EACH_VERSION)
     void command_afterClose_leavesNoServer(String version) throws Exception {
         URI endpoint;
         try (RealEtcdCommand command = RealEtcdCommand.start(version, "--auth")) {

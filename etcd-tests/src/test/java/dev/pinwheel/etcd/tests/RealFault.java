@@ -1,5 +1,7 @@
 package dev.pinwheel.etcd.tests;
 
+import dev.pinwheel.etcd.testing.RealEtcd;
+
 /** A fault of one process of a real etcd cluster. */
 enum RealFault {
     SIGSTOP,

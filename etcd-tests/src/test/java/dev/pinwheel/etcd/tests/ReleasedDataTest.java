@@ -3,6 +3,7 @@ package dev.pinwheel.etcd.tests;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pinwheel.etcd.WatchPosition;
+import dev.pinwheel.etcd.testing.RealEtcd;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import dev.pinwheel.etcd.v3.kv.Get;
 import dev.pinwheel.etcd.v3.kv.KeyRange;

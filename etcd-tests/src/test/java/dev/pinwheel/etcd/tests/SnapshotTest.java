@@ -7,6 +7,7 @@ import dev.pinwheel.etcd.Bytes;
 import dev.pinwheel.etcd.CallCancelledException;
 import dev.pinwheel.etcd.ClusterException;
 import dev.pinwheel.etcd.examples.AdministrationExample;
+import dev.pinwheel.etcd.testing.RealEtcd;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import dev.pinwheel.etcd.v3.admin.Maintenance.SnapshotProgress;
 import dev.pinwheel.etcd.v3.kv.KeyValue;

@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import dev.pinwheel.etcd.EndpointSelection;
 import dev.pinwheel.etcd.EtcdException;
 import dev.pinwheel.etcd.NoLeaderException;
+import dev.pinwheel.etcd.testing.RealEtcd;
 import dev.pinwheel.etcd.v2.EtcdV2Client;
 import java.net.URI;
 import java.time.Duration;
@@ -23,7 +24,7 @@ import org.junit.jupiter.api.Timeout;
 class SyncOnRealEtcdTest {
     private static final URI NONE_YET = URI.create("http://none:2379");
 
-    private final RealEtcd cluster = RealEtcd.start(3, "--enable-v2");
+    private final RealEtcd cluster = RealEtcd.startWithV2(3);
     private final List<URI> all =
             Arrays.stream(cluster.endpoints()).map(URI::create).toList();
     private final EtcdV2Client etcd = Transports.client()

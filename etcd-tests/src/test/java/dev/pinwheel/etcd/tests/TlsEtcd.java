@@ -6,6 +6,8 @@ import dev.pinwheel.etcd.embedded.tls.CertificateSpec;
 import dev.pinwheel.etcd.embedded.tls.Identity;
 import dev.pinwheel.etcd.embedded.tls.ServerTls;
 import dev.pinwheel.etcd.embedded.tls.ServerTls.ClientAuth;
+import dev.pinwheel.etcd.testing.Ports;
+import dev.pinwheel.etcd.testing.RealEtcd;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -45,9 +47,8 @@ record TlsEtcd(URI endpoint, Runnable stop) implements AutoCloseable {
     private static TlsEtcd startReal(
             CertificateAuthority authority, Identity server, ClientAuth clients, String... more) throws IOException {
         Path dir = Files.createTempDirectory("tls");
-        URI endpoint = URI.create("https://127.0.0.1:" + RealEtcd.freePorts(1).get(0));
+        URI endpoint = URI.create("https://127.0.0.1:" + Ports.free(1).get(0));
         List<String> options = new ArrayList<>(List.of(
-                "--enable-v2",
                 "--cert-file=" + Files.writeString(dir.resolve("server.pem"), server.certificatePem()),
                 "--key-file=" + Files.writeString(dir.resolve("server-key.pem"), server.privateKeyPem()),
                 // Without TLS, the other URL tells when the member is ready.
@@ -58,7 +59,7 @@ record TlsEtcd(URI endpoint, Runnable stop) implements AutoCloseable {
             options.addAll(List.of("--client-cert-auth", "--trusted-ca-file=" + trusted));
         }
         options.addAll(List.of(more));
-        RealEtcd etcd = RealEtcd.start(1, options.toArray(String[]::new));
+        RealEtcd etcd = RealEtcd.startWithV2(1, options.toArray(String[]::new));
         return new TlsEtcd(endpoint, () -> {
             etcd.close();
             RealEtcd.delete(dir);

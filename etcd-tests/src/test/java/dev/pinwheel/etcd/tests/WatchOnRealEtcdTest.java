@@ -3,6 +3,7 @@ package dev.pinwheel.etcd.tests;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.pinwheel.etcd.testing.RealEtcd;
 import dev.pinwheel.etcd.v2.EtcdV2Client;
 import dev.pinwheel.etcd.v2.keys.OnGap;
 import dev.pinwheel.etcd.v2.keys.WatchEvent;
@@ -48,7 +49,7 @@ class WatchOnRealEtcdTest {
     @ParameterizedTest
     @MethodSource("everyFault")
     void watch_duringFaults_losesNoEvent(String transport, RealFault fault) { // W1
-        try (RealEtcd cluster = RealEtcd.start(3, "--enable-v2");
+        try (RealEtcd cluster = RealEtcd.startWithV2(3);
                 WatchScenario scenario =
                         new WatchScenario(CLIENTS, seed -> client(transport, seed, cluster.endpoints()))) {
 
@@ -66,7 +67,7 @@ class WatchOnRealEtcdTest {
     @MethodSource("transports")
     @Tag("full")
     void watch_onFollowerAfterSnapshot_reportsGap(String transport) { // W3
-        try (RealEtcd cluster = RealEtcd.start(3, "--enable-v2", "--snapshot-count=100");
+        try (RealEtcd cluster = RealEtcd.startWithV2(3, "--snapshot-count=100");
                 EtcdV2Client writing = client(transport, 0, cluster.endpoints())) {
             writing.sync();
             RealEtcd.Member follower = cluster.members().stream()

@@ -1,7 +1,7 @@
 package dev.pinwheel.etcd.tests.migrate;
 
 import dev.pinwheel.etcd.ClientBuilder;
-import dev.pinwheel.etcd.tests.RealEtcd;
+import dev.pinwheel.etcd.testing.RealEtcd;
 import dev.pinwheel.etcd.v2.EtcdV2Client;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import java.time.Duration;

@@ -2,7 +2,7 @@ package dev.pinwheel.etcd.tests.migrate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.pinwheel.etcd.tests.RealEtcd;
+import dev.pinwheel.etcd.testing.RealEtcd;
 import dev.pinwheel.etcd.v2.EtcdV2Client;
 import dev.pinwheel.etcd.v2.keys.GetOptions;
 import dev.pinwheel.etcd.v2.keys.Node;

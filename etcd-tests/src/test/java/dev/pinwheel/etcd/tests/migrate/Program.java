@@ -3,6 +3,7 @@ package dev.pinwheel.etcd.tests.migrate;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pinwheel.etcd.testing.Project;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,7 +31,7 @@ record Program(Process process, Path log) implements AutoCloseable {
 
     /** Starts the jar of {@code bin/migrate-v2}, which Maven builds in the phase package. */
     static Program migrate(Path dir, List<String> options, String... more) throws IOException {
-        try (Stream<Path> files = Files.list(Path.of("../etcd-migrate/target"))) {
+        try (Stream<Path> files = Files.list(Project.module("etcd-migrate").resolve("target"))) {
             String jar = files.map(Path::toString)
                     .filter(file -> file.endsWith("-all.jar"))
                     .findFirst()

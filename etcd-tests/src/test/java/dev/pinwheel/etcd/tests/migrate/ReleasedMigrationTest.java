@@ -7,7 +7,7 @@ import dev.pinwheel.etcd.migrate.Deletion;
 import dev.pinwheel.etcd.migrate.MigrationException;
 import dev.pinwheel.etcd.migrate.MigrationPlan;
 import dev.pinwheel.etcd.migrate.V2Migration;
-import dev.pinwheel.etcd.tests.RealEtcd;
+import dev.pinwheel.etcd.testing.RealEtcd;
 import dev.pinwheel.etcd.v2.EtcdV2Client;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import dev.pinwheel.etcd.v3.kv.Get;

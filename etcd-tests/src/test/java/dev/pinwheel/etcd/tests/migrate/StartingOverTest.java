@@ -2,8 +2,9 @@ package dev.pinwheel.etcd.tests.migrate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.pinwheel.etcd.tests.RealEtcd;
-import dev.pinwheel.etcd.tests.RealEtcdCommand;
+import dev.pinwheel.etcd.testing.Programs;
+import dev.pinwheel.etcd.testing.Project;
+import dev.pinwheel.etcd.testing.RealEtcd;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import dev.pinwheel.etcd.v3.kv.Get;
 import dev.pinwheel.etcd.v3.kv.KeyRange;
@@ -64,7 +65,7 @@ class StartingOverTest {
     }
 
     private List<String> commands() throws IOException {
-        return Files.readAllLines(Path.of("../docs/migration/v2-to-v3.md")).stream()
+        return Files.readAllLines(Project.file("docs/migration/v2-to-v3.md")).stream()
                 .dropWhile(line -> !line.equals("### Starting over"))
                 .dropWhile(line -> !line.equals("```sh"))
                 .skip(1)
@@ -75,7 +76,7 @@ class StartingOverTest {
 
     private void run(List<String> commands) throws Exception {
         String script = "export ETCDCTL_ENDPOINTS=$1; etcdctl() { \"$0\" \"$@\"; }\n" + String.join("\n", commands);
-        String etcdctl = RealEtcdCommand.program("etcdctl", "3.5");
+        String etcdctl = Programs.require("etcdctl", "3.5");
         try (Program shell = Program.start(dir, List.of("bash", "-c", script, etcdctl, etcd.endpoints()[0]))) {
             shell.process().waitFor();
         }

@@ -1,7 +1,7 @@
 package dev.pinwheel.etcd.tests.migrate;
 
-import dev.pinwheel.etcd.tests.RealEtcd;
-import dev.pinwheel.etcd.tests.RealEtcdCommand;
+import dev.pinwheel.etcd.testing.Programs;
+import dev.pinwheel.etcd.testing.RealEtcd;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -40,12 +40,12 @@ record Upgrade(RealEtcd etcd, Path dir) {
                 .filter(option -> option.startsWith("--data-dir"))
                 .findFirst()
                 .orElseThrow();
-        return Program.start(dir, List.of(RealEtcdCommand.program("etcdutl", "3.5"), "check", "v2store", data));
+        return Program.start(dir, List.of(Programs.require("etcdutl", "3.5"), "check", "v2store", data));
     }
 
     void useNewVersion(RealEtcd.Member member) {
         member.command().removeAll(List.of(V2, SNAPSHOTS));
-        member.command().set(0, RealEtcdCommand.program("etcd", "3.6"));
+        member.command().set(0, Programs.require("etcd", "3.6"));
     }
 
     /** Starts a member, and waits until it is healthy. */
@@ -59,6 +59,6 @@ record Upgrade(RealEtcd etcd, Path dir) {
 
     private Program etcdctl(String endpoints, String verb, String argument) throws IOException {
         return Program.start(
-                dir, List.of(RealEtcdCommand.program("etcdctl", "3.5"), "--endpoints=" + endpoints, verb, argument));
+                dir, List.of(Programs.require("etcdctl", "3.5"), "--endpoints=" + endpoints, verb, argument));
     }
 }

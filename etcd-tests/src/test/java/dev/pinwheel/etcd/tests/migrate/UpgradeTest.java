@@ -1,6 +1,6 @@
 package dev.pinwheel.etcd.tests.migrate;
 
-import dev.pinwheel.etcd.tests.RealEtcd;
+import dev.pinwheel.etcd.testing.RealEtcd;
 import dev.pinwheel.etcd.v2.EtcdV2Client;
 import java.nio.file.Path;
 import java.util.List;

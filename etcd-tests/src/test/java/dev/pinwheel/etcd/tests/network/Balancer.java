@@ -3,7 +3,8 @@ package dev.pinwheel.etcd.tests.network;
 import static dev.pinwheel.etcd.tests.network.Application.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.pinwheel.etcd.tests.RealEtcd;
+import dev.pinwheel.etcd.testing.Ports;
+import dev.pinwheel.etcd.testing.RealEtcd;
 import dev.pinwheel.etcd.tests.v3.V3Clients;
 import java.io.IOException;
 import java.net.URI;
@@ -56,7 +57,7 @@ record Balancer(Kind kind, Process process, URI endpoint) implements AutoCloseab
             """;
 
     static Balancer start(Kind kind, RealEtcd etcd, Path dir) throws IOException {
-        String address = "127.0.0.1:" + RealEtcd.freePorts(1).get(0);
+        String address = "127.0.0.1:" + Ports.free(1).get(0);
         Files.writeString(dir.resolve("config"), configuration(kind, address, etcd));
         String program = kind == Kind.NGINX ? "nginx -e stderr -p \"$PWD\" -c config" : "haproxy -W -db -f config";
         // On Debian, both are in /usr/sbin, which is only on the PATH of root.

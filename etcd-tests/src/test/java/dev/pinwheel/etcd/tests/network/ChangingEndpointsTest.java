@@ -5,8 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pinwheel.etcd.SrvDiscovery;
 import dev.pinwheel.etcd.embedded.EmbeddedEtcd;
+import dev.pinwheel.etcd.testing.Ports;
+import dev.pinwheel.etcd.testing.RealEtcd;
 import dev.pinwheel.etcd.tests.NameServer;
-import dev.pinwheel.etcd.tests.RealEtcd;
 import dev.pinwheel.etcd.tests.v3.V3Clients;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import dev.pinwheel.etcd.v3.kv.KeyRange;
@@ -104,7 +105,7 @@ class ChangingEndpointsTest {
                         .endpoints(etcd.endpoints())
                         .credentials("root", "secret")
                         .build()) {
-            URI peer = URI.create("http://127.0.0.1:" + RealEtcd.freePorts(1).get(0));
+            URI peer = URI.create("http://127.0.0.1:" + Ports.free(1).get(0));
             admin.members().addLearner(peer.toString());
             URI learner = etcd.join(peer, "--auth-token-ttl=2").endpoint();
             admin.auth().roles().add("root");

@@ -4,7 +4,7 @@ import static dev.pinwheel.etcd.tests.network.Application.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pinwheel.etcd.EtcdException;
-import dev.pinwheel.etcd.tests.RealEtcd;
+import dev.pinwheel.etcd.testing.RealEtcd;
 import dev.pinwheel.etcd.tests.v3.V3Clients;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import dev.pinwheel.etcd.v3.kv.Get;

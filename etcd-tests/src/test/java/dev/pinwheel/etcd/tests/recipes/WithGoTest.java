@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.pinwheel.etcd.recipes.EtcdReadWriteLock;
 import dev.pinwheel.etcd.recipes.Recipes;
-import dev.pinwheel.etcd.tests.RealEtcd;
+import dev.pinwheel.etcd.testing.RealEtcd;
 import dev.pinwheel.etcd.tests.v3.V3Clients;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import dev.pinwheel.etcd.v3.kv.Get;

@@ -1,5 +1,6 @@
 package dev.pinwheel.etcd.tests.released;
 
+import dev.pinwheel.etcd.testing.Project;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -14,7 +15,7 @@ import java.util.stream.Stream;
 
 /** Collects the public API from the project's poms, module descriptors, classes and commands. */
 final class CurrentApi {
-    private static final Path PROJECT = Path.of("..");
+    private static final Path PROJECT = Project.ROOT;
     private static final Pattern MODULE = Pattern.compile("(?<=<module>)[^<]+");
     private static final Pattern COORDINATE = Pattern.compile("(?m)(?<=^ {2,4}<groupId>|^ {2}<artifactId>)[^<]+");
     private static final Pattern MODULE_FACT =

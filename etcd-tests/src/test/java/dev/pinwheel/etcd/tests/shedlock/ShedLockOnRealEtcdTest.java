@@ -1,6 +1,6 @@
 package dev.pinwheel.etcd.tests.shedlock;
 
-import dev.pinwheel.etcd.tests.RealEtcdCommand;
+import dev.pinwheel.etcd.testing.RealEtcdCommand;
 import dev.pinwheel.etcd.tests.v3.V3Clients;
 import java.net.URI;
 import java.util.List;

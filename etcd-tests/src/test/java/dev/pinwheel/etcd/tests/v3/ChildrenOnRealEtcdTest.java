@@ -3,7 +3,8 @@ package dev.pinwheel.etcd.tests.v3;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.pinwheel.etcd.tests.RealEtcd;
+import dev.pinwheel.etcd.testing.EtcdVersions;
+import dev.pinwheel.etcd.testing.RealEtcd;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import dev.pinwheel.etcd.v3.kv.Get;
 import dev.pinwheel.etcd.v3.kv.KeyRange;
@@ -39,7 +40,7 @@ class ChildrenOnRealEtcdTest {
     }
 
     @ParameterizedTest
-    @FieldSource("dev.pinwheel.etcd.tests.RealEtcd#VERSIONS")
+    @FieldSource(EtcdVersions.EACH_VERSION)
     @Tag("slow")
     void serverWithSmallTransactions_listsAllNames(String version) {
         try (RealEtcd server = RealEtcd.startVersion(version, 1, "--max-txn-ops=20");

@@ -1,6 +1,6 @@
 package dev.pinwheel.etcd.tests.v3;
 
-import dev.pinwheel.etcd.tests.RealEtcd;
+import dev.pinwheel.etcd.testing.RealEtcd;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;

@@ -2,7 +2,7 @@ package dev.pinwheel.etcd.tests.v3;
 
 import static org.awaitility.Awaitility.await;
 
-import dev.pinwheel.etcd.tests.RealEtcd;
+import dev.pinwheel.etcd.testing.RealEtcd;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import java.time.Duration;
 import java.util.List;

@@ -3,7 +3,8 @@ package dev.pinwheel.etcd.tests.v3;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.pinwheel.etcd.tests.RealEtcdCommand;
+import dev.pinwheel.etcd.testing.Programs;
+import dev.pinwheel.etcd.testing.RealEtcdCommand;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -29,8 +30,8 @@ class EnvironmentTest {
                     "ETCDCTL_KEY", dir.resolve("client-key.pem").toString(),
                     "ETCDCTL_USER", "root:root");
 
-            String written = output(
-                    variables, RealEtcdCommand.program("etcdctl", V3Clients.VERSION), "put", "greeting", "hello");
+            String written =
+                    output(variables, Programs.require("etcdctl", V3Clients.VERSION), "put", "greeting", "hello");
             String read = output(
                     variables,
                     Path.of(System.getProperty("java.home"), "bin", "java").toString(),

@@ -3,7 +3,8 @@ package dev.pinwheel.etcd.tests.v3;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pinwheel.etcd.Tls;
-import dev.pinwheel.etcd.tests.RealEtcdCommand;
+import dev.pinwheel.etcd.testing.EtcdVersions;
+import dev.pinwheel.etcd.testing.RealEtcdCommand;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import dev.pinwheel.etcd.v3.kv.KeyValue;
 import dev.pinwheel.etcd.v3.kv.Kv;
@@ -22,7 +23,7 @@ class EtcdVersionsTest {
     Path dir;
 
     static Stream<String> versions() {
-        return Stream.of(System.getProperty("etcd.versions", "3.4").split(",", -1));
+        return EtcdVersions.ALL.stream();
     }
 
     @ParameterizedTest

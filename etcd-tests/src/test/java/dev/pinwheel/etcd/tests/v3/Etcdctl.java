@@ -1,6 +1,7 @@
 package dev.pinwheel.etcd.tests.v3;
 
-import dev.pinwheel.etcd.tests.RealEtcdCommand;
+import dev.pinwheel.etcd.testing.Programs;
+import dev.pinwheel.etcd.testing.RealEtcdCommand;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,7 +12,7 @@ final class Etcdctl {
 
     static Process start(RealEtcdCommand etcd, String... arguments) throws IOException {
         List<String> command = new ArrayList<>(List.of(
-                RealEtcdCommand.program("etcdctl", V3Clients.VERSION),
+                Programs.require("etcdctl", V3Clients.VERSION),
                 "--endpoints=" + etcd.endpoints().get(0)));
         command.addAll(List.of(arguments));
         return new ProcessBuilder(command)

@@ -2,8 +2,8 @@ package dev.pinwheel.etcd.tests.v3;
 
 import static org.awaitility.Awaitility.await;
 
-import dev.pinwheel.etcd.tests.RealEtcd;
-import dev.pinwheel.etcd.tests.RealEtcdCommand;
+import dev.pinwheel.etcd.testing.Programs;
+import dev.pinwheel.etcd.testing.RealEtcd;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -22,7 +22,7 @@ record GrpcProxy(Process process, URI endpoint, Path dir) implements AutoCloseab
             Path dir = Files.createTempDirectory("grpc-proxy");
             String address = "127.0.0.1:" + freePort();
             Process process = new ProcessBuilder(
-                            RealEtcdCommand.program("etcd", V3Clients.VERSION),
+                            Programs.require("etcd", V3Clients.VERSION),
                             "grpc-proxy",
                             "start",
                             "--endpoints="

@@ -1,6 +1,6 @@
 package dev.pinwheel.etcd.tests.v3;
 
-import dev.pinwheel.etcd.tests.RealEtcd;
+import dev.pinwheel.etcd.testing.RealEtcd;
 
 /** A failure of one member of a real cluster. */
 enum MemberFailure {

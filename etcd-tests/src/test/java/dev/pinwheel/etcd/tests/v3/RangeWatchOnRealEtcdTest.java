@@ -14,7 +14,7 @@ import dev.pinwheel.etcd.auth.PermissionType;
 import dev.pinwheel.etcd.examples.WatchesV3Example;
 import dev.pinwheel.etcd.spi.Capability;
 import dev.pinwheel.etcd.spi.TransportFactory;
-import dev.pinwheel.etcd.tests.RealEtcdCommand;
+import dev.pinwheel.etcd.testing.RealEtcdCommand;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import dev.pinwheel.etcd.v3.kv.Delete;
 import dev.pinwheel.etcd.v3.kv.KeyRange;

@@ -1,5 +1,6 @@
 package dev.pinwheel.etcd.tests.v3;
 
+import dev.pinwheel.etcd.testing.Project;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -12,7 +13,7 @@ import tools.jackson.core.json.JsonFactory;
 
 /** Calls that were recorded with real etcds, and what the version under test has answered. */
 record RecordedScenario(List<Map<String, Object>> steps) {
-    private static final Path DIRECTORY = Path.of("../etcd-embedded/src/test/resources/golden-v3");
+    private static final Path DIRECTORY = Project.module("etcd-embedded").resolve("src/test/resources/golden-v3");
 
     static RecordedScenario read(String name) {
         try (JsonParser parser =

@@ -3,7 +3,7 @@ package dev.pinwheel.etcd.tests.v3;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pinwheel.etcd.RefusedException;
-import dev.pinwheel.etcd.tests.RealEtcdCommand;
+import dev.pinwheel.etcd.testing.RealEtcdCommand;
 import dev.pinwheel.etcd.tests.v3.RecordedMessages.NotOfferedException;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import dev.pinwheel.etcd.v3.kv.Delete;

@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.pinwheel.etcd.ClientListener;
 import dev.pinwheel.etcd.auth.PermissionType;
-import dev.pinwheel.etcd.tests.RealEtcdCommand;
+import dev.pinwheel.etcd.testing.RealEtcdCommand;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import dev.pinwheel.etcd.v3.kv.KeyRange;
 import dev.pinwheel.etcd.v3.kv.KeyValue;

@@ -1,6 +1,7 @@
 package dev.pinwheel.etcd.tests.v3;
 
-import dev.pinwheel.etcd.tests.RealEtcdCommand;
+import dev.pinwheel.etcd.testing.EtcdVersions;
+import dev.pinwheel.etcd.testing.RealEtcdCommand;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import java.net.URI;
 import java.util.List;
@@ -8,7 +9,7 @@ import java.util.List;
 /** Clients for tests of what does not depend on the transport. */
 public final class V3Clients {
     /** The version of etcd to test with. */
-    public static final String VERSION = System.getProperty("etcd.v3.version", "3.6");
+    public static final String VERSION = EtcdVersions.V3;
 
     /**
      * The transport to test with: the one that the README recommends. {@code bin/test --all} also sets each other one.

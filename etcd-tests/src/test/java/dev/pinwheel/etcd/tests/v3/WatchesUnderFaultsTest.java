@@ -3,7 +3,7 @@ package dev.pinwheel.etcd.tests.v3;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pinwheel.etcd.EtcdException;
-import dev.pinwheel.etcd.tests.RealEtcd;
+import dev.pinwheel.etcd.testing.RealEtcd;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import dev.pinwheel.etcd.v3.kv.Delete;
 import dev.pinwheel.etcd.v3.kv.Get;

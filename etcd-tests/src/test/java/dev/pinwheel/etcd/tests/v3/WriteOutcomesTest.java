@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pinwheel.etcd.EtcdException;
 import dev.pinwheel.etcd.Outcome;
-import dev.pinwheel.etcd.tests.RealEtcdCommand;
+import dev.pinwheel.etcd.testing.RealEtcdCommand;
 import dev.pinwheel.etcd.tests.v3.StepFaults.Fault;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import dev.pinwheel.etcd.v3.kv.AsyncKv;

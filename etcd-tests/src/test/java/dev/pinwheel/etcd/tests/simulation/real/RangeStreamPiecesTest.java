@@ -11,7 +11,7 @@ import dev.pinwheel.etcd.spi.Http2;
 import dev.pinwheel.etcd.spi.HttpRequest;
 import dev.pinwheel.etcd.spi.Transport;
 import dev.pinwheel.etcd.spi.TransportConfig;
-import dev.pinwheel.etcd.tests.RealEtcd;
+import dev.pinwheel.etcd.testing.RealEtcd;
 import dev.pinwheel.etcd.tests.v3.V3Clients;
 import dev.pinwheel.etcd.transport.jdk.JdkTransportFactory;
 import dev.pinwheel.etcd.v3.EtcdClient;

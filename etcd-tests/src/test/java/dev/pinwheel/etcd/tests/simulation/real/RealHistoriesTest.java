@@ -3,7 +3,7 @@ package dev.pinwheel.etcd.tests.simulation.real;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pinwheel.etcd.internal.runtime.SystemRuntime;
-import dev.pinwheel.etcd.tests.RealEtcd;
+import dev.pinwheel.etcd.testing.EtcdVersions;
 import dev.pinwheel.etcd.tests.simulation.Fault;
 import dev.pinwheel.etcd.tests.simulation.Judge;
 import dev.pinwheel.etcd.tests.simulation.RandomScripts;
@@ -57,7 +57,7 @@ class RealHistoriesTest {
         Level level = log.getLevel();
         log.setLevel(Level.OFF);
         try {
-            atOnce(RealEtcd.VERSIONS.size(), this::playVersion);
+            atOnce(EtcdVersions.ALL.size(), this::playVersion);
         } finally {
             log.setLevel(level);
             threads.shutdownNow();
@@ -66,10 +66,10 @@ class RealHistoriesTest {
     }
 
     private void playVersion(int number) {
-        String version = RealEtcd.VERSIONS.get(number);
+        String version = EtcdVersions.ALL.get(number);
         Tally tally = new Tally();
         for (int round = 0; round < ROUNDS; round++) {
-            long first = FIRST_SEED + ((long) round * RealEtcd.VERSIONS.size() + number) * AT_ONCE;
+            long first = FIRST_SEED + ((long) round * EtcdVersions.ALL.size() + number) * AT_ONCE;
             // A compaction excuses gaps and unsettled writes in all histories, so every other cluster has none.
             // Half of the clusters want a login.
             int kind = (round + number) % 4;

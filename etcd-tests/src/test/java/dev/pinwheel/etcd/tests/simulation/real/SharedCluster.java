@@ -3,7 +3,7 @@ package dev.pinwheel.etcd.tests.simulation.real;
 import dev.pinwheel.etcd.embedded.wire.proto.ProtoMessage;
 import dev.pinwheel.etcd.embedded.wire.proto.ProtoWriter.Content;
 import dev.pinwheel.etcd.internal.runtime.SystemRuntime;
-import dev.pinwheel.etcd.tests.RealEtcd;
+import dev.pinwheel.etcd.testing.RealEtcd;
 import java.net.URI;
 import java.time.Duration;
 import java.util.HashMap;

@@ -1,4 +1,4 @@
-package dev.pinwheel.etcd.tests;
+package dev.pinwheel.etcd.testing;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -24,6 +24,11 @@ public final class RealEtcdCommand implements AutoCloseable {
 
     /** Starts an etcd of this version, such as 3.6, with options of {@code bin/real-etcd}. */
     public static RealEtcdCommand start(String version, String... options) {
+        Programs.require("etcd", version);
+        Programs.require("curl");
+        if (List.of(options).contains("--tls")) {
+            Programs.require("openssl");
+        }
         Process process = run(Stream.concat(Stream.of(version), Arrays.stream(options)));
         String line = firstLine(process);
         if (!line.startsWith(READY)) {
@@ -32,11 +37,6 @@ public final class RealEtcdCommand implements AutoCloseable {
         }
         String[] urls = line.substring(READY.length()).split(",", -1);
         return new RealEtcdCommand(process, Arrays.stream(urls).map(URI::create).toList());
-    }
-
-    /** Returns the path of {@code etcd}, {@code etcdctl} or {@code etcdutl} of this version. */
-    public static String program(String name, String version) {
-        return firstLine(run(Stream.of("--tool", name, version)));
     }
 
     /** Returns where its members serve clients. */
@@ -51,7 +51,8 @@ public final class RealEtcdCommand implements AutoCloseable {
     }
 
     private static Process run(Stream<String> arguments) {
-        List<String> command = new ArrayList<>(List.of("../bin/real-etcd"));
+        List<String> command =
+                new ArrayList<>(List.of(Project.file("bin/real-etcd").toString(), "--no-install", "--no-build"));
         command.addAll(arguments.toList());
         try {
             ProcessBuilder process = new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT);

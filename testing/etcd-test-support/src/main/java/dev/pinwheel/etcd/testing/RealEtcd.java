@@ -1,11 +1,9 @@
-package dev.pinwheel.etcd.tests;
+package dev.pinwheel.etcd.testing;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -21,17 +19,15 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionTimeoutException;
+import org.awaitility.core.TerminalFailureException;
 
 /** A real etcd cluster on loopback. */
 public final class RealEtcd implements AutoCloseable {
-    /** The versions to test: 3.4, or those in the system property {@code etcd.versions}, separated by commas. */
-    public static final List<String> VERSIONS =
-            List.of(System.getProperty("etcd.versions", "3.4").split(",", -1));
-
     /** In an option, stands for the client URL of the member. */
-    static final String CLIENT_URL = "{client-url}";
+    public static final String CLIENT_URL = "{client-url}";
 
     private static final int ATTEMPTS = 3;
+    private static final Duration MAX_START_TIME = Duration.ofSeconds(50);
 
     private final String program;
     private final Path dir;
@@ -66,11 +62,11 @@ public final class RealEtcd implements AutoCloseable {
         }
 
         /** The URL for the other members. */
-        URI peer() {
+        public URI peer() {
             return peer;
         }
 
-        boolean isAlive() {
+        public boolean isAlive() {
             return process.isAlive();
         }
 
@@ -135,7 +131,7 @@ public final class RealEtcd implements AutoCloseable {
 
         private void signal(String signal) {
             try {
-                int code = new ProcessBuilder("kill", signal, Long.toString(process.pid()))
+                int code = new ProcessBuilder("sh", "-c", "kill " + signal + " " + process.pid())
                         .start()
                         .waitFor();
                 if (code != 0) {
@@ -149,29 +145,32 @@ public final class RealEtcd implements AutoCloseable {
         }
     }
 
-    /** Starts the etcd of the PATH, which is 3.4 or 3.5. */
-    static RealEtcd start(int members, String... options) {
-        return startProgram("etcd", members, false, options);
+    /** Starts an etcd that serves the v2 API, too. */
+    public static RealEtcd startWithV2(int members, String... options) {
+        String[] all =
+                Stream.concat(Stream.of("--enable-v2"), Stream.of(options)).toArray(String[]::new);
+        return startVersion(EtcdVersions.V2, members, all);
     }
 
-    /** Starts an etcd of a version, such as 3.6. The first call builds it. */
+    /** Starts an etcd of a version, such as 3.6. */
     public static RealEtcd startVersion(String version, int members, String... options) {
-        return startProgram(RealEtcdCommand.program("etcd", version), members, false, options);
+        return startProgram(Programs.require("etcd", version), members, false, options);
     }
 
     /** Starts a cluster whose members can be cut off from each other. */
     public static RealEtcd startWithNetwork(String version, int members, String... options) {
-        return startProgram(RealEtcdCommand.program("etcd", version), members, true, options);
+        return startProgram(Programs.require("etcd", version), members, true, options);
     }
 
     /** Starts a cluster of one member with the data of a snapshot. */
-    static RealEtcd restore(String version, Path snapshot) throws IOException, InterruptedException {
-        String tool = version.equals("3.4") ? "etcdctl" : "etcdutl";
+    public static RealEtcd restore(String version, Path snapshot) throws IOException, InterruptedException {
+        String program = Programs.require("etcd", version);
+        String tool = Programs.require(version.equals("3.4") ? "etcdctl" : "etcdutl", version);
         Path dir = Files.createTempDirectory("etcd");
-        List<Integer> ports = freePorts(2);
+        List<Integer> ports = Ports.free(2);
         URI peer = URI.create("http://127.0.0.1:" + ports.get(1));
         Process restore = new ProcessBuilder(
-                        RealEtcdCommand.program(tool, version),
+                        tool,
                         "snapshot",
                         "restore",
                         snapshot.toString(),
@@ -185,7 +184,6 @@ public final class RealEtcd implements AutoCloseable {
         if (restore.waitFor() != 0) {
             throw new IllegalStateException("no restore: " + Files.readString(dir.resolve("restore.log")));
         }
-        String program = RealEtcdCommand.program("etcd", version);
         PeerNetwork network = new PeerNetwork();
         Member member = launch(program, dir, "m1", ports.get(0), peer, "m1=" + peer, network);
         RealEtcd etcd = new RealEtcd(program, dir, List.of(member), network);
@@ -200,7 +198,7 @@ public final class RealEtcd implements AutoCloseable {
             cluster.append(",m").append(i + 1).append('=').append(members.get(i).peer());
         }
         String all = cluster.toString();
-        int port = freePorts(1).get(0);
+        int port = Ports.free(1).get(0);
         String[] joining = Stream.concat(Stream.of("--initial-cluster-state=existing"), Stream.of(options))
                 .toArray(String[]::new);
         Member joined = launch(program, dir, "joined", port, peer, all, network, joining);
@@ -229,7 +227,7 @@ public final class RealEtcd implements AutoCloseable {
             try {
                 etcd.awaitReady();
                 return etcd;
-            } catch (ConditionTimeoutException notReady) {
+            } catch (ConditionTimeoutException | TerminalFailureException notReady) {
                 // Another process may have taken a port before etcd did.
                 String logs = etcd.logs();
                 etcd.close();
@@ -276,7 +274,7 @@ public final class RealEtcd implements AutoCloseable {
     private static RealEtcd launch(String program, int count, boolean hasNetwork, String... options) {
         try {
             Path dir = Files.createTempDirectory("etcd");
-            List<Integer> ports = freePorts(2 * count);
+            List<Integer> ports = Ports.free(2 * count);
             PeerNetwork network = new PeerNetwork();
             List<URI> peers = ports.subList(count, 2 * count).stream()
                     .map(port -> URI.create("http://127.0.0.1:" + port))
@@ -295,10 +293,7 @@ public final class RealEtcd implements AutoCloseable {
             }
             return new RealEtcd(program, dir, members, network);
         } catch (IOException e) {
-            throw new IllegalStateException(
-                    "etcd cannot be run; install it (on Debian: apt-get install etcd-server), or leave these tests out"
-                            + " with -DexcludedGroups=real-etcd",
-                    e);
+            throw new UncheckedIOException(e);
         }
     }
 
@@ -339,14 +334,16 @@ public final class RealEtcd implements AutoCloseable {
     private void awaitReady() {
         HttpClient http = HttpClient.newHttpClient();
         for (Member member : members) {
-            Awaitility.await().atMost(Duration.ofSeconds(30)).ignoreExceptions().until(() -> isHealthy(http, member));
+            Awaitility.await()
+                    .atMost(MAX_START_TIME)
+                    .pollInterval(Duration.ofMillis(20))
+                    .failFast("etcd has ended", () -> !member.isAlive())
+                    .ignoreExceptions()
+                    .until(() -> isHealthy(http, member));
         }
     }
 
     private static boolean isHealthy(HttpClient http, Member member) throws IOException, InterruptedException {
-        if (!member.isAlive()) {
-            throw new ConditionTimeoutException("etcd has ended");
-        }
         HttpRequest health = HttpRequest.newBuilder(member.endpoint().resolve("/health"))
                 .timeout(Duration.ofSeconds(2))
                 .build();
@@ -364,19 +361,5 @@ public final class RealEtcd implements AutoCloseable {
             text.append(e);
         }
         return text.toString();
-    }
-
-    public static List<Integer> freePorts(int count) throws IOException {
-        List<ServerSocket> sockets = new ArrayList<>();
-        try {
-            for (int i = 0; i < count; i++) {
-                sockets.add(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()));
-            }
-            return sockets.stream().map(ServerSocket::getLocalPort).toList();
-        } finally {
-            for (ServerSocket socket : sockets) {
-                socket.close();
-            }
-        }
     }
 }

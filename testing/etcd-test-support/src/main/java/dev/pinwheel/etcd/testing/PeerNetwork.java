@@ -1,4 +1,4 @@
-package dev.pinwheel.etcd.tests;
+package dev.pinwheel.etcd.testing;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
