@@ -84,6 +84,7 @@
 
     <!-- The tags of the tests that bin/test leaves out. CI runs all but the full ones, and bin/test has an option to run all. -->
     <!-- Those with other-transports repeat what the JDK transport has to pass in every run. Those with programs start JVMs of their own. -->
+    <!-- Those with real-time need both sockets and a limit in real time, so a busy machine could fail them. -->
     <excludedGroups>full,slow,other-transports,programs,real-time</excludedGroups>
     <!-- Tests end before the JVM's optimizing compiler pays off: it would double their CPU time. Only a run of all tests uses it. -->
     <!-- With only that compiler, the code cache has 48 MB by default, and a JVM can fail when it is full. Also see .mvn/jvm.config. -->
@@ -91,11 +92,6 @@
 
     <!-- Test classes at a time in a module, each in a JVM of its own: many of them wait more than they compute. -->
     <forkCount>3</forkCount>
-    <!-- Maven tests a module only after those that it needs. So bin/test starts three Mavens at once, and each skips the groups of the other two. -->
-    <skip.modules>false</skip.modules>
-    <skip.transports>false</skip.transports>
-    <skip.integration>false</skip.integration>
-    <skipTests>${skip.modules}</skipTests>
 
     <!-- What javac may not warn about, beside nothing: a module adds its own with the reason. -->
     <lint>all,-processing</lint>
@@ -510,6 +506,10 @@
     <profile>
       <!-- See docs/internals/testing.md. -->
       <id>races</id>
+      <properties>
+        <!-- Only the tests of races run. -->
+        <skipTests>true</skipTests>
+      </properties>
       <modules>
         <module>etcd-races</module>
       </modules>

@@ -48,23 +48,26 @@ need_writable() {
 
 # look_for TOOL : sets the test for a tool, the Debian package that has it, and what it is for.
 look_for() {
+    any_version='3\.([4-9]|[1-9][0-9])'
     case $1 in
     jdk) test=has_jdk package=default-jdk-headless purpose='a JDK, 17 or later' ;;
     maven) test='command -v mvn' package=maven purpose='Maven, 3.8.6 or later, which builds Pinwheel' ;;
-    etcd) test='has_etcd_program etcd "3\.[45]"' package=etcd-server purpose='etcd, 3.4 or 3.5: later ones have no v2 API' ;;
-    etcd-3.4) test='has_etcd_program etcd 3.4' package=etcd-server purpose='etcd 3.4' ;;
-    etcdctl-3.4) test='has_etcd_program etcdctl 3.4' package=etcd-client purpose='etcdctl 3.4' ;;
+    etcd) test='find_etcd_program etcd "$any_version"' package=etcd-server purpose='etcd, 3.4 or later' ;;
+    etcdctl) test='find_etcd_program etcdctl "$any_version"' package=etcd-client purpose='etcdctl, 3.4 or later' ;;
+    etcd-3.4) test='find_etcd_program etcd 3.4' package=etcd-server purpose='etcd 3.4' ;;
+    etcdctl-3.4) test='find_etcd_program etcdctl 3.4' package=etcd-client purpose='etcdctl 3.4' ;;
     dnsmasq) test='PATH=$PATH:/usr/sbin command -v dnsmasq' package=dnsmasq-base purpose='a name server, for the tests of discovery' ;;
     haproxy | nginx) test="PATH=\$PATH:/usr/sbin command -v $1" package=$1 purpose='a proxy, for the tests through balancers' ;;
     curl) test='command -v curl' package=curl purpose='asks etcd whether it is ready' ;;
+    git) test='command -v git' package=git purpose='gets the source of released versions' ;;
     openssl) test='command -v openssl' package=openssl purpose='creates certificates' ;;
     pandoc) test='command -v pandoc' package=pandoc purpose='converts the guides to HTML' ;;
     esac
 }
 
-# need TOOL… : prints which tools are missing, and installs them if this is root on Debian. Ends the command otherwise.
-need() {
-    local tool test package purpose packages=() list=''
+# provide TOOL… : installs the tools that are missing if this is root on Debian. Lists those that are still missing, and then fails.
+provide() {
+    local tool test any_version package purpose packages=() list=''
     for tool; do
         look_for "$tool"
         if ! eval "$test" >/dev/null 2>&1; then
@@ -76,28 +79,51 @@ need() {
     if [ "${PINWHEEL_INSTALL:-}" != no ] && [ "$(id -u)" = 0 ] && [ -f /etc/debian_version ]; then
         echo "Installing what is missing, with apt-get:$list" >&2
         install_packages "${packages[@]}" >&2 || true
-        PINWHEEL_INSTALL=no need "$@"
+        PINWHEEL_INSTALL=no provide "$@"
         return
     fi
-    echo "Missing; install this and try again:$list" >&2
+    echo "$missing_heading$list" >&2
     [ ! -f /etc/debian_version ] || echo "apt-get install ${packages[*]}" >&2
-    exit 1
+    return 1
 }
 
-# install_packages PACKAGE… : Debian starts a server when it installs one, and at each boot. The tests start their own proxies, so this prevents both.
-install_packages() (
-    policy=/usr/sbin/policy-rc.d servers=()
-    for package; do
-        case $package in haproxy | nginx) servers+=("$package") ;; esac
+# need TOOL… : ends the command if a tool is missing and cannot be installed.
+need() {
+    missing_heading='Missing; install this and try again:' provide "$@" || exit 1
+}
+
+# want TOOL… : lets the command go on without the tools that cannot be installed.
+want() {
+    missing_heading='Missing; the tests that need this will be skipped:' provide "$@" || true
+}
+
+# need_all_test_programs : gets each program that a test uses. Sets Maven's options with which tests use them, and fail without them.
+need_all_test_programs() {
+    local version
+    need jdk maven etcd-3.4 etcdctl-3.4 dnsmasq haproxy nginx curl openssl git
+    for version in 3.5 3.6 3.7; do
+        etcd_program etcd $version >/dev/null && etcd_program etcdctl $version >/dev/null && etcd_program etcdutl $version >/dev/null || exit 1
     done
-    if [ ${#servers[@]} != 0 ] && [ ! -e "$policy" ]; then
+    with_all_test_programs=(-Detcd.versions=3.4,3.5,3.6,3.7 -Detcd.v3.version=3.6 -Dprograms.required=true)
+}
+
+# install_packages PACKAGE… : Debian starts a server when it installs one, and at each boot. The tests start their own servers, so this prevents both.
+install_packages() (
+    policy=/usr/sbin/policy-rc.d services=()
+    for package; do
+        case $package in
+        haproxy | nginx | etcd-server) dpkg -s "$package" 2>/dev/null | grep -q '^Status: .* installed' || services+=("${package%-server}") ;;
+        esac
+    done
+    if [ ${#services[@]} != 0 ] && [ ! -e "$policy" ]; then
         trap 'rm -f "$policy"' EXIT
         printf '#!/bin/sh\nexit 101\n' >"$policy" && chmod +x "$policy"
     fi
     apt-get update && DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends "$@"
-    for server in ${servers[@]+"${servers[@]}"}; do
-        PATH=$PATH:/usr/sbin service "$server" stop # The machine's own policy may have let it start.
-        PATH=$PATH:/usr/sbin update-rc.d "$server" disable
+    for service in ${services[@]+"${services[@]}"}; do
+        [ -e "/etc/init.d/$service" ] || continue
+        PATH=$PATH:/usr/sbin service "$service" stop # The machine's own policy may have let it start.
+        PATH=$PATH:/usr/sbin update-rc.d "$service" disable
     done
 )
 
@@ -124,14 +150,10 @@ build_once() {
 # etcd_program etcd|etcdctl|etcdutl VERSION : prints its path. Builds etcd 3.5 and later with Go, once, unless the PATH has that version.
 etcd_program() {
     local release dir build program
-    if has_etcd_program "$1" "$2"; then
-        command -v "$1"
-        return
-    fi
+    ! find_etcd_program "$1" "$2" || return 0
     case $1-$2 in
     etcdutl-3.4) echo 'etcd 3.4 has no etcdutl; its etcdctl does the same' >&2 && return 1 ;;
-    etcd-3.4) need etcd-3.4 && command -v etcd && return ;;
-    etcdctl-3.4) need etcdctl-3.4 && command -v etcdctl && return ;;
+    etcd-3.4 | etcdctl-3.4) need "$1-$2" && find_etcd_program "$1" "$2" && return ;;
     etcd-3.5 | etcdctl-3.5 | etcdutl-3.5) release=3.5.36 ;;
     etcd-3.6 | etcdctl-3.6 | etcdutl-3.6) release=3.6.17 ;;
     etcd-3.7 | etcdctl-3.7 | etcdutl-3.7) release=3.7.4 ;;
@@ -158,9 +180,9 @@ etcd_program() {
         (
             cd "$build"
             export CGO_ENABLED=0 GOWORK=off GOFLAGS=-mod=mod
-            go mod init build
-            go get "go.etcd.io/etcd/server/v3@v$release" "go.etcd.io/etcd/etcdctl/v3@v$release" "go.etcd.io/etcd/etcdutl/v3@v$release"
-            go build -o . go.etcd.io/etcd/server/v3 go.etcd.io/etcd/etcdctl/v3 go.etcd.io/etcd/etcdutl/v3
+            go mod init build &&
+                go get "go.etcd.io/etcd/server/v3@v$release" "go.etcd.io/etcd/etcdctl/v3@v$release" "go.etcd.io/etcd/etcdutl/v3@v$release" &&
+                go build -o . go.etcd.io/etcd/server/v3 go.etcd.io/etcd/etcdctl/v3 go.etcd.io/etcd/etcdutl/v3
         ) >"$build/log" 2>&1 || { cat "$build/log" >&2 && rm -rf "$build" && return 1; }
         # The server comes last because the test above looks for it.
         mv -f "$build/etcdctl" "$build/etcdutl" "$dir"
@@ -170,9 +192,15 @@ etcd_program() {
     echo "$dir/$1"
 }
 
-# has_etcd_program etcd|etcdctl|etcdutl VERSION : the PATH has it. They disagree about how to ask for the version.
-has_etcd_program() {
-    local version
-    version=$("$1" --version 2>/dev/null) || version=$("$1" version 2>/dev/null) || return 1
-    grep -qi "version: $2\." <<<"$version"
+# find_etcd_program etcd|etcdctl|etcdutl VERSION : prints the path of the first one on the PATH that has this version. They disagree about how to ask for it.
+find_etcd_program() {
+    local program version
+    while IFS= read -r program; do
+        version=$("$program" --version 2>/dev/null) || version=$("$program" version 2>/dev/null) || continue
+        if grep -qiE "version: $2\." <<<"$version"; then
+            echo "$program"
+            return 0
+        fi
+    done < <(type -ap "$1")
+    return 1
 }

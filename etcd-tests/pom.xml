@@ -12,10 +12,6 @@
   <name>Pinwheel: integration tests</name>
   <description>The tests of the project as a whole. Never published.</description>
 
-  <properties>
-    <skipTests>${skip.integration}</skipTests>
-  </properties>
-
   <dependencies>
     <!-- Brings the client, the embedded cluster and the transports. -->
     <dependency>

@@ -12,10 +12,6 @@
   <name>Pinwheel: transport on OkHttp</name>
   <description>Carries the client's requests with OkHttp. The one dependency that a user declares beside the BOM.</description>
 
-  <properties>
-    <skipTests>${skip.transports}</skipTests>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>dev.pinwheel.etcd</groupId>
