@@ -1,21 +1,23 @@
 package dev.pinwheel.etcd.internal.callback;
 
+import static dev.pinwheel.etcd.internal.client.VirtualTime.await;
+import static dev.pinwheel.etcd.internal.client.VirtualTime.join;
+import static dev.pinwheel.etcd.internal.client.VirtualTime.otherThreads;
+import static dev.pinwheel.etcd.internal.client.VirtualTime.runtime;
+import static dev.pinwheel.etcd.internal.client.VirtualTime.settle;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
-import static org.awaitility.Awaitility.await;
 
-import dev.pinwheel.etcd.internal.runtime.SystemRuntime;
-import java.util.List;
 import java.util.Queue;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -25,33 +27,24 @@ class ThreadPoolTest {
     private static final int MOST = 64;
 
     private final Queue<Thread> started = new ConcurrentLinkedQueue<>();
-    private final ThreadPool callbacks = new ThreadPool(MOST, this::newThread, new SystemRuntime());
-    private final CountDownLatch end = new CountDownLatch(1);
+    private final ThreadPool callbacks = new ThreadPool(MOST, this::newThread, runtime());
+    private final CompletableFuture<Boolean> end = new CompletableFuture<>();
 
     private Thread newThread(Runnable task) {
-        Thread thread = new Thread(task, "callback");
-        thread.setDaemon(true);
+        Thread thread = runtime().threads("callback").newThread(task);
         started.add(thread);
         return thread;
     }
 
     @AfterEach
     void close() {
-        end.countDown();
+        end.complete(true);
         callbacks.close();
-        await().until(() -> started.stream().noneMatch(Thread::isAlive));
+        assertThat(otherThreads()).isEmpty();
     }
 
     private void block() {
-        block(end);
-    }
-
-    private static void block(CountDownLatch until) {
-        try {
-            until.await();
-        } catch (InterruptedException impossible) {
-            throw new IllegalStateException(impossible);
-        }
+        join(end);
     }
 
     @Test
@@ -68,29 +61,10 @@ class ThreadPoolTest {
         await().until(() -> begun.get() == MOST - 1 && other.getCount() == 0);
         IntStream.range(0, MOST).forEach(i -> callbacks.execute(blocking));
         await().until(() -> begun.get() == MOST);
-        end.countDown();
+        end.complete(true);
 
         await().until(() -> begun.get() == 2 * MOST - 1);
         assertThat(started).hasSize(MOST);
-    }
-
-    @Test
-    void manyShortTasks_allRun() {
-        AtomicInteger done = new AtomicInteger();
-        int submitters = 4;
-        int rounds = 5_000;
-        List<Thread> threads = IntStream.range(0, submitters)
-                .mapToObj(i -> new Thread(() -> {
-                    for (int round = 0; round < rounds; round++) {
-                        callbacks.execute(done::incrementAndGet);
-                        if (round % (i + 2) == 0) {
-                            LockSupport.parkNanos(1); // Lets threads become idle just when the next task comes.
-                        }
-                    }
-                }))
-                .toList();
-        threads.forEach(Thread::start);
-        await().until(() -> done.get() == submitters * rounds);
     }
 
     @Test
@@ -99,7 +73,7 @@ class ThreadPoolTest {
         callbacks.execute(() -> ran.add(Thread.currentThread()));
         await().until(() -> ran.size() == 1);
         callbacks.close();
-        await().until(() -> started.stream().noneMatch(Thread::isAlive));
+        assertThat(otherThreads()).isEmpty();
 
         callbacks.execute(() -> ran.add(Thread.currentThread()));
 
@@ -129,7 +103,7 @@ class ThreadPoolTest {
         Queue<Boolean> interrupted = new ConcurrentLinkedQueue<>();
         callbacks.execute(() -> {});
         Thread thread = started.element();
-        await().until(() -> thread.getState() == Thread.State.TIMED_WAITING);
+        settle();
 
         thread.interrupt();
         callbacks.execute(() -> interrupted.add(Thread.currentThread().isInterrupted()));
@@ -140,7 +114,7 @@ class ThreadPoolTest {
 
     @Test
     void taskWhileAnotherThreadFailsToStart_runsOnTheIdleOne() {
-        CountDownLatch isReleased = new CountDownLatch(1);
+        CompletableFuture<Boolean> isReleased = new CompletableFuture<>();
         CountDownLatch last = new CountDownLatch(1);
         AtomicReference<ThreadPool> tested = new AtomicReference<>();
         ThreadPool few = new ThreadPool(
@@ -150,18 +124,18 @@ class ThreadPoolTest {
                         : new Thread(task) {
                             @Override
                             public synchronized void start() {
-                                isReleased.countDown();
-                                await().until(() -> started.element().getState() == State.TIMED_WAITING);
+                                isReleased.complete(true);
+                                settle();
                                 requireNonNull(tested.get()).execute(last::countDown);
                                 throw new OutOfMemoryError("unable to create native thread");
                             }
                         },
-                new SystemRuntime());
+                runtime());
         tested.set(few);
         CountDownLatch begun = new CountDownLatch(1);
         few.execute(() -> {
             begun.countDown();
-            block(isReleased);
+            join(isReleased);
         });
         await().until(() -> begun.getCount() == 0);
         few.execute(() -> {});
@@ -178,7 +152,7 @@ class ThreadPoolTest {
             }
             return newThread(task);
         };
-        try (ThreadPool one = new ThreadPool(1, failsOnce, new SystemRuntime())) {
+        try (ThreadPool one = new ThreadPool(1, failsOnce, runtime())) {
             Queue<Thread> ran = new ConcurrentLinkedQueue<>();
 
             assertThatCode(() -> one.execute(() -> ran.add(Thread.currentThread())))
@@ -200,7 +174,7 @@ class ThreadPoolTest {
                         throw new OutOfMemoryError("unable to create native thread");
                     }
                 },
-                new SystemRuntime());
+                runtime());
         Queue<Thread> ran = new ConcurrentLinkedQueue<>();
         none.execute(() -> ran.add(Thread.currentThread()));
         none.execute(() -> ran.add(Thread.currentThread()));

@@ -5,9 +5,12 @@ import static dev.pinwheel.etcd.internal.client.ScriptedTransport.etcd;
 import static dev.pinwheel.etcd.internal.client.ScriptedTransport.refuse;
 import static dev.pinwheel.etcd.internal.client.ScriptedTransport.silence;
 import static dev.pinwheel.etcd.internal.client.ScriptedTransport.text;
+import static dev.pinwheel.etcd.internal.client.VirtualTime.assertTakes;
+import static dev.pinwheel.etcd.internal.client.VirtualTime.await;
+import static dev.pinwheel.etcd.internal.client.VirtualTime.join;
+import static dev.pinwheel.etcd.internal.client.VirtualTime.threadsNamed;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import dev.pinwheel.etcd.CallCancelledException;
 import dev.pinwheel.etcd.ClusterException;
@@ -20,6 +23,7 @@ import java.time.Duration;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import org.junit.jupiter.api.AfterEach;
@@ -38,7 +42,7 @@ class AsyncTest {
     void future_triesNextEndpoint() {
         transport.on("a", refuse()).on("b", bar("get"));
 
-        KeysResponse got = client.async().keys().get("/foo").join();
+        KeysResponse got = join(client.async().keys().get("/foo"));
 
         assertThat(got.node().value()).isEqualTo("bar");
         assertThat(transport.hosts()).containsExactly("a", "b");
@@ -49,7 +53,7 @@ class AsyncTest {
     void future_failsWithTheBlockingCallsException() {
         transport.on(
                 "a", etcd(404, "{\"errorCode\":100,\"message\":\"Key not found\",\"cause\":\"/foo\",\"index\":7}"));
-        assertThatThrownBy(() -> client.async().keys().get("/foo").join())
+        assertThatThrownBy(() -> join(client.async().keys().get("/foo")))
                 .isInstanceOf(CompletionException.class)
                 .cause()
                 .isInstanceOfSatisfying(
@@ -57,7 +61,7 @@ class AsyncTest {
                         refused -> assertThat(refused.isKeyNotFound()).isTrue());
 
         transport.on("a", refuse());
-        assertThatThrownBy(() -> client.async().keys().get("/foo").join()).hasCauseInstanceOf(ClusterException.class);
+        assertThatThrownBy(() -> join(client.async().keys().get("/foo"))).hasCauseInstanceOf(ClusterException.class);
     }
 
     @Test // C8
@@ -67,7 +71,7 @@ class AsyncTest {
                 text(404, "text/plain", "404 page not found\n"),
                 text(200, "application/json", "{\"etcdserver\":\"3.5.9\",\"etcdcluster\":\"3.5.0\"}"));
 
-        assertThatThrownBy(() -> client.async().keys().get("/foo").join())
+        assertThatThrownBy(() -> join(client.async().keys().get("/foo")))
                 .cause()
                 .isInstanceOf(InvalidResponseException.class)
                 .hasMessageContaining("v2 API is disabled on this etcd 3.5.9");
@@ -81,7 +85,7 @@ class AsyncTest {
         assertThat(future.cancel(true)).isTrue();
 
         await().untilAsserted(() -> assertThat(transport.aborted()).isOne());
-        assertThatThrownBy(future::join).isInstanceOf(CancellationException.class);
+        assertThatThrownBy(() -> join(future)).isInstanceOf(CancellationException.class);
     }
 
     @Test // TC6
@@ -113,12 +117,13 @@ class AsyncTest {
     void deadline_endsTheFuture() {
         transport.on("a", silence());
 
-        assertThatThrownBy(() -> client.withDeadline(Duration.ofMillis(50))
-                        .async()
-                        .keys()
-                        .get("/foo")
-                        .join())
-                .hasCauseInstanceOf(DeadlineExceededException.class);
+        assertTakes(
+                50,
+                () -> assertThatThrownBy(() -> join(client.withDeadline(Duration.ofMillis(50))
+                                .async()
+                                .keys()
+                                .get("/foo")))
+                        .hasCauseInstanceOf(DeadlineExceededException.class));
     }
 
     @Test
@@ -128,7 +133,7 @@ class AsyncTest {
 
         client.close();
 
-        assertThatThrownBy(future::join).hasCauseInstanceOf(CallCancelledException.class);
+        assertThatThrownBy(() -> join(future)).hasCauseInstanceOf(CallCancelledException.class);
     }
 
     @Test // E8
@@ -140,7 +145,7 @@ class AsyncTest {
 
     @Test
     void stages_runOnTheCallbackExecutor() {
-        ExecutorService mine = Executors.newSingleThreadExecutor(task -> new Thread(task, "mine"));
+        Executor mine = threadsNamed("mine");
         transport.on("a", bar("get"));
         try (EtcdV2Client with =
                 ScriptedClients.clientOf(transport, "a").callbackExecutor(mine).build()) {
@@ -148,9 +153,7 @@ class AsyncTest {
                     .keys()
                     .get("/foo")
                     .thenApply(got -> Thread.currentThread().getName());
-            assertThat(thread.join()).isIn("mine", Thread.currentThread().getName());
-        } finally {
-            mine.shutdownNow();
+            assertThat(join(thread)).isEqualTo("mine");
         }
     }
 
@@ -161,7 +164,7 @@ class AsyncTest {
         transport.on("a", bar("get"));
         try (EtcdV2Client with =
                 ScriptedClients.clientOf(transport, "a").callbackExecutor(mine).build()) {
-            assertThat(with.async().keys().get("/foo").join().node().value()).isEqualTo("bar");
+            assertThat(join(with.async().keys().get("/foo")).node().value()).isEqualTo("bar");
         }
     }
 
@@ -174,8 +177,7 @@ class AsyncTest {
                 etcd(200, withTtl()),
                 bar("compareAndSwap"));
 
-        assertThat(client.async().keys().removeTtl("/foo").join().node().value())
-                .isEqualTo("bar");
+        assertThat(join(client.async().keys().removeTtl("/foo")).node().value()).isEqualTo("bar");
 
         assertThat(transport.sent())
                 .extracting(request -> request.method())

@@ -3,11 +3,12 @@ package dev.pinwheel.etcd.internal.client;
 import static dev.pinwheel.etcd.internal.client.ScriptedClients.clientOf;
 import static dev.pinwheel.etcd.internal.client.ScriptedTransport.etcd;
 import static dev.pinwheel.etcd.internal.client.ScriptedTransport.silence;
+import static dev.pinwheel.etcd.internal.client.VirtualTime.await;
+import static dev.pinwheel.etcd.internal.client.VirtualTime.join;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
-import static org.awaitility.Awaitility.await;
 
 import dev.pinwheel.etcd.InvalidResponseException;
 import dev.pinwheel.etcd.Outcome;
@@ -373,8 +374,7 @@ class AuthTest {
     }
 
     private static AuthException later(Supplier<CompletableFuture<?>> call) {
-        return (AuthException) Objects.requireNonNull(
-                call.get().handle((value, failure) -> failure).join());
+        return (AuthException) Objects.requireNonNull(join(call.get().handle((value, failure) -> failure)));
     }
 
     private static void assertIllegal(String message, ThrowingCallable call) {

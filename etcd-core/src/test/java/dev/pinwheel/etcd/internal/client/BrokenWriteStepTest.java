@@ -1,7 +1,10 @@
 package dev.pinwheel.etcd.internal.client;
 
 import static dev.pinwheel.etcd.internal.client.ScriptedTransport.reset;
+import static dev.pinwheel.etcd.internal.client.VirtualTime.await;
+import static dev.pinwheel.etcd.internal.client.VirtualTime.join;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import dev.pinwheel.etcd.CallCancelledException;
@@ -19,8 +22,8 @@ import dev.pinwheel.etcd.v3.lock.Lock;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -115,9 +118,8 @@ class BrokenWriteStepTest {
     @Test
     void beforeTheWrite_freesItsGuardAndLease() {
         assertNotApplied(() -> breakingAfter(0).put(Put.of("a", "1").withTtl(SOON)));
-        Awaitility.await()
-                .until(() -> etcd.transport().sent().stream()
-                        .anyMatch(request -> request.uri().getPath().endsWith("LeaseRevoke")));
+        await().until(() -> etcd.transport().sent().stream()
+                .anyMatch(request -> request.uri().getPath().endsWith("LeaseRevoke")));
         client.kv().exactlyOnce().put("after", "1");
         assertThat(etcd.store().entries().keySet())
                 .filteredOn(key -> key.startsWith("pinwheel/"))
@@ -134,7 +136,7 @@ class BrokenWriteStepTest {
             breakingAfter(1).put("a", "1");
         } else {
             assertNotApplied(() -> breakingAfter(1).put("a", "1"));
-            etcd.answer(late.join());
+            etcd.answer(join(late));
         }
         assertThat(etcd.store().entries().containsKey("a")).isEqualTo(isApplied);
     }
@@ -150,8 +152,8 @@ class BrokenWriteStepTest {
         var unused = joined.guardedBy(new BrokenLock(1)).put("c", "1");
         CompletableFuture<Put.Result> two = joined.guardedBy(new BrokenLock(1)).put("b", "1");
         network.release();
-        assertThat(one).failsWithin(SOON).withThrowableThat().havingRootCause().isSameAs(cause);
-        assertThat(two).failsWithin(SOON);
-        assertThat(joined.put("a", "2")).succeedsWithin(SOON);
+        assertThatThrownBy(() -> join(one, SOON)).rootCause().isSameAs(cause);
+        assertThatThrownBy(() -> join(two, SOON)).isInstanceOf(CompletionException.class);
+        join(joined.put("a", "2"), SOON);
     }
 }

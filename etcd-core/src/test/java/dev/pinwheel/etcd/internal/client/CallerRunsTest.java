@@ -7,9 +7,12 @@ import static dev.pinwheel.etcd.internal.client.ScriptedTransport.redirect;
 import static dev.pinwheel.etcd.internal.client.ScriptedTransport.refuse;
 import static dev.pinwheel.etcd.internal.client.ScriptedTransport.reset;
 import static dev.pinwheel.etcd.internal.client.ScriptedTransport.silence;
+import static dev.pinwheel.etcd.internal.client.VirtualTime.assertTakes;
+import static dev.pinwheel.etcd.internal.client.VirtualTime.await;
+import static dev.pinwheel.etcd.internal.client.VirtualTime.join;
+import static dev.pinwheel.etcd.internal.client.VirtualTime.start;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import dev.pinwheel.etcd.CallCancelledException;
 import dev.pinwheel.etcd.DeadlineExceededException;
@@ -18,10 +21,8 @@ import java.time.Duration;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Blocking calls over a transport that can run them on the caller's thread (T2.8). */
-@Timeout(60)
 class CallerRunsTest {
     private final ScriptedTransport script = new ScriptedTransport();
     private final CallerRunsTransport transport = new CallerRunsTransport(script);
@@ -47,7 +48,7 @@ class CallerRunsTest {
     void future_neverRunsOnTheCallersThread() {
         script.on("a", bar("get"));
 
-        client.async().keys().get("/foo").join();
+        join(client.async().keys().get("/foo"));
 
         assertThat(transport.callers()).isEmpty();
     }
@@ -56,7 +57,10 @@ class CallerRunsTest {
     void silentEndpoint_callTriesNextEndpoint() {
         script.on("a", silence()).on("b", bar("get"));
         try (EtcdV2Client impatient = warm(clientOf(transport, "a", "b").responseTimeout(Duration.ofMillis(100)))) {
-            assertThat(impatient.keys().get("/foo").node().value()).isEqualTo("bar");
+            assertTakes(
+                    100,
+                    () -> assertThat(impatient.keys().get("/foo").node().value())
+                            .isEqualTo("bar"));
         }
     }
 
@@ -64,9 +68,12 @@ class CallerRunsTest {
     void deadline_endsTheCall() {
         script.on("a", silence());
 
-        assertThatThrownBy(
-                        () -> client.withDeadline(Duration.ofMillis(100)).keys().set("/foo", "bar"))
-                .isInstanceOf(DeadlineExceededException.class);
+        assertTakes(
+                100,
+                () -> assertThatThrownBy(() -> client.withDeadline(Duration.ofMillis(100))
+                                .keys()
+                                .set("/foo", "bar"))
+                        .isInstanceOf(DeadlineExceededException.class));
     }
 
     @Test // E1
@@ -74,7 +81,7 @@ class CallerRunsTest {
         script.on("a", silence());
         AtomicReference<Throwable> thrown = new AtomicReference<>();
         AtomicReference<Boolean> flag = new AtomicReference<>();
-        Thread caller = new Thread(() -> {
+        Thread caller = start(() -> {
             try {
                 client.keys().get("/foo");
             } catch (CallCancelledException cancelled) {
@@ -82,7 +89,7 @@ class CallerRunsTest {
                 flag.set(Thread.currentThread().isInterrupted());
             }
         });
-        caller.start();
+
         await().until(() -> !script.sent().isEmpty());
 
         caller.interrupt();

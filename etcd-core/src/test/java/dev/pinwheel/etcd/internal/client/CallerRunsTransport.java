@@ -15,9 +15,7 @@ import dev.pinwheel.etcd.spi.TransportFactory;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicReference;
 
 /** A scripted transport whose signals are brought to the calling thread (T2.8). */
@@ -42,7 +40,7 @@ final class CallerRunsTransport implements TransportFactory, Transport {
     @Override
     public void executeOnCaller(HttpRequest request, ResponseListener listener) {
         callers.add(Thread.currentThread());
-        BlockingQueue<Runnable> signals = new LinkedBlockingQueue<>();
+        Inbox<Runnable> signals = new Inbox<>(scripted.runtime());
         AtomicReference<Exchange> exchange = new AtomicReference<>();
         boolean[] ended = {false};
         scripted.execute(request, new ResponseListener() {

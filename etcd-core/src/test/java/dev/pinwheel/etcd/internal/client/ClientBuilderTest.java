@@ -2,6 +2,7 @@ package dev.pinwheel.etcd.internal.client;
 
 import static dev.pinwheel.etcd.internal.client.ScriptedClients.clientOf;
 import static dev.pinwheel.etcd.internal.client.ScriptedTransport.bar;
+import static dev.pinwheel.etcd.internal.client.VirtualTime.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -22,7 +23,7 @@ class ClientBuilderTest {
     void endpointWithoutScheme_isHttps_withTls() throws Exception {
         Tls tls = Tls.of(SSLContext.getDefault());
         EtcdV2Client.Builder builder =
-                EtcdV2Client.builder().transport(transport).random(ScriptedClients.inOrder());
+                new V2ClientBuilder(runtime()).transport(transport).random(ScriptedClients.inOrder());
         try (EtcdV2Client plain = builder.endpoints("a:1", "http://b:2").build();
                 EtcdV2Client secure = builder.tls(tls).build();
                 EtcdV2Client ofUris =

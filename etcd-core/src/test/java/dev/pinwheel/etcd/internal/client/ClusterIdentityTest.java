@@ -1,9 +1,10 @@
 package dev.pinwheel.etcd.internal.client;
 
+import static dev.pinwheel.etcd.internal.client.VirtualTime.assertTakes;
+import static dev.pinwheel.etcd.internal.client.VirtualTime.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
-import static org.awaitility.Awaitility.await;
 
 import dev.pinwheel.etcd.ClusterException;
 import dev.pinwheel.etcd.EndpointHealth;
@@ -50,9 +51,7 @@ class ClusterIdentityTest {
             assertThat(a.count("Put")).isZero();
 
             a.cluster = FakeMember.OURS;
-            network.time()
-                    .await()
-                    .ignoreException(ClusterException.class)
+            await().ignoreException(ClusterException.class)
                     .until(() -> client.kv().put("k", "v").header().revision() > 0);
         }
     }
@@ -73,7 +72,7 @@ class ClusterIdentityTest {
     void newClient_prefersClusterOfMostEndpoints() {
         a.cluster = FakeMember.FOREIGN;
         try (EtcdClient client = network.client(ABC).build()) {
-            network.time().await().until(() -> clusterOf(client).equals("a"));
+            await().until(() -> clusterOf(client).equals("a"));
             client.kv().put("k", "v");
         }
         assertThat(a.count("Put")).isZero();
@@ -84,7 +83,7 @@ class ClusterIdentityTest {
         b.hangs = true;
         c.hangs = true;
         try (EtcdClient client = network.client(ABC).build()) {
-            assertThat(clusterOf(client)).isEqualTo("a");
+            assertTakes(100, () -> assertThat(clusterOf(client)).isEqualTo("a"));
         }
     }
 
@@ -93,9 +92,7 @@ class ClusterIdentityTest {
         try (EtcdClient client = network.client(ABC).build()) {
             client.kv().get("k");
             List.of(a, b, c).forEach(member -> member.cluster = FakeMember.FOREIGN);
-            network.time()
-                    .await()
-                    .ignoreException(ClusterException.class)
+            await().ignoreException(ClusterException.class)
                     .until(() -> clusterOf(client).equals("f"));
             assertThat(client.health().isWhole()).isTrue();
         }
@@ -142,9 +139,7 @@ class ClusterIdentityTest {
             a.revision = 5;
             Get local = Get.key("k").serializable();
             assertThatThrownBy(() -> client.kv().get(local)).hasMessageContaining("lags behind");
-            network.time()
-                    .await()
-                    .ignoreException(ClusterException.class)
+            await().ignoreException(ClusterException.class)
                     .until(() -> client.kv().get(local).header().revision() == 5);
         }
     }
@@ -157,7 +152,7 @@ class ClusterIdentityTest {
         try (EtcdClient client =
                 balanced.client("http://etcd:1").monotonicReads().build()) {
             client.kv().get("k");
-            balanced.time().await().until(() -> {
+            await().until(() -> {
                 assertThatThrownBy(() -> client.kv().get(Get.key("k").serializable()))
                         .hasMessageContaining("lags behind");
                 return a.count("Range") > 3;
@@ -171,7 +166,7 @@ class ClusterIdentityTest {
         FakeNetwork secured = new FakeNetwork(at -> at.equals("a") ? this::withoutUsers : this::withUsers);
         try (EtcdClient client =
                 secured.client(ABC).credentials("ann", "secret").build()) {
-            secured.time().await().until(() -> clusterOf(client).equals("a"));
+            await().until(() -> clusterOf(client).equals("a"));
             assertThat(client.health().isWhole()).isFalse();
         }
     }

@@ -1,5 +1,7 @@
 package dev.pinwheel.etcd.internal.client;
 
+import static dev.pinwheel.etcd.internal.client.VirtualTime.assertTakes;
+import static dev.pinwheel.etcd.internal.client.VirtualTime.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
@@ -51,9 +53,7 @@ class DeadConnectionTest {
             client.kv().get("k");
             network.forgetConnections();
             EtcdClient hasty = client.withDeadline(Duration.ofMillis(100));
-            network.time()
-                    .await()
-                    .ignoreException(DeadlineExceededException.class)
+            await().ignoreException(DeadlineExceededException.class)
                     .until(() -> hasty.kv().get("k").isEmpty());
         }
     }
@@ -66,7 +66,7 @@ class DeadConnectionTest {
                 .responseTimeout(Duration.ofSeconds(5))
                 .build()) {
             CompletableFuture<?> slow = client.async().kv().get("k");
-            network.time().await().until(() -> member.count("MemberList") > 1);
+            await().until(() -> member.count("MemberList") > 1);
             client.kv().put("k", "v");
             slow.cancel(true);
         }
@@ -79,7 +79,10 @@ class DeadConnectionTest {
         try (EtcdClient client = network.client("http://etcd:1").build()) {
             client.kv().get("k");
             member.hangs = true;
-            assertThatThrownBy(() -> client.kv().get("k")).hasMessageContaining("no response head within 2 s");
+            assertTakes(
+                    2_000,
+                    () -> assertThatThrownBy(() -> client.kv().get("k"))
+                            .hasMessageContaining("no response head within 2 s"));
         }
         assertThat(member.count("Range")).isEqualTo(2);
     }
@@ -92,9 +95,7 @@ class DeadConnectionTest {
         AtomicInteger chosen = new AtomicInteger();
         FakeNetwork network = new FakeNetwork(at -> chosen.getAndIncrement() == 0 ? useless : member);
         try (EtcdClient client = network.client("http://etcd:1").build()) {
-            network.time()
-                    .await()
-                    .ignoreException(ClusterException.class)
+            await().ignoreException(ClusterException.class)
                     .until(() -> client.kv().put("k", "v").header().revision() > 0);
         }
         assertThat(member.count("Put")).isEqualTo(1);

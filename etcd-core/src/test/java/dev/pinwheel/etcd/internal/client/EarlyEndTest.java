@@ -1,15 +1,17 @@
 package dev.pinwheel.etcd.internal.client;
 
+import static dev.pinwheel.etcd.internal.client.VirtualTime.await;
+import static dev.pinwheel.etcd.internal.client.VirtualTime.awaitJdkTimeouts;
+import static dev.pinwheel.etcd.internal.client.VirtualTime.join;
+import static dev.pinwheel.etcd.internal.client.VirtualTime.threadsNamed;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import dev.pinwheel.etcd.v3.EtcdClient;
 import dev.pinwheel.etcd.v3.kv.Put;
 import java.time.Duration;
 import java.util.List;
 import java.util.Queue;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
@@ -18,13 +20,11 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Any early end of a future, or of one derived from it, is a cancellation (TC6). */
-@Timeout(30)
 @SuppressWarnings("FutureReturnValueIgnored") // The tests watch the work, not its result.
 class EarlyEndTest {
     private static final Duration SOON = Duration.ofSeconds(10);
@@ -37,7 +37,7 @@ class EarlyEndTest {
         CANCEL(future -> future.cancel(false)),
         COMPLETE(future -> future.complete("mine")),
         COMPLETE_EXCEPTIONALLY(future -> future.completeExceptionally(new IllegalStateException("mine"))),
-        COMPLETE_ASYNC(future -> future.completeAsync(() -> "mine")),
+        COMPLETE_ASYNC(future -> future.completeAsync(() -> "mine", Runnable::run)),
         OR_TIMEOUT(future -> future.orTimeout(1, MILLISECONDS)),
         COMPLETE_ON_TIMEOUT(future -> future.completeOnTimeout("mine", 1, MILLISECONDS)),
         OBTRUDE_VALUE(future -> future.obtrudeValue("mine")),
@@ -52,6 +52,9 @@ class EarlyEndTest {
         @SuppressWarnings("unchecked") // Nobody reads the value.
         void of(CompletableFuture<?> future) {
             action.accept((CompletableFuture<Object>) future);
+            if (this == OR_TIMEOUT || this == COMPLETE_ON_TIMEOUT) {
+                awaitJdkTimeouts();
+            }
         }
     }
 
@@ -86,11 +89,11 @@ class EarlyEndTest {
                     .get("a")
                     .thenCompose(read -> client.async().kv().put("a", "1"))
                     .thenApply(String::valueOf);
-            until(() -> etcd.transport().sent().size() == 2);
+            await().until(() -> etcd.transport().sent().size() == 2);
 
             end.of(both);
 
-            until(() -> etcd.transport().aborted() == 1);
+            await().until(() -> etcd.transport().aborted() == 1);
         }
     }
 
@@ -128,27 +131,27 @@ class EarlyEndTest {
         try (EtcdClient client = etcd.builder().callbackExecutor(held::add).build()) {
             CompletableFuture<?> used =
                     client.async().leases().grant(Duration.ofMinutes(1)).thenAccept(lease -> lease.close());
-            until(() -> !held.isEmpty());
+            await().until(() -> !held.isEmpty());
 
             End.COMPLETE_EXCEPTIONALLY.of(used);
             held.forEach(Runnable::run);
 
-            until(() -> etcd.transport().count("a", "/etcdserverpb.Lease/LeaseRevoke") == 1);
+            await().until(() -> etcd.transport().count("a", "/etcdserverpb.Lease/LeaseRevoke") == 1);
         }
     }
 
     @Test // E13
     void stagesOfCall_runOnTheCallbackExecutor() {
-        Executor mine = task -> new Thread(task, "mine").start();
+        Executor mine = threadsNamed("mine");
         CompletableFuture<String> isAttached = new CompletableFuture<>();
         CompletableFuture<String> thread = new CompletableFuture<>();
         try (EtcdClient client = etcd.builder().callbackExecutor(mine).build()) {
             client.async()
-                    .call(blocking -> isAttached.join())
+                    .call(blocking -> join(isAttached))
                     .thenRun(() -> thread.complete(Thread.currentThread().getName()));
             isAttached.complete("yes");
 
-            assertThat(thread).succeedsWithin(SOON).isEqualTo("mine");
+            assertThat(join(thread, SOON)).isEqualTo("mine");
         }
     }
 
@@ -162,14 +165,10 @@ class EarlyEndTest {
         int before = etcd.transport().aborted();
         long sent = etcd.transport().count("a", PUT);
         CompletableFuture<?> future = call.get();
-        until(() -> etcd.transport().count("a", PUT) == sent + 1);
+        await().until(() -> etcd.transport().count("a", PUT) == sent + 1);
 
         end.of(future);
 
-        until(() -> etcd.transport().aborted() == before + 1 && future.isDone());
-    }
-
-    private static void until(Callable<Boolean> condition) {
-        await().pollInterval(Duration.ofMillis(2)).atMost(SOON).until(condition);
+        await().until(() -> etcd.transport().aborted() == before + 1 && future.isDone());
     }
 }

@@ -7,11 +7,17 @@ import static dev.pinwheel.etcd.internal.client.ScriptedTransport.bar;
 import static dev.pinwheel.etcd.internal.client.ScriptedTransport.reset;
 import static dev.pinwheel.etcd.internal.client.ScriptedTransport.silence;
 import static dev.pinwheel.etcd.internal.client.ScriptedTransport.silenceWhileConnecting;
+import static dev.pinwheel.etcd.internal.client.VirtualTime.assertTakes;
+import static dev.pinwheel.etcd.internal.client.VirtualTime.await;
+import static dev.pinwheel.etcd.internal.client.VirtualTime.elapsed;
+import static dev.pinwheel.etcd.internal.client.VirtualTime.otherThreads;
+import static dev.pinwheel.etcd.internal.client.VirtualTime.pass;
+import static dev.pinwheel.etcd.internal.client.VirtualTime.settle;
+import static dev.pinwheel.etcd.internal.client.VirtualTime.start;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
-import static org.awaitility.Awaitility.await;
 
 import dev.pinwheel.etcd.CallCancelledException;
 import dev.pinwheel.etcd.ClusterException;
@@ -21,16 +27,12 @@ import dev.pinwheel.etcd.v2.EtcdV2Client;
 import dev.pinwheel.etcd.v2.keys.KeysResponse;
 import java.net.URI;
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Deadlines, interrupts and close (F12, E1, E8). */
-@Timeout(60)
 class EndingTest {
     private final ScriptedTransport transport = new ScriptedTransport();
 
@@ -45,6 +47,7 @@ class EndingTest {
             assertThat(late)
                     .hasMessage("GET /v2/keys/foo did not end within its deadline of 200 ms, waiting for http://b:2379"
                             + " (number 2 of 2)");
+            assertThat(elapsed()).hasMillis(200);
             assertThat(late.getSuppressed()).hasSize(1);
             assertThat(late.getSuppressed()[0])
                     .isInstanceOf(ClusterException.class)
@@ -57,7 +60,10 @@ class EndingTest {
         transport.on("a", silence());
         try (EtcdV2Client client =
                 clientOf(transport, "a").deadline(Duration.ofMillis(200)).build()) {
-            assertThatThrownBy(() -> client.keys().get("/foo")).isInstanceOf(DeadlineExceededException.class);
+            assertTakes(
+                    200,
+                    () -> assertThatThrownBy(() -> client.keys().get("/foo"))
+                            .isInstanceOf(DeadlineExceededException.class));
         }
     }
 
@@ -66,7 +72,10 @@ class EndingTest {
         transport.on("a", silence()).on("b", bar("get"));
         try (EtcdV2Client client = abc(transport)) {
             EtcdV2Client hurried = client.withDeadline(Duration.ofMillis(200));
-            assertThatThrownBy(() -> hurried.keys().set("/foo", "bar")).isInstanceOf(DeadlineExceededException.class);
+            assertTakes(
+                    200,
+                    () -> assertThatThrownBy(() -> hurried.keys().set("/foo", "bar"))
+                            .isInstanceOf(DeadlineExceededException.class));
 
             assertThat(hurried.keys().get("/foo").endpoint()).isEqualTo(URI.create("http://b:2379"));
         }
@@ -102,14 +111,14 @@ class EndingTest {
     }
 
     @Test // E1
-    void interrupt_endsTheCall_andKeepsTheFlag() throws InterruptedException {
+    void interrupt_endsTheCall_andKeepsTheFlag() {
         transport.on("a", silence());
         try (EtcdV2Client client = abc(transport)) {
             Waiter waiter = Waiter.on(client, c -> c.keys().set("/foo", "bar"));
             await().until(() -> !transport.sent().isEmpty());
 
             waiter.thread.interrupt();
-            waiter.thread.join(10_000);
+            settle();
 
             assertThat(waiter.thrown())
                     .isInstanceOfSatisfying(
@@ -138,14 +147,14 @@ class EndingTest {
     }
 
     @Test
-    void close_endsCallsInFlight() throws InterruptedException {
+    void close_endsCallsInFlight() {
         transport.on("a", silence());
         EtcdV2Client client = abc(transport);
         Waiter waiter = Waiter.on(client, c -> c.keys().get("/foo"));
         await().until(() -> !transport.sent().isEmpty());
 
         client.close();
-        waiter.thread.join(10_000);
+        settle();
 
         assertThat(waiter.thrown())
                 .isInstanceOf(CallCancelledException.class)
@@ -183,7 +192,7 @@ class EndingTest {
     @Test // F11
     void requestIsLateAtTheTransport_responseStillHasItsTime() {
         transport.onAny(request -> {
-            LockSupport.parkNanos(ScriptedClients.SHORT.multipliedBy(3).toNanos());
+            pass(ScriptedClients.SHORT.multipliedBy(3));
             return bar("get");
         });
         try (EtcdV2Client client = warm(clientOf(transport, "a").responseTimeout(ScriptedClients.SHORT))) {
@@ -193,19 +202,13 @@ class EndingTest {
 
     @Test
     void close_leavesNoThread() {
-        List<Thread> ofOtherTests = timers();
+
         transport.on("a", silence());
         try (EtcdV2Client client = warm(clientOf(transport, "a").responseTimeout(ScriptedClients.SHORT))) {
             assertThatThrownBy(() -> client.keys().get("/foo")).isInstanceOf(ClusterException.class);
-            assertThat(timers()).anyMatch(timer -> !ofOtherTests.contains(timer));
+            assertThat(otherThreads()).contains("etcd-timer");
         }
-        await().atMost(Duration.ofSeconds(10)).until(() -> ofOtherTests.containsAll(timers()));
-    }
-
-    private static List<Thread> timers() {
-        return Thread.getAllStackTraces().keySet().stream()
-                .filter(thread -> thread.getName().startsWith("etcd-timer"))
-                .toList();
+        assertThat(otherThreads()).isEmpty();
     }
 
     /** A thread that waits in a call. */
@@ -215,16 +218,14 @@ class EndingTest {
         private final Thread thread;
 
         private Waiter(EtcdV2Client client, Consumer<EtcdV2Client> call) {
-            thread = new Thread(() -> {
+            thread = start(() -> {
                 failure.set(catchThrowable(() -> call.accept(client)));
                 flag.set(Thread.currentThread().isInterrupted());
             });
         }
 
         static Waiter on(EtcdV2Client client, Consumer<EtcdV2Client> call) {
-            Waiter waiter = new Waiter(client, call);
-            waiter.thread.start();
-            return waiter;
+            return new Waiter(client, call);
         }
 
         Throwable thrown() {
@@ -239,6 +240,7 @@ class EndingTest {
             KeysResponse got = client.withDeadline(Duration.ofSeconds(4)).keys().get("/foo");
 
             assertThat(got.endpoint().getHost()).isEqualTo("b");
+            assertThat(elapsed()).hasMillis(2_000);
         }
     }
 
@@ -246,10 +248,13 @@ class EndingTest {
     void writeThatWasSent_mayUseTheWholeDeadline() {
         transport.on("a", silence()).on("b", bar("set"));
         try (EtcdV2Client client = clientOf(transport, "a", "b").build()) {
-            assertThatThrownBy(() ->
-                            client.withDeadline(Duration.ofMillis(300)).keys().set("/foo", "bar"))
-                    .isInstanceOf(DeadlineExceededException.class)
-                    .hasMessageContaining("outcome UNKNOWN");
+            assertTakes(
+                    300,
+                    () -> assertThatThrownBy(() -> client.withDeadline(Duration.ofMillis(300))
+                                    .keys()
+                                    .set("/foo", "bar"))
+                            .isInstanceOf(DeadlineExceededException.class)
+                            .hasMessageContaining("outcome UNKNOWN"));
         }
         assertThat(transport.hosts()).containsExactly("a");
     }

@@ -5,9 +5,13 @@ import static dev.pinwheel.etcd.internal.client.ScriptedClients.warm;
 import static dev.pinwheel.etcd.internal.client.ScriptedTransport.bar;
 import static dev.pinwheel.etcd.internal.client.ScriptedTransport.refuse;
 import static dev.pinwheel.etcd.internal.client.ScriptedTransport.silence;
+import static dev.pinwheel.etcd.internal.client.VirtualTime.assertTakes;
+import static dev.pinwheel.etcd.internal.client.VirtualTime.await;
+import static dev.pinwheel.etcd.internal.client.VirtualTime.join;
+import static dev.pinwheel.etcd.internal.client.VirtualTime.settle;
+import static dev.pinwheel.etcd.internal.client.VirtualTime.threadsNamed;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import dev.pinwheel.etcd.ClientListener;
 import dev.pinwheel.etcd.ClusterException;
@@ -19,17 +23,14 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.CountDownLatch;
 import java.util.logging.Handler;
 import java.util.logging.Level;
 import java.util.logging.LogRecord;
 import java.util.logging.Logger;
 import java.util.logging.SimpleFormatter;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** What a client reports about its endpoints, to a listener and to the log (F17, E9, E13). */
-@Timeout(60)
 final class EndpointEventsTest {
     private final ScriptedTransport transport = new ScriptedTransport();
     private final Events events = new Events();
@@ -57,7 +58,7 @@ final class EndpointEventsTest {
         ClientListener listener = new ClientListener() {
             @Override
             public void failedOver(EndpointEvent event) {
-                first.complete(built.join().endpoints().get(0));
+                first.complete(join(built).endpoints().get(0));
             }
         };
         try (EtcdV2Client client = clientOf(transport, "a", "b")
@@ -67,7 +68,7 @@ final class EndpointEventsTest {
             built.complete(client);
             client.keys().get("/foo");
         }
-        assertThat(first.join()).hasHost("b");
+        assertThat(join(first)).hasHost("b");
     }
 
     @Test // F17
@@ -87,7 +88,7 @@ final class EndpointEventsTest {
                             "attemptFailed b GET /v2/keys/foo: cannot connect: scripted",
                             "failedOver a GET /v2/keys/foo: http://b:2379: cannot connect: scripted",
                             "endpointRecovered a GET /v2/keys/foo: it answered GET /v2/keys/foo"));
-            assertThat(events.durations.get(0)).isGreaterThanOrEqualTo(ScriptedClients.SHORT);
+            assertThat(events.durations.get(0).toMillis()).isEqualTo(100);
         }
     }
 
@@ -108,31 +109,31 @@ final class EndpointEventsTest {
 
     @Test // E13
     void listenerThatBlocks_doesNotDelayCalls() {
-        CountDownLatch release = new CountDownLatch(1);
+        CompletableFuture<Boolean> release = new CompletableFuture<>();
         CompletableFuture<String> thread = new CompletableFuture<>();
         ClientListener blocking = new ClientListener() {
             @Override
             public void attemptFailed(EndpointEvent event) {
                 thread.complete(Thread.currentThread().getName());
-                try {
-                    release.await();
-                } catch (InterruptedException interrupted) {
-                    Thread.currentThread().interrupt();
-                }
+                join(release);
             }
         };
         transport.on("a", refuse()).on("b", refuse());
         try (EtcdV2Client client = clientOf(transport, "a", "b")
                 .listener(blocking)
-                .callbackExecutor(task -> new Thread(task, "callbacks").start())
+                .callbackExecutor(threadsNamed("callbacks"))
                 .build()) {
             for (int i = 0; i < 10; i++) {
-                assertThatThrownBy(() -> client.keys().get("/foo")).isInstanceOf(ClusterException.class);
+                assertTakes(
+                        0,
+                        () -> assertThatThrownBy(() -> client.keys().get("/foo"))
+                                .isInstanceOf(ClusterException.class));
+                settle();
             }
 
-            assertThat(thread.join()).isEqualTo("callbacks");
+            assertThat(join(thread)).isEqualTo("callbacks");
         } finally {
-            release.countDown();
+            release.complete(true);
         }
     }
 

@@ -3,6 +3,10 @@ package dev.pinwheel.etcd.internal.client;
 import static dev.pinwheel.etcd.internal.client.ScriptedTransport.grpcError;
 import static dev.pinwheel.etcd.internal.client.ScriptedTransport.reset;
 import static dev.pinwheel.etcd.internal.client.ScriptedTransport.silence;
+import static dev.pinwheel.etcd.internal.client.VirtualTime.assertTakes;
+import static dev.pinwheel.etcd.internal.client.VirtualTime.elapsed;
+import static dev.pinwheel.etcd.internal.client.VirtualTime.join;
+import static dev.pinwheel.etcd.internal.client.VirtualTime.settle;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
@@ -108,7 +112,7 @@ class ExactlyOnceTest {
         fault.inject(etcd);
         assertThat(once.delete("a")).isFalse();
         fault.inject(etcd);
-        assertThat(client.async().kv().exactlyOnce().put("b", "1").join().previous())
+        assertThat(join(client.async().kv().exactlyOnce().put("b", "1")).previous())
                 .isEmpty();
         assertThat(kv.get("b").orElseThrow().version()).isEqualTo(1);
     }
@@ -189,9 +193,10 @@ class ExactlyOnceTest {
         Kv hasty = client.withDeadline(Duration.ofMillis(600)).kv().exactlyOnce();
         DeadlineExceededException unknown =
                 catchThrowableOfType(DeadlineExceededException.class, () -> hasty.put("a", "1"));
+        assertThat(elapsed()).hasMillis(600);
         assertThat(requests).hasValueLessThan(50);
         etcd.transport().onAny(etcd::answer);
-        assertThat(unknown.wasApplied()).succeedsWithin(Duration.ofSeconds(2)).isEqualTo(false);
+        assertThat(join(unknown.wasApplied(), Duration.ofSeconds(2))).isFalse();
     }
 
     @Test
@@ -203,7 +208,7 @@ class ExactlyOnceTest {
                 })
                 .then(request -> grpcError(8, FULL));
         assertThatThrownBy(() -> once.put("a", "1")).isInstanceOf(RefusedException.class);
-        etcd.answer(late.join());
+        etcd.answer(join(late));
         assertThat(kv.get("a")).isEmpty();
     }
 
@@ -219,6 +224,7 @@ class ExactlyOnceTest {
                 catchThrowableOfType(DeadlineExceededException.class, () -> hasty.put("a", "1"));
         assertThat(unknown.outcome()).isEqualTo(Outcome.UNKNOWN);
         CompletableFuture<Boolean> wasApplied = unknown.wasApplied();
+        settle();
         assertThat(wasApplied).isNotDone();
         assertThatThrownBy(() -> hasty.put("a", "2"))
                 .isInstanceOfSatisfying(
@@ -227,7 +233,7 @@ class ExactlyOnceTest {
 
         isSilent.set(false);
         once.put("a", "3");
-        assertThat(wasApplied).succeedsWithin(Duration.ofSeconds(1)).isEqualTo(fault == Fault.RESPONSE_LOST);
+        assertThat(join(wasApplied, Duration.ofSeconds(1))).isEqualTo(fault == Fault.RESPONSE_LOST);
         assertThat(kv.get("a").orElseThrow().version()).isEqualTo(fault == Fault.RESPONSE_LOST ? 2 : 1);
     }
 
@@ -245,10 +251,11 @@ class ExactlyOnceTest {
                     isSilent.set(isRepeated);
                     return tx.put("a", "1");
                 }));
+        assertThat(elapsed()).hasMillis(600);
         assertThat(unknown).hasMessageContaining("other clients changed keys");
         assertThat(unknown.outcome()).isEqualTo(Outcome.UNKNOWN);
         isSilent.set(false);
-        assertThat(unknown.wasApplied()).succeedsWithin(Duration.ofSeconds(2)).isEqualTo(false);
+        assertThat(join(unknown.wasApplied(), Duration.ofSeconds(2))).isFalse();
     }
 
     /** Applies the first request if it is asked to, and then answers nothing until the silence ends. */
@@ -265,10 +272,12 @@ class ExactlyOnceTest {
     @Test
     void clusterThatIsDown_isReportedAtOnce() {
         etcd.transport().onAny(request -> ScriptedTransport.refuse());
-        assertThatThrownBy(() -> once.put("a", "1"))
-                .isInstanceOfSatisfying(
-                        ClusterException.class,
-                        down -> assertThat(down.outcome()).isEqualTo(Outcome.NOT_APPLIED));
+        assertTakes(
+                0,
+                () -> assertThatThrownBy(() -> once.put("a", "1"))
+                        .isInstanceOfSatisfying(
+                                ClusterException.class,
+                                down -> assertThat(down.outcome()).isEqualTo(Outcome.NOT_APPLIED)));
         etcd.transport().onAny(etcd::answer);
     }
 
@@ -314,7 +323,7 @@ class ExactlyOnceTest {
     void cancelledWrite_isSettledBeforeTheNext() {
         CompletableFuture<HttpRequest> late = nextIsLate();
         CompletableFuture<Put.Result> first = client.async().kv().exactlyOnce().put("a", "1");
-        HttpRequest sent = late.join();
+        HttpRequest sent = join(late);
         first.cancel(true);
         once.put("a", "2");
         etcd.answer(sent);
@@ -325,13 +334,13 @@ class ExactlyOnceTest {
     void writeStartedDuringCancellation_waitsForTheCancelledOne() {
         CompletableFuture<HttpRequest> late = nextIsLate();
         CompletableFuture<Put.Result> first = client.async().kv().exactlyOnce().put("a", "1");
-        HttpRequest sent = late.join();
+        HttpRequest sent = join(late);
         CompletableFuture<?> stage = first.handle((written, cancelled) -> {
             once.put("a", "2");
             return etcd.answer(sent);
         });
         first.cancel(true);
-        stage.join(); // Another thread that ends the future may have taken it.
+        join(stage);
         assertThat(etcd.store().entries()).containsEntry("a", "2");
     }
 }

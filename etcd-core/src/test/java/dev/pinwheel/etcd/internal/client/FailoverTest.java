@@ -9,10 +9,13 @@ import static dev.pinwheel.etcd.internal.client.ScriptedTransport.refuse;
 import static dev.pinwheel.etcd.internal.client.ScriptedTransport.reset;
 import static dev.pinwheel.etcd.internal.client.ScriptedTransport.silence;
 import static dev.pinwheel.etcd.internal.client.ScriptedTransport.silenceWhileConnecting;
+import static dev.pinwheel.etcd.internal.client.VirtualTime.assertTakes;
+import static dev.pinwheel.etcd.internal.client.VirtualTime.inBackground;
+import static dev.pinwheel.etcd.internal.client.VirtualTime.join;
+import static dev.pinwheel.etcd.internal.client.VirtualTime.pass;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
-import static org.awaitility.Awaitility.await;
 
 import dev.pinwheel.etcd.ClusterException;
 import dev.pinwheel.etcd.EndpointFailure;
@@ -208,7 +211,8 @@ class FailoverTest {
     void readWithoutResponse_triesNextEndpoint() {
         transport.on("a", silence()).on("b", bar("get"));
         try (EtcdV2Client client = shortOfTime()) {
-            assertThat(client.keys().get("/foo").endpoint()).isEqualTo(URI.create("http://b:2379"));
+            assertTakes(
+                    100, () -> assertThat(client.keys().get("/foo").endpoint()).isEqualTo(URI.create("http://b:2379")));
         }
     }
 
@@ -230,7 +234,10 @@ class FailoverTest {
     void writeWithoutConnection_triesNextEndpoint() {
         transport.on("a", silenceWhileConnecting()).on("b", bar("set"));
         try (EtcdV2Client client = shortOfTime()) {
-            assertThat(client.keys().set("/foo", "bar").endpoint()).isEqualTo(URI.create("http://b:2379"));
+            assertTakes(
+                    100,
+                    () -> assertThat(client.keys().set("/foo", "bar").endpoint())
+                            .isEqualTo(URI.create("http://b:2379")));
         }
     }
 
@@ -241,14 +248,13 @@ class FailoverTest {
         try (EtcdV2Client client =
                 clientOf(transport, "a", "b").responseTimeout(timeout).build()) {
             CompletableFuture<KeysResponse> first = client.async().keys().get("/foo");
-            await().during(Duration.ofSeconds(1)).until(() -> !first.isDone());
+            pass(Duration.ofSeconds(1));
+            assertThat(first).isNotDone();
 
             client.health(URI.create("http://" + ScriptedTransport.WARM_UP));
 
-            assertThat(first)
-                    .as("the usual timeout begins with the first response")
-                    .succeedsWithin(Duration.ofSeconds(5));
-            assertThat(first.join().endpoint()).isEqualTo(URI.create("http://b:2379"));
+            // The usual timeout begins with the first response.
+            assertTakes(100, () -> assertThat(join(first).endpoint()).isEqualTo(URI.create("http://b:2379")));
         }
     }
 
@@ -257,9 +263,12 @@ class FailoverTest {
         transport.on("a", silence());
         try (EtcdV2Client client =
                 clientOf(transport, "a").responseTimeout(Duration.ZERO).build()) {
-            assertThatThrownBy(() ->
-                            client.withDeadline(Duration.ofMillis(300)).keys().get("/foo"))
-                    .hasMessageContaining("did not end within its deadline of 300 ms");
+            assertTakes(
+                    300,
+                    () -> assertThatThrownBy(() -> client.withDeadline(Duration.ofMillis(300))
+                                    .keys()
+                                    .get("/foo"))
+                            .hasMessageContaining("did not end within its deadline of 300 ms"));
         }
     }
 
@@ -280,15 +289,15 @@ class FailoverTest {
     }
 
     @Test // F7
-    void setEndpoints_ignoresResultsOfEarlierCalls() throws InterruptedException {
+    void setEndpoints_ignoresResultsOfEarlierCalls() {
         transport.on("a", silence()).on("b", bar("get")).on("d", bar("get"));
         try (EtcdV2Client client = shortOfTime()) {
-            Thread call = new Thread(() -> client.keys().get("/foo"));
-            call.start();
-            org.awaitility.Awaitility.await().until(() -> transport.hosts().contains("a"));
+            CompletableFuture<KeysResponse> call =
+                    inBackground(() -> client.keys().get("/foo"));
+            assertThat(transport.hosts()).containsExactly("a");
 
             client.setEndpoints("http://d:2379", "http://b:2379");
-            call.join(10_000);
+            join(call);
 
             assertThat(transport.hosts()).containsExactly("a", "b");
             assertThat(client.endpoints().get(0)).isEqualTo(URI.create("http://d:2379"));

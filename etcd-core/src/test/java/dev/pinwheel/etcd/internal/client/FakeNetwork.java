@@ -20,13 +20,7 @@ import java.util.function.Function;
  * balancer would choose one. Its clients have the default settings, and run in virtual time.
  */
 final class FakeNetwork implements TransportFactory {
-    private final VirtualTime time = new VirtualTime() {
-        @Override
-        public InetAddress[] addressesOf(String host) throws UnknownHostException {
-            return lookUp(host);
-        }
-    };
-    private final ScriptedTransport transport = new ScriptedTransport(time).onAny(this::react);
+    private final ScriptedTransport transport = new ScriptedTransport().onAny(this::react);
     private final Map<String, List<String>> names = new ConcurrentHashMap<>();
     private final Map<String, Function<HttpRequest, Reaction>> connections = new ConcurrentHashMap<>();
     private final Function<String, Function<HttpRequest, Reaction>> serverAt;
@@ -37,7 +31,8 @@ final class FakeNetwork implements TransportFactory {
     }
 
     EtcdClient.Builder client(String... endpoints) {
-        return CoreClientProvider.newV3Builder(time)
+        VirtualTime.current().resolveWith(this::lookUp);
+        return CoreClientProvider.newV3Builder(transport.runtime())
                 .transport(this)
                 .endpoints(endpoints)
                 .random(ScriptedClients.inOrder());
@@ -51,10 +46,6 @@ final class FakeNetwork implements TransportFactory {
     /** Lets all open connections fall silent, as a NAT does that has forgotten them. */
     void forgetConnections() {
         connections.replaceAll((route, server) -> request -> ScriptedTransport.silence());
-    }
-
-    VirtualTime time() {
-        return time;
     }
 
     int connections() {

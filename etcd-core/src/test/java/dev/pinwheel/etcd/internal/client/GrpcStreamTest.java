@@ -1,7 +1,7 @@
 package dev.pinwheel.etcd.internal.client;
 
+import static dev.pinwheel.etcd.internal.client.VirtualTime.runtime;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pinwheel.etcd.InvalidResponseException;
@@ -14,9 +14,6 @@ import dev.pinwheel.etcd.internal.v3.GrpcStreams;
 import dev.pinwheel.etcd.spi.Headers;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -59,11 +56,11 @@ class GrpcStreamTest {
         assertThat(server.received()).containsExactly(42);
 
         server.send(new byte[] {1}, new byte[] {2}).send(new byte[] {3});
-        assertThat(received.messages.poll(100, TimeUnit.MILLISECONDS)).isNull();
+        assertThat(received.messages.staysEmpty()).isTrue();
         stream.fetch(1);
         assertThat(received.message()).containsExactly(1);
         assertThat(received.message()).containsExactly(2);
-        assertThat(received.messages.poll(100, TimeUnit.MILLISECONDS)).isNull();
+        assertThat(received.messages.staysEmpty()).isTrue();
         server.end(0, "");
         stream.fetch(1);
         assertThat(received.message()).containsExactly(3);
@@ -125,9 +122,9 @@ class GrpcStreamTest {
     @Test
     void refusalInAMessage_isExplained() throws InterruptedException {
         GrpcStream stream = open(streams(any -> any));
-        BlockingQueue<End> ends = new LinkedBlockingQueue<>();
+        Inbox<End> ends = new Inbox<>(runtime());
         stream.explain("rpc error: code = PermissionDenied desc = etcdserver: permission denied", ends::add);
-        assertThat(ends.take().exception().get())
+        assertThat(ends.expect("end").exception().get())
                 .isInstanceOf(RefusedException.class)
                 .hasMessageContaining("etcdserver: permission denied (code 7)");
     }
@@ -143,8 +140,8 @@ class GrpcStreamTest {
     }
 
     private static final class Received implements GrpcStream.Listener {
-        private final BlockingQueue<byte[]> messages = new LinkedBlockingQueue<>();
-        private final BlockingQueue<End> ends = new LinkedBlockingQueue<>();
+        private final Inbox<byte[]> messages = new Inbox<>(runtime());
+        private final Inbox<End> ends = new Inbox<>(runtime());
 
         @Override
         public void received(byte[] message) {
@@ -157,11 +154,11 @@ class GrpcStreamTest {
         }
 
         byte[] message() throws InterruptedException {
-            return requireNonNull(messages.poll(10, TimeUnit.SECONDS), "no message");
+            return messages.expect("message");
         }
 
         End end() throws InterruptedException {
-            return requireNonNull(ends.poll(10, TimeUnit.SECONDS), "no end");
+            return ends.expect("end");
         }
     }
 }

@@ -7,6 +7,8 @@ import static dev.pinwheel.etcd.internal.client.ScriptedTransport.etcd;
 import static dev.pinwheel.etcd.internal.client.ScriptedTransport.redirect;
 import static dev.pinwheel.etcd.internal.client.ScriptedTransport.refuse;
 import static dev.pinwheel.etcd.internal.client.ScriptedTransport.text;
+import static dev.pinwheel.etcd.internal.client.VirtualTime.assertTakes;
+import static dev.pinwheel.etcd.internal.client.VirtualTime.join;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
@@ -201,10 +203,13 @@ class InvalidResponseTest {
     void deadline_limitsTheVersionRequestToo() {
         transport.on("a", text(404, "text/plain", "404 page not found\n"), ScriptedTransport.silence());
         try (EtcdV2Client client = clientOf(transport, "a").build()) {
-            assertThatThrownBy(() ->
-                            client.withDeadline(Duration.ofMillis(300)).keys().get("/foo"))
-                    .isInstanceOf(InvalidResponseException.class)
-                    .hasMessageContaining("does not tell its version");
+            assertTakes(
+                    300,
+                    () -> assertThatThrownBy(() -> client.withDeadline(Duration.ofMillis(300))
+                                    .keys()
+                                    .get("/foo"))
+                            .isInstanceOf(InvalidResponseException.class)
+                            .hasMessageContaining("does not tell its version"));
         }
     }
 
@@ -234,7 +239,8 @@ class InvalidResponseTest {
                 .on("a", new Reaction.Drip(JSON, List.of("{"), Duration.ZERO, false))
                 .on("b", bar("get"));
         try (EtcdV2Client client = warm(clientOf(transport, "a", "b").responseTimeout(ScriptedClients.SHORT))) {
-            assertThat(client.keys().get("/foo").endpoint()).isEqualTo(URI.create("http://b:2379"));
+            assertTakes(
+                    100, () -> assertThat(client.keys().get("/foo").endpoint()).isEqualTo(URI.create("http://b:2379")));
         }
     }
 
@@ -289,7 +295,7 @@ class InvalidResponseTest {
         transport.on("a", new Reaction.Answer(200, JSON, withoutIndex));
         try (EtcdV2Client client = clientOf(transport, "a").build()) {
             assertThatThrownBy(() -> client.keys().removeTtl("/foo")).isInstanceOf(InvalidResponseException.class);
-            assertThatThrownBy(() -> client.async().keys().removeTtl("/foo").join())
+            assertThatThrownBy(() -> join(client.async().keys().removeTtl("/foo")))
                     .hasCauseInstanceOf(InvalidResponseException.class);
         }
     }

@@ -3,6 +3,8 @@ package dev.pinwheel.etcd.internal.client;
 import static dev.pinwheel.etcd.internal.client.ScriptedTransport.grpcError;
 import static dev.pinwheel.etcd.internal.client.ScriptedTransport.reset;
 import static dev.pinwheel.etcd.internal.client.ScriptedTransport.silence;
+import static dev.pinwheel.etcd.internal.client.VirtualTime.join;
+import static dev.pinwheel.etcd.internal.client.VirtualTime.settle;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -52,7 +54,7 @@ class JoinedPutsTest {
     }
 
     private static long revision(CompletableFuture<Put.Result> put) {
-        return put.join().header().revision();
+        return join(put).header().revision();
     }
 
     /** Reacts to transactions that write this value. */
@@ -92,7 +94,7 @@ class JoinedPutsTest {
         CompletableFuture<Put.Result> one = joined.put("a", "1");
         CompletableFuture<Put.Result> refused = joined.put("b", "forbidden");
         CompletableFuture<Put.Result> two = joined.put("c", "1");
-        assertThatThrownBy(refused::join)
+        assertThatThrownBy(() -> join(refused))
                 .isInstanceOf(CompletionException.class)
                 .hasCauseInstanceOf(RefusedException.class);
         assertThat(revision(one)).isNotEqualTo(revision(two));
@@ -121,11 +123,12 @@ class JoinedPutsTest {
         AsyncKv hasty = client.withDeadline(Duration.ofMillis(900)).async().kv().exactlyOnce(OnceOption.JOIN_PUTS);
         CompletableFuture<Put.Result> late = hasty.put("b", "1");
         // The transaction of both is settled in time for the second put. Then each put is sent by itself.
-        boolean wasInTime = late.handle((written, failure) -> failure == null).join();
+        boolean wasInTime = join(late.handle((written, failure) -> failure == null));
         assertThat(etcd.store().entries().containsKey("b")).isEqualTo(wasInTime);
+        settle();
         assertThat(patient).isNotDone();
         isSilent.set(false);
-        assertThat(patient).succeedsWithin(Duration.ofSeconds(5));
+        join(patient, Duration.ofSeconds(5));
         assertThat(etcd.store().entries()).containsKey("a");
     }
 
@@ -134,7 +137,7 @@ class JoinedPutsTest {
         CompletableFuture<Put.Result> one = joined.put("a", "1");
         CompletableFuture<Put.Result> two = joined.put("b", "1");
         two.cancel(true);
-        assertThat(one).succeedsWithin(Duration.ofSeconds(5));
+        join(one, Duration.ofSeconds(5));
         assertThat(etcd.store().entries()).doesNotContainKey("b");
     }
 
@@ -153,7 +156,7 @@ class JoinedPutsTest {
         assertThat(Thread.interrupted()).isTrue();
         assertThat(interrupted.outcome()).isEqualTo(Outcome.NOT_APPLIED);
         isSilent.set(false);
-        assertThat(joined.put("c", "1")).succeedsWithin(Duration.ofSeconds(10));
+        join(joined.put("c", "1"), Duration.ofSeconds(10));
         assertThat(etcd.store().entries()).doesNotContainKeys("a", "b");
     }
 
@@ -161,7 +164,7 @@ class JoinedPutsTest {
     void closedClient_endsWaitingPuts() {
         CompletableFuture<Put.Result> waiting = joined.put("a", "1");
         client.close();
-        assertThatThrownBy(waiting::join).hasMessageContaining("the client was closed");
+        assertThatThrownBy(() -> join(waiting)).hasMessageContaining("the client was closed");
         assertThat(etcd.store().entries()).doesNotContainKey("a");
     }
 }

@@ -1,6 +1,7 @@
 package dev.pinwheel.etcd.internal.client;
 
 import static dev.pinwheel.etcd.internal.client.ScriptedTransport.grpcError;
+import static dev.pinwheel.etcd.internal.client.VirtualTime.join;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -76,8 +77,8 @@ class KvInDoubtTest {
             Optional<String> first = changeAtRandom(random);
 
             etcd.thenLoseRequest();
-            BooleanSupplier write = () ->
-                    isAsync ? client.async().kv().putIfUnchanged(read, "1").join() : kv.putIfUnchanged(read, "1");
+            BooleanSupplier write =
+                    () -> isAsync ? join(client.async().kv().putIfUnchanged(read, "1")) : kv.putIfUnchanged(read, "1");
             if (first.equals(Optional.of("1"))) {
                 assertInDoubt(write);
             } else {

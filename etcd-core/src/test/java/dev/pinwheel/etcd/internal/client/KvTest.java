@@ -1,5 +1,6 @@
 package dev.pinwheel.etcd.internal.client;
 
+import static dev.pinwheel.etcd.internal.client.VirtualTime.join;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -55,14 +56,14 @@ class KvTest {
     @Test
     void asyncCalls_doTheSame() {
         AsyncKv async = client.async().kv();
-        assertThat(async.putIfAbsent("a", "1").join()).isTrue();
-        assertThat(async.putIfAbsent("a", "2").join()).isFalse();
-        KeyValue first = async.get("a").join().orElseThrow();
-        assertThat(async.putIfUnchanged(first, Bytes.utf8("3")).join()).isTrue();
-        assertThat(async.deleteIfUnchanged(first).join()).isFalse();
-        async.put("b", "4").join();
+        assertThat(join(async.putIfAbsent("a", "1"))).isTrue();
+        assertThat(join(async.putIfAbsent("a", "2"))).isFalse();
+        KeyValue first = join(async.get("a")).orElseThrow();
+        assertThat(join(async.putIfUnchanged(first, Bytes.utf8("3")))).isTrue();
+        assertThat(join(async.deleteIfUnchanged(first))).isFalse();
+        join(async.put("b", "4"));
         assertThat(etcd.store().entries()).isEqualTo(Map.of("a", "3", "b", "4"));
-        assertThat(async.delete("b").join()).isTrue();
+        assertThat(join(async.delete("b"))).isTrue();
     }
 
     @Test
@@ -234,7 +235,7 @@ class KvTest {
                     end.complete(null);
                 }
             });
-            end.join();
+            join(end);
         }
         assertThat(keys).containsExactly("key1", "key2");
         assertThat(etcd.transport().sent()).hasSize(2);

@@ -1,12 +1,13 @@
 package dev.pinwheel.etcd.internal.client;
 
 import static dev.pinwheel.etcd.internal.client.ScriptedTransport.grpcError;
+import static dev.pinwheel.etcd.internal.client.VirtualTime.assertTakes;
+import static dev.pinwheel.etcd.internal.client.VirtualTime.pass;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
-import static org.awaitility.Awaitility.await;
 
 import dev.pinwheel.etcd.CallCancelledException;
 import dev.pinwheel.etcd.CallObserver;
@@ -115,10 +116,12 @@ class MaintenanceTest {
             client.kv().get("the first response");
             etcd.transport().on("a", ScriptedTransport.silence());
 
-            assertThatThrownBy(() -> client.withDeadline(Duration.ofMillis(600))
-                            .maintenance()
-                            .snapshot(dir.resolve("db")))
-                    .isInstanceOf(DeadlineExceededException.class);
+            assertTakes(
+                    600,
+                    () -> assertThatThrownBy(() -> client.withDeadline(Duration.ofMillis(600))
+                                    .maintenance()
+                                    .snapshot(dir.resolve("db")))
+                            .isInstanceOf(DeadlineExceededException.class));
         }
     }
 
@@ -134,11 +137,11 @@ class MaintenanceTest {
                     client.withDeadline(Duration.ofMillis(500)).maintenance();
             assertThatThrownBy(() -> maintenance.snapshot(dir.resolve("db"), progress -> {
                         written.add(progress.written());
-                        await().pollDelay(Duration.ofMillis(110)).until(() -> true); // A slow disk.
+                        pass(Duration.ofMillis(110)); // A slow disk.
                     }))
                     .isInstanceOf(DeadlineExceededException.class);
         }
-        assertThat(written).hasSizeLessThan(6);
+        assertThat(written).hasSize(4);
         assertThat(files()).isEmpty();
     }
 
@@ -200,10 +203,12 @@ class MaintenanceTest {
         URI endpoint = URI.create("http://a:1");
         try (EtcdClient client =
                 etcd.builder().responseTimeout(shortTime).deadline(shortTime).build()) {
-            client.maintenance().defragment(endpoint);
-            assertThatThrownBy(
-                            () -> client.withDeadline(shortTime).maintenance().defragment(endpoint))
-                    .isInstanceOf(DeadlineExceededException.class);
+            assertTakes(400, () -> client.maintenance().defragment(endpoint));
+            assertTakes(
+                    50,
+                    () -> assertThatThrownBy(() ->
+                                    client.withDeadline(shortTime).maintenance().defragment(endpoint))
+                            .isInstanceOf(DeadlineExceededException.class));
         }
     }
 

@@ -4,10 +4,15 @@ import static dev.pinwheel.etcd.internal.client.ScriptedClients.clientOf;
 import static dev.pinwheel.etcd.internal.client.ScriptedClients.warm;
 import static dev.pinwheel.etcd.internal.client.ScriptedTransport.bar;
 import static dev.pinwheel.etcd.internal.client.ScriptedTransport.silence;
+import static dev.pinwheel.etcd.internal.client.VirtualTime.await;
+import static dev.pinwheel.etcd.internal.client.VirtualTime.elapsed;
+import static dev.pinwheel.etcd.internal.client.VirtualTime.inBackground;
+import static dev.pinwheel.etcd.internal.client.VirtualTime.join;
+import static dev.pinwheel.etcd.internal.client.VirtualTime.settle;
+import static dev.pinwheel.etcd.internal.client.VirtualTime.start;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
-import static org.awaitility.Awaitility.await;
 
 import dev.pinwheel.etcd.CallCancelledException;
 import dev.pinwheel.etcd.DeadlineExceededException;
@@ -20,27 +25,15 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** More calls than may be in flight, over a transport with threads of its own, and over one that runs on callers'. */
-@Timeout(60)
 class ManyCallsTest {
     private static final URI A = URI.create("http://a:2379");
 
     private final ScriptedTransport script = new ScriptedTransport();
-    private final ExecutorService callers = Executors.newCachedThreadPool();
-
-    @AfterEach
-    void stop() {
-        callers.shutdownNow();
-    }
 
     private EtcdV2Client.Builder oneAtATime(boolean callerRuns, String... hosts) {
         TransportFactory transport = callerRuns ? new CallerRunsTransport(script) : script;
@@ -49,39 +42,40 @@ class ManyCallsTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void manyCalls_allGetTheirResponse(boolean callerRuns) throws Exception {
+    void manyCalls_allGetTheirResponse(boolean callerRuns) {
         script.on("a", bar("get"));
         try (EtcdV2Client client = oneAtATime(callerRuns, "a").build()) {
-            List<Future<KeysResponse>> blocking = IntStream.range(0, 100)
-                    .mapToObj(i -> callers.submit(() -> client.keys().get("/foo")))
+            List<CompletableFuture<KeysResponse>> blocking = IntStream.range(0, 100)
+                    .mapToObj(i -> inBackground(() -> client.keys().get("/foo")))
                     .toList();
             List<CompletableFuture<KeysResponse>> futures = IntStream.range(0, 100)
                     .mapToObj(i -> client.async().keys().get("/foo"))
                     .toList();
 
-            for (Future<KeysResponse> call : blocking) {
-                assertThat(call.get().node().value()).isEqualTo("bar");
+            for (CompletableFuture<KeysResponse> call : blocking) {
+                assertThat(join(call).node().value()).isEqualTo("bar");
             }
-            for (Future<KeysResponse> call : futures) {
-                assertThat(call.get().node().value()).isEqualTo("bar");
+            for (CompletableFuture<KeysResponse> call : futures) {
+                assertThat(join(call).node().value()).isEqualTo("bar");
             }
         }
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true}) // F11
-    void responseTimeout_startsWithThePermit(boolean callerRuns) throws Exception {
+    void responseTimeout_startsWithThePermit(boolean callerRuns) {
         script.on("a", silence()).on("b", bar("get"));
         Duration timeout = Duration.ofMillis(500);
         try (EtcdV2Client client = warm(oneAtATime(callerRuns, "a", "b").responseTimeout(timeout))) {
-            long begun = System.nanoTime();
-            Future<KeysResponse> first = callers.submit(() -> client.keys().get("/foo"));
-            await().until(() -> !script.sent().isEmpty());
+
+            CompletableFuture<KeysResponse> first =
+                    inBackground(() -> client.keys().get("/foo"));
+
             KeysResponse second = client.keys().get("/foo");
 
             assertThat(second.endpoint().getHost()).as("the ring as it is then").isEqualTo("b");
-            assertThat(System.nanoTime() - begun).isGreaterThan(timeout.toNanos());
-            assertThat(first.get().endpoint().getHost()).isEqualTo("b");
+            assertThat(elapsed()).isEqualTo(timeout);
+            assertThat(join(first).endpoint().getHost()).isEqualTo("b");
             assertThat(script.hosts()).containsExactly("a", "b", "b");
         }
     }
@@ -96,8 +90,7 @@ class ManyCallsTest {
 
             Throwable blocking = catchThrowable(() -> hurried.keys().set("/foo", "bar"));
             assertThat(client.endpoints().get(0)).as("no news of a").isEqualTo(A);
-            Throwable future = catchThrowable(
-                    () -> hurried.async().keys().set("/foo", "bar").join());
+            Throwable future = catchThrowable(() -> join(hurried.async().keys().set("/foo", "bar")));
 
             for (Throwable late : List.of(blocking, future.getCause())) {
                 assertThat(late)
@@ -107,6 +100,7 @@ class ManyCallsTest {
                         .hasMessage("PUT /v2/keys/foo did not end within its deadline of 100 ms, waiting"
                                 + " behind other calls of this client (see maxConcurrentCalls) and not sent");
             }
+            settle();
             assertThat(first).isNotDone();
             assertThat(script.hosts()).containsExactly("a");
         }
@@ -114,31 +108,28 @@ class ManyCallsTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true}) // E1
-    void interrupt_endsTheWaitForAPermit(boolean callerRuns) throws Exception {
+    void interrupt_endsTheWaitForAPermit(boolean callerRuns) {
         script.on("a", silence());
         try (EtcdV2Client client = oneAtATime(callerRuns, "a").build()) {
             CompletableFuture<KeysResponse> first = client.async().keys().get("/foo");
             Thread.currentThread().interrupt();
             Throwable before = catchThrowable(() -> client.keys().get("/foo"));
             assertThat(Thread.interrupted()).isTrue();
-            Future<Throwable> second =
-                    callers.submit(() -> catchThrowable(() -> client.keys().get("/foo")));
-            Future<Boolean> third = callers.submit(() -> {
-                Thread caller = Thread.currentThread();
-                Future<?> interrupting = callers.submit(() -> {
-                    await().until(() -> caller.getState() == Thread.State.WAITING);
-                    caller.interrupt();
-                });
+            CompletableFuture<Throwable> second =
+                    inBackground(() -> catchThrowable(() -> client.keys().get("/foo")));
+            CompletableFuture<Boolean> keepsFlag = new CompletableFuture<>();
+            Thread third = start(() -> {
                 assertThatThrownBy(() -> client.keys().set("/foo", "bar"))
                         .isInstanceOf(CallCancelledException.class)
                         .hasMessageContaining("its thread was interrupted, waiting behind other calls");
-                boolean flag = Thread.interrupted();
-                interrupting.get();
-                return flag;
+                keepsFlag.complete(Thread.interrupted());
             });
+            settle();
+            third.interrupt();
 
-            assertThat(third.get()).isTrue();
+            assertThat(join(keepsFlag)).isTrue();
             assertThat(before).isInstanceOf(CallCancelledException.class);
+            settle();
             assertThat(second).isNotDone();
             first.cancel(true);
             await().until(() -> script.sent().size() == 2);
@@ -157,33 +148,33 @@ class ManyCallsTest {
             second.cancel(true);
             first.cancel(true);
 
-            assertThat(third.join().node().value()).isEqualTo("bar");
+            assertThat(join(third).node().value()).isEqualTo("bar");
             assertThat(script.count("a", "/v2/keys/second")).isZero();
         }
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void close_endsWaitingCalls(boolean callerRuns) throws Exception {
+    void close_endsWaitingCalls(boolean callerRuns) {
         script.on("a", silence());
         EtcdV2Client client = oneAtATime(callerRuns, "a").build();
         CompletableFuture<KeysResponse> first = client.async().keys().get("/foo");
         List<CompletableFuture<KeysResponse>> inLine = IntStream.range(0, 5_000)
                 .mapToObj(i -> client.async().keys().get("/foo"))
                 .toList();
-        Future<Throwable> blocking =
-                callers.submit(() -> catchThrowable(() -> client.keys().get("/foo")));
+        CompletableFuture<Throwable> blocking =
+                inBackground(() -> catchThrowable(() -> client.keys().get("/foo")));
 
         client.close();
 
-        assertThat(first).failsWithin(Duration.ofSeconds(10));
+        assertThatThrownBy(() -> join(first, Duration.ofSeconds(10))).isInstanceOf(CompletionException.class);
         for (CompletableFuture<KeysResponse> each : inLine) {
-            assertThatThrownBy(each::join)
+            assertThatThrownBy(() -> join(each))
                     .isInstanceOf(CompletionException.class)
                     .hasCauseInstanceOf(CallCancelledException.class)
                     .hasMessageContaining("the client was closed");
         }
-        assertThat(blocking.get()).isNotNull();
+        assertThat(join(blocking)).isInstanceOf(CallCancelledException.class);
     }
 
     @ParameterizedTest

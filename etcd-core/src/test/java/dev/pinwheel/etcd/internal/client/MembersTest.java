@@ -4,6 +4,7 @@ import static dev.pinwheel.etcd.internal.client.ScriptedClients.clientOf;
 import static dev.pinwheel.etcd.internal.client.ScriptedTransport.etcd;
 import static dev.pinwheel.etcd.internal.client.ScriptedTransport.reset;
 import static dev.pinwheel.etcd.internal.client.ScriptedTransport.text;
+import static dev.pinwheel.etcd.internal.client.VirtualTime.join;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -131,7 +132,7 @@ class MembersTest {
     void future_failsWithTheRefusal() {
         transport.on("a", etcd(410, "{\"message\":\"Member permanently removed: abc\"}"));
 
-        assertThatThrownBy(() -> client.async().members().remove("abc").join())
+        assertThatThrownBy(() -> join(client.async().members().remove("abc")))
                 .isInstanceOf(CompletionException.class)
                 .hasCauseInstanceOf(MembersException.class);
     }

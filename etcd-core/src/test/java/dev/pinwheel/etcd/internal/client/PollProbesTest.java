@@ -2,6 +2,10 @@ package dev.pinwheel.etcd.internal.client;
 
 import static dev.pinwheel.etcd.internal.client.ScriptedTransport.silence;
 import static dev.pinwheel.etcd.internal.client.ScriptedTransport.text;
+import static dev.pinwheel.etcd.internal.client.VirtualTime.await;
+import static dev.pinwheel.etcd.internal.client.VirtualTime.join;
+import static dev.pinwheel.etcd.internal.client.VirtualTime.pass;
+import static dev.pinwheel.etcd.internal.client.VirtualTime.runtime;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -34,11 +38,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import tools.jackson.core.json.JsonFactory;
 
 /** Probes while long polls are open at a, which has the pin; b comes next (F13). */
-@Timeout(60)
 class PollProbesTest {
     private static final Reaction VERSION = text(200, "application/json", "{\"etcdserver\":\"3.4.23\"}");
     private static final Reaction HEALTHY = text(200, "text/plain", "{\"health\":\"true\"}");
@@ -49,9 +51,8 @@ class PollProbesTest {
     private static final Duration LONG = Duration.ofSeconds(20); // No poll waits so long for its head.
 
     private final Rings rings = new Rings(new EndpointRing(List.of(uri("a"), uri("b")), 0, Set.of()));
-    private final VirtualTime time = new VirtualTime();
     private final ScriptedTransport transport =
-            new ScriptedTransport(time).onPath("a", "/v2/keys/foo", OPEN).onPath("b", "/version", VERSION);
+            new ScriptedTransport().onPath("a", "/v2/keys/foo", OPEN).onPath("b", "/version", VERSION);
 
     @Test // F13
     void isolatedEndpoint_pollEnds_whenAnotherIsHealthy() {
@@ -83,7 +84,7 @@ class PollProbesTest {
         transport.onPath("a", "/version", silence()).onPath("b", "/health", UNHEALTHY, HEALTHY);
         try (Engine engine = engine(SOON, SOON)) {
             Poll poll = poll(engine);
-            time.await().until(() -> rings.current().first().equals(uri("b")));
+            await().until(() -> rings.current().first().equals(uri("b")));
 
             poll.awaitSuspect();
         }
@@ -105,14 +106,13 @@ class PollProbesTest {
                         new Reaction.Held(Headers.none(), "{\"health\":\"true\"}", otherResponds, true));
         try (Engine engine = engine(SOON, Duration.ZERO)) {
             Poll poll = poll(engine);
-            time.await().until(() -> transport.count("b", "/health") == 1);
+            await().until(() -> transport.count("b", "/health") == 1);
 
             pollContinues.complete(null); // First: otherwise the poll moves to b.
             otherResponds.complete(null);
 
-            time.await()
-                    .until(() -> transport.count("a", "/version") > 2
-                            && rings.current().suspects().isEmpty());
+            await().until(() -> transport.count("a", "/version") > 2
+                    && rings.current().suspects().isEmpty());
             assertThat(poll.end).isNotDone();
             poll.close();
         }
@@ -128,7 +128,7 @@ class PollProbesTest {
             poll(engine).awaitSuspect();
             Poll elsewhere = poll(engine);
 
-            time.await().until(() -> rings.current().suspects().isEmpty());
+            await().until(() -> rings.current().suspects().isEmpty());
             assertThat(rings.current().first()).as("the pin stays").isEqualTo(uri("b"));
             elsewhere.close();
         }
@@ -139,13 +139,13 @@ class PollProbesTest {
         transport.onPath("a", "/version", VERSION).onPath("a", "/health", HEALTHY);
         try (Engine engine = engine(SOON, SOON)) {
             Poll poll = poll(engine);
-            time.await().until(() -> transport.count("a", "/health") >= 2 && transport.count("a", "/version") >= 1);
+            await().until(() -> transport.count("a", "/health") >= 2 && transport.count("a", "/version") >= 1);
 
             poll.close();
 
-            time.pass(SOON); // What was asked already.
+            pass(SOON); // What was asked already.
             int before = transport.sent().size();
-            time.pass(Duration.ofMinutes(1));
+            pass(Duration.ofMinutes(1));
             assertThat(transport.sent()).hasSize(before);
         }
     }
@@ -172,11 +172,11 @@ class PollProbesTest {
 
         void close() {
             requireNonNull(stream).close();
-            assertThat(time.join(end)).isInstanceOf(FailedAttempt.class);
+            assertThat(join(end)).isInstanceOf(FailedAttempt.class);
         }
 
         void awaitSuspect() {
-            assertThat(time.join(end))
+            assertThat(join(end))
                     .isInstanceOfSatisfying(
                             FailedAttempt.class,
                             failed -> assertThat(failed.failure().description())
@@ -196,7 +196,7 @@ class PollProbesTest {
                 Optional.empty(),
                 false,
                 false,
-                time,
+                runtime(),
                 new ProbeSettings(livenessAfter, quorumInterval),
                 new Random(),
                 Runnable::run,
@@ -205,7 +205,7 @@ class PollProbesTest {
         JsonFactory json = new JsonFactory();
         Protocol protocol =
                 new V2Protocol(json, new MembersOperations(json), new Redirects(RedirectPolicy.always(), rings));
-        return new Engine(transport, protocol, settings, rings, new Timer(time), HealthChecks::new);
+        return new Engine(transport, protocol, settings, rings, new Timer(runtime()), HealthChecks::new);
     }
 
     private static URI uri(String host) {

@@ -7,6 +7,10 @@ import static dev.pinwheel.etcd.internal.client.ScriptedTransport.refuse;
 import static dev.pinwheel.etcd.internal.client.ScriptedTransport.reset;
 import static dev.pinwheel.etcd.internal.client.ScriptedTransport.silence;
 import static dev.pinwheel.etcd.internal.client.ScriptedTransport.text;
+import static dev.pinwheel.etcd.internal.client.VirtualTime.assertTakes;
+import static dev.pinwheel.etcd.internal.client.VirtualTime.await;
+import static dev.pinwheel.etcd.internal.client.VirtualTime.join;
+import static dev.pinwheel.etcd.internal.client.VirtualTime.pass;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -25,31 +29,28 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** The probes of F13 over a scripted cluster: a has the pin, b comes next; the response timeout is 30 s. */
-@Timeout(60)
 class ProbesTest {
     private static final Reaction VERSION = text(200, "application/json", "{\"etcdserver\":\"3.4.23\"}");
     private static final Reaction HEALTHY = text(200, "text/plain", "{\"health\":\"true\"}");
     private static final Reaction UNHEALTHY = text(503, "text/plain", "{\"health\":\"false\"}\n");
     private static final Duration SOON = Duration.ofMillis(20);
 
-    private final VirtualTime time = new VirtualTime();
-    private final ScriptedTransport transport = new ScriptedTransport(time);
+    private final ScriptedTransport transport = new ScriptedTransport();
     private final Events events = new Events();
 
     @Test // F13
     void stoppedEndpoint_readLeavesIt_beforeTheTimeout() {
         transport.on("a", silence()).on("b", bar("get"));
         try (EtcdV2Client client = livenessProbing("a", "b")) {
-            assertThat(client.keys().get("/foo").endpoint()).isEqualTo(uri("b"));
+            assertTakes(
+                    520, () -> assertThat(client.keys().get("/foo").endpoint()).isEqualTo(uri("b")));
 
             assertThat(transport.count("a", "/version")).isEqualTo(2);
             assertThat(client.endpoints()).containsExactly(uri("b"), uri("a"));
-            time.await()
-                    .untilAsserted(() -> assertThat(events.told)
-                            .containsExactly("a suspect: did not answer GET /version within 250 ms, asked twice"));
+            await().untilAsserted(() -> assertThat(events.told)
+                    .containsExactly("a suspect: did not answer GET /version within 250 ms, asked twice"));
         }
     }
 
@@ -59,7 +60,7 @@ class ProbesTest {
         try (EtcdV2Client client = livenessProbing("a", "b")) {
             CompletableFuture<KeysResponse> waiting = client.async().keys().get("/foo", GetOptions.quorum());
 
-            time.await().until(() -> transport.count("a", "/version") == 3);
+            await().until(() -> transport.count("a", "/version") == 3);
             assertThat(waiting).isNotDone();
             assertThat(transport.hosts()).doesNotContain("b");
             assertThat(events.told).isEmpty();
@@ -77,12 +78,12 @@ class ProbesTest {
 
             while (transport.count("a", "/version") < 4) {
                 client.keys().get("/other");
-                time.pass(SOON);
+                pass(SOON);
             }
             assertThat(events.told).isEmpty();
             assertThat(waiting).isNotDone();
 
-            assertThat(time.join(waiting).endpoint())
+            assertThat(join(waiting).endpoint())
                     .as("a no longer responds to anything")
                     .isEqualTo(uri("b"));
         }
@@ -94,12 +95,12 @@ class ProbesTest {
         try (EtcdV2Client client = livenessProbing("a", "b")) {
             CompletableFuture<KeysResponse> waiting = client.async().keys().get("/foo");
 
-            time.await().until(() -> transport.count("a", "/version") == 4);
+            await().until(() -> transport.count("a", "/version") == 4);
             assertThat(events.told).isEmpty();
             assertThat(waiting).isNotDone();
 
             transport.on("b", bar("get"));
-            assertThat(time.join(waiting).endpoint()).isEqualTo(uri("b"));
+            assertThat(join(waiting).endpoint()).isEqualTo(uri("b"));
         }
     }
 
@@ -113,7 +114,7 @@ class ProbesTest {
                     .toList();
 
             assertThat(calls)
-                    .allSatisfy(call -> assertThat(time.join(call).endpoint()).isEqualTo(uri("b")));
+                    .allSatisfy(call -> assertThat(join(call).endpoint()).isEqualTo(uri("b")));
             assertThat(transport.count("a", "/version")).isBetween(2L, 4L);
         }
     }
@@ -124,7 +125,7 @@ class ProbesTest {
         try (EtcdV2Client client = livenessProbing("a", "b")) {
             CompletableFuture<KeysResponse> write = client.async().keys().set("/foo", "bar");
 
-            time.await().until(() -> client.endpoints().get(0).equals(uri("b")));
+            await().until(() -> client.endpoints().get(0).equals(uri("b")));
             assertThat(write).isNotDone();
             assertThat(client.keys().set("/other", "bar").endpoint())
                     .as("the next call starts elsewhere")
@@ -140,7 +141,7 @@ class ProbesTest {
         try (EtcdV2Client client = livenessProbing("b", "a")) {
             CompletableFuture<KeysResponse> call = client.async().keys().get("/foo");
 
-            time.await().until(() -> events.told.size() == 1);
+            await().until(() -> events.told.size() == 1);
             assertThat(call).isNotDone();
         }
     }
@@ -155,7 +156,7 @@ class ProbesTest {
         try (EtcdV2Client client = probing(SOON, SOON, "a", "b", "c")) {
             client.keys().get("/foo");
 
-            time.await().until(() -> {
+            await().until(() -> {
                 client.keys().get("/foo");
                 return events.told.size() == 2;
             });
@@ -181,13 +182,12 @@ class ProbesTest {
             client.keys().get("/foo");
             assertThat(client.keys().get("/foo").endpoint()).isEqualTo(uri("a"));
 
-            time.await().until(() -> transport.count("a", "/version") == 2);
+            await().until(() -> transport.count("a", "/version") == 2);
             assertThat(client.endpoints()).containsExactly(uri("a"), uri("b"));
-            time.await()
-                    .untilAsserted(() -> assertThat(events.told)
-                            .containsExactly(
-                                    "a suspect: no response head within 100 ms; the request may have been received",
-                                    "a recovered"));
+            await().untilAsserted(() -> assertThat(events.told)
+                    .containsExactly(
+                            "a suspect: no response head within 100 ms; the request may have been received",
+                            "a recovered"));
         }
     }
 
@@ -200,10 +200,9 @@ class ProbesTest {
                 .on("c", bar("get"))
                 .onPath("c", "/health", HEALTHY);
         try (EtcdV2Client client = probing(Duration.ZERO, SOON, "a", "b", "c")) {
-            time.await().until(() -> client.keys().get("/foo").endpoint().equals(uri("c")));
+            await().until(() -> client.keys().get("/foo").endpoint().equals(uri("c")));
 
-            time.await()
-                    .untilAsserted(
+            await().untilAsserted(
                             () -> assertThat(events.told)
                                     .containsExactly(
                                             "a suspect: is cut off from the cluster: GET /health?exclude=NOSPACE&exclude=CORRUPT did not say that it is well"));
@@ -220,7 +219,7 @@ class ProbesTest {
         try (EtcdV2Client client = probing(Duration.ZERO, SOON, "a", "b")) {
             KeysApi proxied = client.keysAt("/proxied/v2/keys");
 
-            time.await().until(() -> proxied.get("/foo").endpoint().equals(uri("b")));
+            await().until(() -> proxied.get("/foo").endpoint().equals(uri("b")));
         }
     }
 
@@ -232,7 +231,7 @@ class ProbesTest {
                 .on("b", bar("get"))
                 .onPath("b", "/health", UNHEALTHY);
         try (EtcdV2Client client = probing(Duration.ZERO, SOON, "a", "b")) {
-            time.await().until(() -> {
+            await().until(() -> {
                 client.keys().get("/foo");
                 return transport.count("b", "/health") >= 3;
             });
@@ -250,7 +249,7 @@ class ProbesTest {
                 .on("b", bar("get"))
                 .onPath("b", "/health", HEALTHY);
         try (EtcdV2Client client = probing(Duration.ZERO, SOON, "a", "b")) {
-            time.await().until(() -> {
+            await().until(() -> {
                 client.keys().get("/foo");
                 return transport.count("a", "/health") >= 2;
             });
@@ -262,7 +261,7 @@ class ProbesTest {
     /** Whether half a second passes without a request: 25 intervals of quorum probes. */
     private boolean isQuiet() {
         int before = transport.sent().size();
-        time.pass(Duration.ofMillis(500));
+        pass(Duration.ofMillis(500));
         return transport.sent().size() == before;
     }
 
@@ -284,7 +283,7 @@ class ProbesTest {
         try (EtcdV2Client client = probing(SOON, SOON, "a", "b")) {
             client.keys().get("/foo");
 
-            time.await().until(this::isQuiet);
+            await().until(this::isQuiet);
         }
     }
 
@@ -293,11 +292,11 @@ class ProbesTest {
         transport.on("a", silence());
         EtcdV2Client client = livenessProbing("a", "b");
         CompletableFuture<KeysResponse> call = client.async().keys().get("/foo");
-        time.await().until(() -> transport.count("a", "/version") > 0);
+        await().until(() -> transport.count("a", "/version") > 0);
 
         client.close();
 
-        assertThatThrownBy(() -> time.join(call)).hasCauseInstanceOf(CallCancelledException.class);
+        assertThatThrownBy(() -> join(call)).hasCauseInstanceOf(CallCancelledException.class);
         assertThat(isQuiet()).isTrue();
     }
 

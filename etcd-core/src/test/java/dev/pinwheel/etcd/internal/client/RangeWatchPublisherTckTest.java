@@ -14,27 +14,25 @@ import java.util.concurrent.Flow;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
-import org.reactivestreams.tck.TestEnvironment;
-import org.reactivestreams.tck.flow.FlowPublisherVerification;
 import org.testng.annotations.AfterClass;
 
 /** The publisher of watches of the v3 API by the rules of reactive streams, as their own kit tells them. */
 class RangeWatchPublisherTckTest {
 
     /** What the kit tries. */
-    public static final class Verification extends FlowPublisherVerification<WatchEvent> {
-        private final ScriptedEtcd etcd = new ScriptedEtcd();
+    public static final class Verification extends ReactiveStreamsKit.Rules<WatchEvent> {
+        private final ScriptedEtcd etcd = ScriptedEtcd.inRealTime();
         private final EtcdClient client = etcd.client();
         private final EtcdClient failing = failing();
         private final ExecutorService member = Executors.newCachedThreadPool();
 
         public Verification() {
-            super(new TestEnvironment(2_000, 200), 500);
+
             member.execute(this::accept);
         }
 
         private static EtcdClient failing() {
-            ScriptedEtcd etcd = new ScriptedEtcd();
+            ScriptedEtcd etcd = ScriptedEtcd.inRealTime();
             etcd.transport().onAny(request -> ScriptedTransport.refuse());
             return etcd.client();
         }
@@ -57,7 +55,7 @@ class RangeWatchPublisherTckTest {
         private static void serve(ScriptedStream stream) {
             try {
                 for (long id = 0; ; ) {
-                    Request request = FakeWatches.request(stream.received());
+                    Request request = FakeWatches.request(stream.receivedAtAnyTime());
                     if (request.kind() == Request.Kind.CREATE) {
                         stream.send(FakeWatches.created(id, request.number()));
                         stream.send(FakeWatches.puts(
@@ -70,8 +68,8 @@ class RangeWatchPublisherTckTest {
                         id++;
                     }
                 }
-            } catch (InterruptedException | AssertionError over) {
-                // The kit or the stream has ended.
+            } catch (InterruptedException over) {
+                // The kit has ended.
             }
         }
 

@@ -3,6 +3,12 @@ package dev.pinwheel.etcd.internal.client;
 import static dev.pinwheel.etcd.internal.client.ScriptedWatches.next;
 import static dev.pinwheel.etcd.internal.client.ScriptedWatches.put;
 import static dev.pinwheel.etcd.internal.client.ScriptedWatches.requested;
+import static dev.pinwheel.etcd.internal.client.VirtualTime.assertTakes;
+import static dev.pinwheel.etcd.internal.client.VirtualTime.await;
+import static dev.pinwheel.etcd.internal.client.VirtualTime.collectGarbage;
+import static dev.pinwheel.etcd.internal.client.VirtualTime.inBackground;
+import static dev.pinwheel.etcd.internal.client.VirtualTime.join;
+import static dev.pinwheel.etcd.internal.client.VirtualTime.settle;
 import static dev.pinwheel.etcd.internal.v3.wire.FakeWatches.FIRST;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -27,23 +33,19 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.LongStream;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Watches of the v3 API on members that a test plays: which streams they use, and when they leave them. */
-@Timeout(60)
 class RangeWatchTest {
     private static final byte[] TOKEN = "\0\0\0\0\7\022\005token".getBytes(ISO_8859_1);
     private static final KeyRange ALL = KeyRange.all();
 
     private final ScriptedEtcd etcd = new ScriptedEtcd();
     private final EtcdClient client =
-            ScriptedWatches.patient(etcd).credentials("ann:1", "secret").build();
+            etcd.builder().credentials("ann:1", "secret").build();
 
     @AfterEach
     void close() {
@@ -130,7 +132,7 @@ class RangeWatchTest {
                 own.send(FakeWatches.puts(FIRST + 2, "a", 1_000_000, List.of(revision)));
             }
             // The watcher has one event, and 1 MiB waits for it.
-            Awaitility.await().until(() -> own.waiting() == 17);
+            await().until(() -> own.waiting() == 17);
             while (last < from + 19) {
                 assertThat(revision(slow.next())).isEqualTo(++last);
             }
@@ -212,7 +214,7 @@ class RangeWatchTest {
         try (Watcher watcher = watch(1)) {
             ScriptedStream server = requested(etcd);
             server.send(FakeWatches.created(FIRST, 1), FakeWatches.progress(-1, 50));
-            Awaitility.await().until(() -> watcher.position().revision() == 50);
+            await().until(() -> watcher.position().revision() == 50);
             server.lose();
             assertThat(next(etcd.transport().stream())).isEqualTo(new Request(Kind.CREATE, 51));
         }
@@ -232,15 +234,16 @@ class RangeWatchTest {
     void closingTheWatcher_endsTheLoopOverIt() throws InterruptedException {
         List<Long> seen = new CopyOnWriteArrayList<>();
         Watcher watcher = watch(1);
-        CompletableFuture<Void> loop = CompletableFuture.runAsync(() -> {
+        CompletableFuture<Boolean> loop = inBackground(() -> {
             for (WatchEvent event : watcher) {
                 seen.add(revision(event));
             }
+            return true;
         });
         requested(etcd).send(FakeWatches.created(FIRST, 1), put(FIRST, 2));
-        Awaitility.await().until(() -> seen.equals(List.of(2L)));
+        await().until(() -> seen.equals(List.of(2L)));
         watcher.close();
-        assertThat(loop).succeedsWithin(Duration.ofSeconds(10));
+        join(loop, Duration.ofSeconds(10));
     }
 
     @Test
@@ -268,10 +271,9 @@ class RangeWatchTest {
             server.send(FakeWatches.created(FIRST, 1));
             assertThat(next(server).kind()).isEqualTo(Kind.CREATE);
             server.send(FakeWatches.created(FIRST + 1, 1));
-            Awaitility.await().atMost(Duration.ofSeconds(20)).until(() -> {
-                System.gc();
-                return reports.size() == 2;
-            });
+            settle();
+            collectGarbage();
+            await().until(() -> reports.size() == 2);
             assertThat(next(server).kind()).isEqualTo(Kind.CANCEL);
             assertThat(next(server).kind()).isEqualTo(Kind.CANCEL);
         }
@@ -284,7 +286,6 @@ class RangeWatchTest {
     }
 
     @Test // V1, V3
-    @Tag("full") // Takes ten seconds.
     void deadConnectionToTheOnlyEndpoint_isReplaced() throws InterruptedException {
         try (EtcdClient single = etcd.builder()
                         .endpoints("http://a:1")
@@ -293,7 +294,7 @@ class RangeWatchTest {
                 Watcher watcher = single.kv().watch(ALL)) {
             ScriptedStream dead = requested(etcd).send(FakeWatches.created(0, 1));
             etcd.transport().on("a", ScriptedTransport.silence());
-            assertThat(dead.awaitCancelled()).isTrue();
+            assertTakes(10_200, () -> assertThat(dead.awaitCancelled()).isTrue());
             requested(etcd).send(FakeWatches.created(0, 1), put(0, 2));
             assertThat(revision(watcher.next())).isEqualTo(2);
         }

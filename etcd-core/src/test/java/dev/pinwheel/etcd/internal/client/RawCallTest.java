@@ -5,6 +5,7 @@ import static dev.pinwheel.etcd.internal.client.ScriptedTransport.etcd;
 import static dev.pinwheel.etcd.internal.client.ScriptedTransport.refuse;
 import static dev.pinwheel.etcd.internal.client.ScriptedTransport.reset;
 import static dev.pinwheel.etcd.internal.client.ScriptedTransport.text;
+import static dev.pinwheel.etcd.internal.client.VirtualTime.join;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -41,7 +42,7 @@ class RawCallTest {
         assertThat(response.headers().first("content-type")).contains("text/plain");
         assertThat(response).hasToString("404 from http://b:2379 with 19 bytes");
         assertThat(transport.sent().get(1).uri()).isEqualTo(URI.create("http://b:2379/debug/vars?x=%20y&z"));
-        assertThat(client.async().call(RawRequest.get("/debug/vars")).join().status())
+        assertThat(join(client.async().call(RawRequest.get("/debug/vars"))).status())
                 .isEqualTo(404);
     }
 

@@ -2,8 +2,12 @@ package dev.pinwheel.etcd.internal.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.awaitility.Awaitility;
+import org.reactivestreams.tck.TestEnvironment;
+import org.reactivestreams.tck.flow.FlowPublisherVerification;
 import org.testng.ITestListener;
 import org.testng.ITestResult;
 import org.testng.TestNG;
@@ -11,6 +15,25 @@ import org.testng.TestNG;
 /** Runs the tests that reactive streams offer for publishers. */
 final class ReactiveStreamsKit {
     private ReactiveStreamsKit() {}
+
+    /** The kit's tests, with timeouts that only a hang can reach. They need real threads. */
+    public abstract static class Rules<T> extends FlowPublisherVerification<T> {
+        private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+        Rules() {
+            super(new TestEnvironment(TIMEOUT.toMillis(), 200, 10), 100);
+        }
+
+        /** Repeats the test, because the kit gives the publisher a fixed time to drop its subscriber. */
+        @Override
+        @org.testng.annotations.Test
+        public void required_spec313_cancelMustMakeThePublisherEventuallyDropAllReferencesToTheSubscriber() {
+            Awaitility.await().pollInSameThread().atMost(TIMEOUT).untilAsserted(() -> {
+                setUp(); // Forgets the last failure.
+                super.required_spec313_cancelMustMakeThePublisherEventuallyDropAllReferencesToTheSubscriber();
+            });
+        }
+    }
 
     /** Runs a verification, none of whose tests may fail. Returns the names of those that it has not skipped. */
     static List<String> run(Class<?> verification) {

@@ -5,6 +5,7 @@ import static dev.pinwheel.etcd.internal.client.ScriptedClients.warm;
 import static dev.pinwheel.etcd.internal.client.ScriptedTransport.bar;
 import static dev.pinwheel.etcd.internal.client.ScriptedTransport.redirect;
 import static dev.pinwheel.etcd.internal.client.ScriptedTransport.silence;
+import static dev.pinwheel.etcd.internal.client.VirtualTime.assertTakes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
@@ -177,8 +178,10 @@ class RedirectTest {
     void redirects_shareOneResponseTimeout() {
         transport.on("a", redirect(307, "http://b:2379/x")).on("b", silence());
         try (EtcdV2Client client = warm(clientOf(transport, "a").responseTimeout(ScriptedClients.SHORT))) {
-            assertThatThrownBy(() -> client.keys().get("/foo"))
-                    .hasMessageContaining("http://a:2379  no response head within 100 ms");
+            assertTakes(
+                    100,
+                    () -> assertThatThrownBy(() -> client.keys().get("/foo"))
+                            .hasMessageContaining("http://a:2379  no response head within 100 ms"));
         }
     }
 
@@ -193,7 +196,10 @@ class RedirectTest {
                         true,
                         307));
         try (EtcdV2Client client = warm(clientOf(transport, "a").responseTimeout(ScriptedClients.SHORT))) {
-            assertThatThrownBy(() -> client.keys().get("/foo")).hasMessageContaining("no response head within 100 ms");
+            assertTakes(
+                    100,
+                    () -> assertThatThrownBy(() -> client.keys().get("/foo"))
+                            .hasMessageContaining("no response head within 100 ms"));
             assertThat(transport.hosts()).doesNotContain("b");
         }
     }

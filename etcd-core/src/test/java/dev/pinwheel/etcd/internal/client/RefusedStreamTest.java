@@ -1,5 +1,6 @@
 package dev.pinwheel.etcd.internal.client;
 
+import static dev.pinwheel.etcd.internal.client.VirtualTime.elapsed;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
@@ -86,6 +87,7 @@ class RefusedStreamTest {
                     DeadlineExceededException.class, () -> client.kv().put("k", "v"));
             assertThat(failed.outcome()).isEqualTo(Outcome.NOT_APPLIED);
         }
+        assertThat(elapsed()).hasMillis(1_000);
         assertThat(sent).hasValueLessThan(20);
     }
 

@@ -1,6 +1,9 @@
 package dev.pinwheel.etcd.internal.client;
 
+import static dev.pinwheel.etcd.internal.client.VirtualTime.assertTakes;
+import static dev.pinwheel.etcd.internal.client.VirtualTime.join;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pinwheel.etcd.internal.client.ScriptedTransport.Reaction;
 import dev.pinwheel.etcd.spi.Headers;
@@ -9,6 +12,7 @@ import dev.pinwheel.etcd.v3.kv.Put;
 import dev.pinwheel.etcd.v3.lease.Leases.Registration;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Test;
@@ -16,7 +20,7 @@ import org.junit.jupiter.api.Test;
 /** Keys that the client keeps in etcd, when single requests fail. */
 class RegistrationTest {
     private static final Duration LONGEST = Duration.ofSeconds(5);
-    private static final Executor OWN_THREAD = task -> new Thread(task).start(); // The common pool may have only one.
+    private static final Executor OWN_THREAD = VirtualTime::start;
     private static final RandomGenerator LONG_PAUSES = new RandomGenerator() {
         @Override
         public long nextLong() {
@@ -46,12 +50,12 @@ class RegistrationTest {
                             ? new Reaction.Held(Headers.of(), "not of etcd", answered, true)
                             : etcd.answer(request));
             CompletableFuture<Void> update = CompletableFuture.runAsync(() -> registration.update("2"), OWN_THREAD);
-            assertThat(sent).succeedsWithin(LONGEST);
+            join(sent, LONGEST);
 
             CompletableFuture<Void> closing = CompletableFuture.runAsync(registration::close, OWN_THREAD);
-            assertThat(update).failsWithin(LONGEST);
+            assertThatThrownBy(() -> join(update, LONGEST)).isInstanceOf(CompletionException.class);
             answered.complete(null);
-            assertThat(closing).succeedsWithin(LONGEST);
+            assertTakes(0, () -> join(closing, LONGEST));
         }
         assertThat(etcd.store().entries()).isEmpty();
     }

@@ -10,8 +10,6 @@ import java.util.concurrent.Flow;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.reactivestreams.tck.TestEnvironment;
-import org.reactivestreams.tck.flow.FlowPublisherVerification;
 import org.testng.annotations.AfterClass;
 
 /** The publisher of scans by the rules of reactive streams, as their own kit tells them. */
@@ -20,12 +18,12 @@ class ScanPublisherTckTest {
     private static final int ENTRIES = 600; // So there are several pages.
 
     /** What the kit tries. */
-    public static final class Verification extends FlowPublisherVerification<KeyValue> {
-        private final EtcdClient client = new ScriptedEtcd().client();
+    public static final class Verification extends ReactiveStreamsKit.Rules<KeyValue> {
+        private final EtcdClient client = ScriptedEtcd.inRealTime().client();
         private final EtcdClient failing = failing();
 
         public Verification() {
-            super(new TestEnvironment(2_000, 200), 500);
+
             client.kv()
                     .putAll(IntStream.range(0, ENTRIES)
                             .mapToObj(i -> Put.of("key" + i, "value"))
@@ -33,7 +31,7 @@ class ScanPublisherTckTest {
         }
 
         private static EtcdClient failing() {
-            ScriptedEtcd etcd = new ScriptedEtcd();
+            ScriptedEtcd etcd = ScriptedEtcd.inRealTime();
             etcd.transport().onAny(request -> ScriptedTransport.refuse());
             return etcd.client();
         }

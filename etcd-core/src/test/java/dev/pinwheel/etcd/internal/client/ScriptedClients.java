@@ -1,7 +1,6 @@
 package dev.pinwheel.etcd.internal.client;
 
 import dev.pinwheel.etcd.internal.runtime.ClientRuntime;
-import dev.pinwheel.etcd.internal.runtime.SystemRuntime;
 import dev.pinwheel.etcd.spi.TransportFactory;
 import dev.pinwheel.etcd.v2.EtcdV2Client;
 import java.net.URI;
@@ -24,7 +23,7 @@ final class ScriptedClients {
             endpoints[i] = "http://" + hosts[i] + ":2379";
         }
         ClientRuntime runtime =
-                transport instanceof ScriptedTransport scripted ? scripted.runtime() : new SystemRuntime();
+                transport instanceof ScriptedTransport scripted ? scripted.runtime() : VirtualTime.runtime();
         return new V2ClientBuilder(runtime)
                 .transport(transport)
                 .endpoints(endpoints)

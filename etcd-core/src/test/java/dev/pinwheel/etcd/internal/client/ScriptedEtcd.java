@@ -1,6 +1,7 @@
 package dev.pinwheel.etcd.internal.client;
 
 import dev.pinwheel.etcd.internal.client.ScriptedTransport.Reaction;
+import dev.pinwheel.etcd.internal.runtime.SystemRuntime;
 import dev.pinwheel.etcd.internal.v3.wire.FakeStore;
 import dev.pinwheel.etcd.internal.v3.wire.FakeWatches;
 import dev.pinwheel.etcd.spi.Headers;
@@ -13,12 +14,25 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Function;
 
-/** A cluster for the v3 API without a network: the hosts a, b and c share one store. */
+/** A cluster for the v3 API without a network, in {@link VirtualTime}: the hosts a, b and c share one store. */
 final class ScriptedEtcd {
     private final FakeStore store = new FakeStore();
-    private final ScriptedTransport transport = new ScriptedTransport().onAny(this::react);
+    private final ScriptedTransport transport;
     private final Queue<Function<HttpRequest, Reaction>> next = new ConcurrentLinkedQueue<>();
     private volatile String version = "3.6.17";
+
+    ScriptedEtcd() {
+        this(new ScriptedTransport());
+    }
+
+    private ScriptedEtcd(ScriptedTransport transport) {
+        this.transport = transport.onAny(this::react);
+    }
+
+    /** Returns a cluster for a test whose subject is real threads. Only a hang reaches its clients' timeouts. */
+    static ScriptedEtcd inRealTime() {
+        return new ScriptedEtcd(ScriptedTransport.inRealTime());
+    }
 
     EtcdClient client() {
         return builder().build();
@@ -26,8 +40,11 @@ final class ScriptedEtcd {
 
     /** Tries the hosts in their order, and sends no probes. */
     EtcdClient.Builder builder() {
-        return EtcdClient.builder()
-                .transport(transport)
+        EtcdClient.Builder builder = CoreClientProvider.newV3Builder(transport.runtime());
+        if (transport.runtime() instanceof SystemRuntime) {
+            builder.responseTimeout(Duration.ofMinutes(1)).deadline(Duration.ofMinutes(2));
+        }
+        return builder.transport(transport)
                 .endpoints(List.of(URI.create("http://a:1"), URI.create("http://b:1"), URI.create("http://c:1")))
                 .livenessProbeAfter(Duration.ZERO)
                 .quorumProbeInterval(Duration.ZERO)
@@ -35,6 +52,7 @@ final class ScriptedEtcd {
     }
 
     FakeStore store() {
+        transport.settle();
         return store;
     }
 

@@ -1,5 +1,6 @@
 package dev.pinwheel.etcd.internal.client;
 
+import dev.pinwheel.etcd.internal.runtime.ClientRuntime;
 import dev.pinwheel.etcd.spi.Headers;
 import dev.pinwheel.etcd.spi.HttpRequest;
 import dev.pinwheel.etcd.spi.ResponseHead;
@@ -7,14 +8,12 @@ import dev.pinwheel.etcd.spi.TransportException;
 import dev.pinwheel.etcd.spi.TransportException.Kind;
 import dev.pinwheel.etcd.spi.support.SerialExchange;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Queue;
-import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** The server's side of a two-way stream, played by a test. */
@@ -24,8 +23,9 @@ final class ScriptedStream implements SerialExchange.Stack {
     private final HttpRequest request;
     private final SerialExchange exchange;
     private final Executor thread;
-    private final BlockingQueue<byte[]> sent = new LinkedBlockingQueue<>();
-    private final CountDownLatch cancelled = new CountDownLatch(1);
+    private final ClientRuntime runtime;
+    private final Inbox<byte[]> sent;
+    private final CompletableFuture<Boolean> cancelled = new CompletableFuture<>();
     private final AtomicInteger waiting = new AtomicInteger();
 
     // Only the thread uses the fields below.
@@ -34,10 +34,12 @@ final class ScriptedStream implements SerialExchange.Stack {
     private boolean isReading;
     private Runnable end = () -> {};
 
-    ScriptedStream(HttpRequest request, SerialExchange exchange, Executor thread) {
+    ScriptedStream(HttpRequest request, SerialExchange exchange, Executor thread, ClientRuntime runtime) {
         this.request = request;
         this.exchange = exchange;
         this.thread = thread;
+        this.runtime = runtime;
+        this.sent = new Inbox<>(runtime);
     }
 
     HttpRequest request() {
@@ -46,16 +48,21 @@ final class ScriptedStream implements SerialExchange.Stack {
 
     /** Waits for the client's next message, and returns it without its prefix. */
     byte[] received() throws InterruptedException {
-        byte[] next = sent.poll(10, TimeUnit.SECONDS);
-        if (next == null) {
-            throw new AssertionError("the client has sent no message");
-        }
+        return withoutPrefix(sent.expect("message of the client"));
+    }
+
+    /** Waits for the next message without a limit. */
+    byte[] receivedAtAnyTime() throws InterruptedException {
+        return withoutPrefix(sent.take());
+    }
+
+    private static byte[] withoutPrefix(byte[] next) {
         return Arrays.copyOfRange(next, PREFIX_LENGTH, next.length);
     }
 
     /** Returns whether the client has sent a message that the test has not received. */
     boolean hasMore() {
-        return !sent.isEmpty();
+        return !sent.staysEmpty();
     }
 
     /** Returns how many parts the client has not asked for yet. */
@@ -103,7 +110,7 @@ final class ScriptedStream implements SerialExchange.Stack {
 
     /** Waits until the client has cancelled the stream. */
     boolean awaitCancelled() throws InterruptedException {
-        return cancelled.await(20, TimeUnit.SECONDS);
+        return runtime.await(cancelled, Duration.ofSeconds(20).toNanos());
     }
 
     @Override
@@ -137,7 +144,7 @@ final class ScriptedStream implements SerialExchange.Stack {
 
     @Override
     public void abort(TransportException reason) {
-        cancelled.countDown();
+        cancelled.complete(true);
         exchange.fail(new TransportException(Kind.CANCELLED, false, "aborted", reason));
     }
 }

@@ -24,19 +24,16 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.Executor;
-import java.util.concurrent.Executors;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 
-/** A transport without a network: each host reacts as its script says, on a thread of its own as a real stack would. */
+/**
+ * A transport without a network: each host reacts as its script says, on a thread of its own as a real stack would. It
+ * runs in {@link VirtualTime}.
+ */
 final class ScriptedTransport implements TransportFactory, Transport {
 
     /** How a host reacts to one request. */
@@ -74,20 +71,23 @@ final class ScriptedTransport implements TransportFactory, Transport {
     private final List<HttpRequest> sent = new CopyOnWriteArrayList<>();
     private final AtomicInteger aborted = new AtomicInteger();
     private final OpenExchanges open = new OpenExchanges();
-    private final BlockingQueue<ScriptedStream> streams = new LinkedBlockingQueue<>();
-    private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor();
-    private final Executor reactions;
     private final ClientRuntime runtime;
+    private final Inbox<ScriptedStream> streams;
+    private final OneThread thread;
 
     ScriptedTransport() {
-        reactions = thread;
-        runtime = new SystemRuntime();
+        this(VirtualTime.runtime());
     }
 
-    /** Reacts on threads that the clock waits for. Two-way streams stay in real time. */
-    ScriptedTransport(VirtualTime time) {
-        reactions = reaction -> time.threads("scripted").newThread(reaction).start();
-        runtime = time;
+    private ScriptedTransport(ClientRuntime runtime) {
+        this.runtime = runtime;
+        streams = new Inbox<>(runtime);
+        thread = new OneThread(runtime, "scripted");
+    }
+
+    /** Returns a transport for a test whose subject is real threads. It cannot drip. */
+    static ScriptedTransport inRealTime() {
+        return new ScriptedTransport(new SystemRuntime());
     }
 
     /** Returns the runtime for the clients of this transport. */
@@ -160,13 +160,21 @@ final class ScriptedTransport implements TransportFactory, Transport {
         return on(host + path, reactions);
     }
 
+    /** Lets the client finish what it can do without time passing, so that a test also sees what it should not do. */
+    void settle() {
+        if (runtime instanceof VirtualRuntime) {
+            VirtualTime.settle();
+        }
+    }
+
     List<HttpRequest> sent() {
+        settle();
         return List.copyOf(sent);
     }
 
     /** How many requests a host got for a path, parameters aside. */
     long count(String host, String path) {
-        return sent.stream()
+        return sent().stream()
                 .filter(request -> request.uri().getHost().equals(host)
                         && request.uri().getPath().equals(path))
                 .count();
@@ -174,16 +182,12 @@ final class ScriptedTransport implements TransportFactory, Transport {
 
     /** Returns whether the client has opened a two-way stream that the test has not answered. */
     boolean hasStream() {
-        return !streams.isEmpty();
+        return !streams.staysEmpty();
     }
 
     /** Waits for the next two-way stream, which the test answers. */
     ScriptedStream stream() throws InterruptedException {
-        ScriptedStream next = streams.poll(10, TimeUnit.SECONDS);
-        if (next == null) {
-            throw new AssertionError("no stream was opened");
-        }
-        return next;
+        return streams.expect("stream");
     }
 
     /** How many exchanges were aborted. */
@@ -192,14 +196,14 @@ final class ScriptedTransport implements TransportFactory, Transport {
     }
 
     List<String> hosts() {
-        return sent.stream().map(request -> request.uri().getHost()).toList();
+        return sent().stream().map(request -> request.uri().getHost()).toList();
     }
 
     @Override
     public void execute(HttpRequest request, ResponseListener listener) {
         open.start(listener).ifPresent(exchange -> {
             if (request.hasOpenBody()) {
-                ScriptedStream stream = new ScriptedStream(request, exchange, thread);
+                ScriptedStream stream = new ScriptedStream(request, exchange, thread, runtime);
                 exchange.attach(stream);
                 streams.add(stream);
                 return;
@@ -209,7 +213,7 @@ final class ScriptedTransport implements TransportFactory, Transport {
                 sent.add(request); // Last, so that a test that sees it here knows that the script has moved on.
             }
             exchange.attach(new Stack(exchange, reaction, aborted));
-            reactions.execute(() -> react(exchange, reaction));
+            thread.execute(() -> react(exchange, reaction));
         });
     }
 
@@ -233,7 +237,7 @@ final class ScriptedTransport implements TransportFactory, Transport {
         return uri.getHost().equals(WARM_UP);
     }
 
-    /** Probes come when they like, on a slow machine where none is expected: no script of a host moves on by them. */
+    /** No script of a host moves on by probes, so that it need not foresee them. */
     private static boolean isProbe(URI uri) {
         return uri.getPath().equals("/version") || uri.getPath().equals("/health");
     }
@@ -252,7 +256,7 @@ final class ScriptedTransport implements TransportFactory, Transport {
             exchange.fail(new TransportException(fail.kind(), fail.notSent(), "scripted", null));
         } else if (reaction instanceof Reaction.Drip drip) {
             exchange.headers(new ResponseHead(drip.status(), "HTTP/1.1", drip.headers()));
-            drip(exchange, drip, 0);
+            VirtualTime.start(() -> drip(exchange, drip));
         } else if (reaction instanceof Reaction.Held held) {
             exchange.headers(new ResponseHead(200, "HTTP/1.1", held.headers()));
             var unused = held.release()
@@ -263,27 +267,17 @@ final class ScriptedTransport implements TransportFactory, Transport {
                                     exchange.complete();
                                 }
                             },
-                            reactions);
+                            thread);
         }
     }
 
-    private void drip(SerialExchange exchange, Reaction.Drip drip, int piece) {
-        if (piece < drip.pieces().size()) {
-            after(drip.pause(), () -> {
-                exchange.data(ByteBuffer.wrap(drip.pieces().get(piece).getBytes(UTF_8)));
-                drip(exchange, drip, piece + 1);
-            });
-        } else if (drip.ends()) {
+    private static void drip(SerialExchange exchange, Reaction.Drip drip) {
+        for (String piece : drip.pieces()) {
+            VirtualTime.pass(drip.pause());
+            exchange.data(ByteBuffer.wrap(piece.getBytes(UTF_8)));
+        }
+        if (drip.ends()) {
             exchange.complete();
-        }
-    }
-
-    private void after(Duration pause, Runnable step) {
-        if (runtime instanceof VirtualTime time) {
-            time.pass(pause);
-            step.run();
-        } else {
-            var unused = thread.schedule(step, pause.toNanos(), TimeUnit.NANOSECONDS);
         }
     }
 
@@ -321,6 +315,6 @@ final class ScriptedTransport implements TransportFactory, Transport {
     @Override
     public void close() {
         open.close();
-        thread.shutdownNow();
+        thread.close();
     }
 }

@@ -1,5 +1,7 @@
 package dev.pinwheel.etcd.internal.client;
 
+import static dev.pinwheel.etcd.internal.client.VirtualTime.assertTakes;
+import static dev.pinwheel.etcd.internal.client.VirtualTime.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
@@ -60,7 +62,7 @@ class SeveralAddressesTest {
                     .matches(EndpointHealth::isHealthy);
             assertThat(client.clientStats().endpoints()).isEqualTo(1);
             assertThat(client.clientStats().suspects()).isZero();
-            network.time().await().untilAsserted(() -> assertThat(events).containsExactly("answered by " + ENDPOINT));
+            await().untilAsserted(() -> assertThat(events).containsExactly("answered by " + ENDPOINT));
         }
     }
 
@@ -83,9 +85,7 @@ class SeveralAddressesTest {
             assertThat(failed).hasMessageContainingAll("at 127.0.0.8: ", "at 127.0.0.9: ");
 
             network.name("etcd", "127.0.0.9", "127.0.0.3");
-            network.time()
-                    .await()
-                    .ignoreException(ClusterException.class)
+            await().ignoreException(ClusterException.class)
                     .until(() -> client.kv().get("k").isEmpty());
         }
         assertThat(third.count("Range")).isPositive();
@@ -110,7 +110,9 @@ class SeveralAddressesTest {
                 .livenessProbeAfter(Duration.ZERO)
                 .quorumProbeInterval(Duration.ZERO);
         try (EtcdClient client = builder.deadline(Duration.ofSeconds(1)).build()) {
-            assertThatThrownBy(() -> client.kv().get("k")).isInstanceOf(DeadlineExceededException.class);
+            assertTakes(
+                    1_000,
+                    () -> assertThatThrownBy(() -> client.kv().get("k")).isInstanceOf(DeadlineExceededException.class));
         }
         assertThat(slow.transport().sent()).hasSize(1);
     }

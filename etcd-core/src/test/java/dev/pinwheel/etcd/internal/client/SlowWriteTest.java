@@ -1,5 +1,8 @@
 package dev.pinwheel.etcd.internal.client;
 
+import static dev.pinwheel.etcd.internal.client.VirtualTime.assertTakes;
+import static dev.pinwheel.etcd.internal.client.VirtualTime.await;
+import static dev.pinwheel.etcd.internal.client.VirtualTime.join;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -23,7 +26,10 @@ class SlowWriteTest {
     void healthyMember_isAwaitedUntilDeadline() {
         try (EtcdClient client = network.client("http://a:1").deadline(DEADLINE).build()) {
             client.kv().get("k");
-            assertThatThrownBy(() -> client.kv().put("k", "v")).isInstanceOf(DeadlineExceededException.class);
+            assertTakes(
+                    3_000,
+                    () -> assertThatThrownBy(() -> client.kv().put("k", "v"))
+                            .isInstanceOf(DeadlineExceededException.class));
         }
     }
 
@@ -32,7 +38,7 @@ class SlowWriteTest {
         EtcdClient.Builder builder = network.client("http://a:1").responseTimeout(Duration.ofSeconds(1));
         try (EtcdClient client = builder.build()) {
             client.kv().get("k");
-            assertInDoubt(client.async().kv().put("k", "v"), "no response head within 1 s");
+            assertTakes(1_000, () -> assertInDoubt(client.async().kv().put("k", "v"), "no response head within 1 s"));
         }
     }
 
@@ -41,7 +47,7 @@ class SlowWriteTest {
         try (EtcdClient client = network.client("http://a:1", "http://b:1").build()) {
             client.kv().get("k");
             CompletableFuture<?> write = client.async().kv().put("k", "v");
-            network.time().await().until(() -> member.count("MemberList") > 2);
+            await().until(() -> member.count("MemberList") > 2);
             member.term = 3;
             assertInDoubt(write, "an election");
         }
@@ -55,7 +61,7 @@ class SlowWriteTest {
         try (EtcdClient client = network.client("http://a:1").build()) {
             client.kv().get("k");
             member.term = 3;
-            assertInDoubt(client.async().kv().put("k", "v"), "no response head within 2 s");
+            assertTakes(2_000, () -> assertInDoubt(client.async().kv().put("k", "v"), "no response head within 2 s"));
         }
     }
 
@@ -64,7 +70,7 @@ class SlowWriteTest {
         try (EtcdClient client = network.client("http://a:1").build()) {
             client.kv().get("k");
             member.refusal = "etcdserver: no leader";
-            assertInDoubt(client.async().kv().put("k", "v"), "no response head within 2 s");
+            assertTakes(2_000, () -> assertInDoubt(client.async().kv().put("k", "v"), "no response head within 2 s"));
         }
     }
 
@@ -74,12 +80,15 @@ class SlowWriteTest {
             client.kv().get("k");
             member.term = 3;
             assertInDoubt(client.async().kv().put("k", "v"), "no response head");
-            assertThatThrownBy(() -> client.kv().put("k", "v")).isInstanceOf(DeadlineExceededException.class);
+            assertTakes(
+                    3_000,
+                    () -> assertThatThrownBy(() -> client.kv().put("k", "v"))
+                            .isInstanceOf(DeadlineExceededException.class));
         }
     }
 
     private void assertInDoubt(CompletableFuture<?> write, String reason) {
-        assertThatThrownBy(() -> network.time().join(write))
+        assertThatThrownBy(() -> join(write))
                 .cause()
                 .hasMessageContaining(reason)
                 .isInstanceOfSatisfying(

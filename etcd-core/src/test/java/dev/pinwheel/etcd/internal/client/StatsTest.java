@@ -4,6 +4,8 @@ import static dev.pinwheel.etcd.internal.client.ScriptedClients.clientOf;
 import static dev.pinwheel.etcd.internal.client.ScriptedTransport.etcd;
 import static dev.pinwheel.etcd.internal.client.ScriptedTransport.refuse;
 import static dev.pinwheel.etcd.internal.client.ScriptedTransport.silence;
+import static dev.pinwheel.etcd.internal.client.VirtualTime.assertTakes;
+import static dev.pinwheel.etcd.internal.client.VirtualTime.join;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -49,7 +51,7 @@ class StatsTest {
         transport.on("a", etcd(200, "{\"etcdserver\":\"3.4.23\",\"etcdcluster\":\"not_decided\"}"));
 
         assertThat(client.version()).isEqualTo(new Versions("3.4.23", "not_decided"));
-        assertThat(client.async().version().join()).isEqualTo(client.version());
+        assertThat(join(client.async().version())).isEqualTo(client.version());
     }
 
     @Test
@@ -82,7 +84,7 @@ class StatsTest {
         LeaderStats stats = client.stats().leader();
 
         assertThat(transport.hosts()).containsExactly("a", "b", "c");
-        assertThat(client.async().stats().leader().join()).isEqualTo(stats);
+        assertThat(join(client.async().stats().leader())).isEqualTo(stats);
         assertThat(client.endpoints().get(0).getHost()).isEqualTo("a");
         assertThat(stats)
                 .isEqualTo(new LeaderStats(
@@ -120,7 +122,7 @@ class StatsTest {
                 .hasMessageContaining("1. http://a:2379  403: not current leader")
                 .hasMessageContaining("2. http://b:2379  cannot connect")
                 .hasMessageContaining("3. http://c:2379  403: not current leader");
-        assertThatThrownBy(() -> client.async().stats().leader().join())
+        assertThatThrownBy(() -> join(client.async().stats().leader()))
                 .hasCauseInstanceOf(ClusterException.class)
                 .hasMessageContaining("no endpoint is the leader");
     }
@@ -129,15 +131,19 @@ class StatsTest {
     void deadline_limitsTheWholeSearch() {
         transport.on("a", NOT_LEADER).on("b", silence());
 
-        assertThatThrownBy(() ->
-                        client.withDeadline(Duration.ofMillis(200)).stats().leader())
-                .isInstanceOf(DeadlineExceededException.class);
-        assertThatThrownBy(() -> client.withDeadline(Duration.ofMillis(200))
-                        .async()
-                        .stats()
-                        .leader()
-                        .join())
-                .hasCauseInstanceOf(DeadlineExceededException.class);
+        assertTakes(
+                200,
+                () -> assertThatThrownBy(() -> client.withDeadline(Duration.ofMillis(200))
+                                .stats()
+                                .leader())
+                        .isInstanceOf(DeadlineExceededException.class));
+        assertTakes(
+                200,
+                () -> assertThatThrownBy(() -> join(client.withDeadline(Duration.ofMillis(200))
+                                .async()
+                                .stats()
+                                .leader()))
+                        .hasCauseInstanceOf(DeadlineExceededException.class));
         assertThat(transport.hosts()).doesNotContain("c");
     }
 
@@ -180,11 +186,7 @@ class StatsTest {
                 .build()) {
             assertThat(root.stats().at(URI.create("http://c:2379")).store().endpoint())
                     .isEqualTo(URI.create("http://c:2379"));
-            assertThat(root.async()
-                            .stats()
-                            .at(URI.create("http://c:2379"))
-                            .store()
-                            .join()
+            assertThat(join(root.async().stats().at(URI.create("http://c:2379")).store())
                             .endpoint())
                     .isEqualTo(URI.create("http://c:2379"));
             assertThatThrownBy(

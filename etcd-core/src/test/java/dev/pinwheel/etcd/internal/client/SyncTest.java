@@ -6,9 +6,12 @@ import static dev.pinwheel.etcd.internal.client.ScriptedTransport.etcd;
 import static dev.pinwheel.etcd.internal.client.ScriptedTransport.refuse;
 import static dev.pinwheel.etcd.internal.client.ScriptedTransport.silence;
 import static dev.pinwheel.etcd.internal.client.ScriptedTransport.text;
+import static dev.pinwheel.etcd.internal.client.VirtualTime.assertTakes;
+import static dev.pinwheel.etcd.internal.client.VirtualTime.await;
+import static dev.pinwheel.etcd.internal.client.VirtualTime.join;
+import static dev.pinwheel.etcd.internal.client.VirtualTime.settle;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import dev.pinwheel.etcd.AutoSync;
 import dev.pinwheel.etcd.ClientListener;
@@ -28,10 +31,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Syncs over a scripted cluster: hosts a, b, c are members, seed is where the client starts. */
-@Timeout(60)
 class SyncTest {
     private static final Reaction VERSION = text(200, "application/json", "{\"etcdserver\":\"3.4.23\"}");
 
@@ -60,6 +61,7 @@ class SyncTest {
             assertThat(client.sync()).containsExactly(uri("b"), uri("c"), uri("a"));
 
             assertThat(transport.hosts()).containsExactly("a", "b");
+            settle();
             assertThat(events.changes).isEmpty();
         }
     }
@@ -198,6 +200,7 @@ class SyncTest {
             CompletableFuture<List<URI>> one = client.async().sync();
             CompletableFuture<List<URI>> other = client.async().sync();
             one.cancel(true);
+            settle();
 
             assertThat(transport.hosts()).containsExactly("seed");
             assertThat(other).isNotDone();
@@ -208,8 +211,11 @@ class SyncTest {
     void deadline_limitsTheWholeSync() {
         transport.on("seed", silence());
         try (EtcdV2Client client = client().build()) {
-            assertThatThrownBy(() -> client.withDeadline(Duration.ofMillis(50)).sync())
-                    .isInstanceOf(DeadlineExceededException.class);
+            assertTakes(
+                    50,
+                    () -> assertThatThrownBy(() ->
+                                    client.withDeadline(Duration.ofMillis(50)).sync())
+                            .isInstanceOf(DeadlineExceededException.class));
         }
     }
 
@@ -265,7 +271,7 @@ class SyncTest {
             assertThat(client.health().isAvailable()).isTrue();
             assertThat(client.health().isWhole()).isFalse();
             assertThat(client.health(uri("b")).isHealthy()).isFalse();
-            assertThat(client.async().health().join().isAvailable()).isTrue();
+            assertThat(join(client.async().health()).isAvailable()).isTrue();
         }
     }
 
@@ -274,11 +280,13 @@ class SyncTest {
         transport.on("a", text(200, "text/plain", "{\"health\":\"true\"}")).on("b", silence());
         try (EtcdV2Client client = clientOf(transport, "a", "b").build()) {
             EtcdV2Client soon = client.withDeadline(Duration.ofMillis(500));
-            assertThat(soon.health().endpoints())
-                    .extracting(one -> one.endpoint().getHost() + " " + one.status())
-                    .containsExactly("a HEALTHY", "b UNREACHABLE");
+            assertTakes(
+                    450,
+                    () -> assertThat(soon.health().endpoints())
+                            .extracting(one -> one.endpoint().getHost() + " " + one.status())
+                            .containsExactly("a HEALTHY", "b UNREACHABLE"));
             assertThat(soon.health(uri("b")).isHealthy()).isFalse();
-            assertThat(soon.async().health().join().isWhole()).isFalse();
+            assertThat(join(soon.async().health()).isWhole()).isFalse();
         }
     }
 

@@ -3,6 +3,8 @@ package dev.pinwheel.etcd.internal.client;
 import static dev.pinwheel.etcd.internal.client.CallbackSubscriber.subscribe;
 import static dev.pinwheel.etcd.internal.client.ScriptedClients.clientOf;
 import static dev.pinwheel.etcd.internal.client.ScriptedTransport.bar;
+import static dev.pinwheel.etcd.internal.client.VirtualTime.join;
+import static dev.pinwheel.etcd.internal.client.VirtualTime.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -16,10 +18,8 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Code of the application throws checked exceptions, as Kotlin and Lombok do. */
-@Timeout(30)
 class ThrowingHooksTest {
     private final ScriptedTransport transport = new ScriptedTransport();
     private final IOException checked = new IOException("bad JSON");
@@ -52,7 +52,7 @@ class ThrowingHooksTest {
     void subscriber_isCancelledAndReported() {
         CompletableFuture<Throwable> reported = new CompletableFuture<>();
         Executor executor = task -> {
-            Thread thread = new Thread(new FutureTask<>(task, true)); // Hides what escapes.
+            Thread thread = runtime().threads("mine").newThread(new FutureTask<>(task, true)); // Hides what escapes.
             thread.setUncaughtExceptionHandler((where, thrown) -> reported.complete(thrown));
             thread.start();
         };
@@ -66,7 +66,7 @@ class ThrowingHooksTest {
                 raise(checked);
             });
 
-            assertThat(reported).succeedsWithin(Duration.ofSeconds(10)).isSameAs(checked);
+            assertThat(join(reported, Duration.ofSeconds(10))).isSameAs(checked);
             assertThat(calls).hasValue(1);
         }
     }

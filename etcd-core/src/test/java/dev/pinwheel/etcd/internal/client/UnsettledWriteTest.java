@@ -2,7 +2,9 @@ package dev.pinwheel.etcd.internal.client;
 
 import static dev.pinwheel.etcd.internal.client.ScriptedTransport.grpcError;
 import static dev.pinwheel.etcd.internal.client.ScriptedTransport.reset;
+import static dev.pinwheel.etcd.internal.client.VirtualTime.join;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import dev.pinwheel.etcd.CallCancelledException;
@@ -14,6 +16,7 @@ import dev.pinwheel.etcd.v3.EtcdClient;
 import dev.pinwheel.etcd.v3.kv.Kv;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -79,7 +82,7 @@ class UnsettledWriteTest {
 
         assertThat(failure).hasMessageContaining("another cluster");
         assertThat(failure.outcome()).isEqualTo(Outcome.UNKNOWN);
-        assertThat(failure.wasApplied()).failsWithin(SOON);
+        assertThatThrownBy(() -> join(failure.wasApplied(), SOON)).isInstanceOf(CompletionException.class);
         once.put("later", "1");
         assertThat(next.store().entries()).containsKey("later");
     }
@@ -117,7 +120,7 @@ class UnsettledWriteTest {
 
         EtcdException failure = catchThrowableOfType(EtcdException.class, () -> once.put("a", "1"));
 
-        etcd.answer(late.join());
+        etcd.answer(join(late));
         if (isApplied) {
             assertThat(failure).isNull();
             assertThat(client.kv().get("a").orElseThrow().version()).isEqualTo(1);
@@ -150,7 +153,7 @@ class UnsettledWriteTest {
                 }));
 
         kv.delete("flag");
-        etcd.answer(late.join());
+        etcd.answer(join(late));
         assertThat(etcd.store().entries()).containsEntry("count", "0+1");
         assertThat(failure.outcome()).isEqualTo(Outcome.UNKNOWN);
     }

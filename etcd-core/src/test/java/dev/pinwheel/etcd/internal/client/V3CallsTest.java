@@ -1,6 +1,8 @@
 package dev.pinwheel.etcd.internal.client;
 
 import static dev.pinwheel.etcd.internal.client.ScriptedTransport.grpcError;
+import static dev.pinwheel.etcd.internal.client.VirtualTime.assertTakes;
+import static dev.pinwheel.etcd.internal.client.VirtualTime.join;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -83,7 +85,7 @@ class V3CallsTest {
                             () -> client.async().kv().put("a", "1"))
                     .limit(20)
                     .toArray(CompletableFuture[]::new);
-            CompletableFuture.allOf(calls).join();
+            join(CompletableFuture.allOf(calls));
         }
         assertThat(etcd.transport().count("a", LOGIN)).isEqualTo(1);
     }
@@ -123,10 +125,12 @@ class V3CallsTest {
         etcd.transport().on("a", grpcError(3, "etcdserver: revision of auth store is old"));
         try (EtcdClient client = etcd.client()) {
             Kv hasty = client.withDeadline(Duration.ofMillis(300)).kv();
-            assertThatThrownBy(() -> hasty.put("a", "1"))
-                    .isInstanceOfSatisfying(
-                            DeadlineExceededException.class,
-                            late -> assertThat(late.outcome()).isEqualTo(Outcome.NOT_APPLIED));
+            assertTakes(
+                    300,
+                    () -> assertThatThrownBy(() -> hasty.put("a", "1"))
+                            .isInstanceOfSatisfying(
+                                    DeadlineExceededException.class,
+                                    late -> assertThat(late.outcome()).isEqualTo(Outcome.NOT_APPLIED)));
         }
     }
 

@@ -1,188 +1,225 @@
 package dev.pinwheel.etcd.internal.client;
 
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.pinwheel.etcd.internal.runtime.ClientRuntime;
-import java.net.InetAddress;
-import java.net.UnknownHostException;
+import java.lang.ref.Reference;
+import java.lang.ref.ReferenceQueue;
+import java.lang.ref.WeakReference;
 import java.time.Duration;
-import java.time.Instant;
-import java.util.ArrayDeque;
-import java.util.HashSet;
-import java.util.LinkedHashMap;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
-import java.util.Map;
-import java.util.Queue;
-import java.util.Random;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
-import java.util.random.RandomGenerator;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.extension.AfterEachCallback;
+import org.junit.jupiter.api.extension.ExtensionContext;
 
 /**
- * A runtime whose threads and the test take turns, in the order in which they were woken. When all of them wait, its
- * clock jumps to the next timeout. So the test must wait only in blocking calls of the client, and in this class.
+ * The clock and the threads of the running test, which all scripted transports and their clients use.
+ *
+ * <p>Only one thread runs at a time, and the clock moves only while all of them wait. So a test waits in blocking calls
+ * of the client, in the fixtures and in this class. Any other wait, such as {@code future.join()}, fails the test. Call
+ * {@link #settle} before asserting that something has not happened: until then, no other thread could have done it.
+ *
+ * <p>JUnit finds this class as a service, and so each test gets a new clock.
  */
-class VirtualTime implements ClientRuntime {
+public final class VirtualTime implements AfterEachCallback {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
-    private static final Duration PATIENCE = Duration.ofSeconds(10);
+    private static final Duration AWAIT_TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration JOIN_TIMEOUT = Duration.ofMinutes(1);
 
-    private final Random random = new Random(1);
-    private final Map<Thread, Long> parkedUntil = new LinkedHashMap<>();
-    private final Queue<Thread> woken = new ArrayDeque<>();
-    private final Set<Thread> permits = new HashSet<>();
-    private boolean isTurnTaken = true; // By the test.
-    private volatile long now;
+    private static volatile @Nullable VirtualRuntime current;
 
-    /** Returns Awaitility's await(), with its default limit and interval in virtual time. */
-    ConditionFactory await() {
-        long limit = now + PATIENCE.toNanos();
-        return Awaitility.await().pollInSameThread().pollDelay(Duration.ZERO).pollInterval((count, previous) -> {
-            if (now > limit) {
-                throw new AssertionError("the condition is not met within " + PATIENCE + " of virtual time");
-            }
-            park(POLL_INTERVAL.toNanos());
-            return Duration.ZERO;
-        });
+    static {
+        Thread watchdog = new Thread(VirtualTime::findWrongWaits, "virtual-time-watchdog");
+        watchdog.setDaemon(true);
+        watchdog.start();
     }
 
-    void pass(Duration time) {
-        for (long end = now + time.toNanos(); now < end; ) {
-            park(end - now);
+    /** For JUnit. */
+    public VirtualTime() {
+        // The state is static, because fixtures are made before any callback of JUnit.
+    }
+
+    /** Returns the runtime of this test. */
+    public static ClientRuntime runtime() {
+        return current();
+    }
+
+    static synchronized VirtualRuntime current() {
+        if (current == null) {
+            current = new VirtualRuntime();
+        }
+        return current;
+    }
+
+    /** Lets time pass for this thread. */
+    public static void pass(Duration time) {
+        VirtualRuntime runtime = current();
+        long end = runtime.nanoTime() + time.toNanos();
+        for (long left = time.toNanos(); left > 0; left = end - runtime.nanoTime()) {
+            if (Thread.currentThread().isInterrupted()) {
+                throw runtime.fail("interrupted while time passes");
+            }
+            runtime.park(left);
         }
     }
 
-    <T> T join(CompletableFuture<T> future) {
-        awaitEnd(future);
+    /** Lets the other threads run until all of them wait. */
+    public static void settle() {
+        pass(Duration.ofNanos(20_000)); // Each reading of the clock takes a nanosecond.
+    }
+
+    /** Returns the time since the test began, to the millisecond. */
+    public static Duration elapsed() {
+        return rounded(current().nanoTime());
+    }
+
+    /** Asserts how long an action takes, to the millisecond. */
+    public static void assertTakes(long millis, Action action) {
+        long start = current().nanoTime();
+        try {
+            action.run();
+        } catch (InterruptedException interrupt) {
+            throw new AssertionError(interrupt);
+        }
+        assertThat(rounded(current().nanoTime() - start).toMillis())
+                .as("milliseconds of virtual time")
+                .isEqualTo(millis);
+    }
+
+    /** An action that may wait. */
+    public interface Action {
+        /** Runs the action. */
+        void run() throws InterruptedException;
+    }
+
+    private static Duration rounded(long nanos) {
+        return Duration.ofNanos(nanos + 500_000).truncatedTo(ChronoUnit.MILLIS);
+    }
+
+    /** Returns Awaitility's await(), with its default limit and interval in virtual time. */
+    public static ConditionFactory await() {
+        settle();
+        Duration limit = elapsed().plus(AWAIT_TIMEOUT);
+        AtomicReference<String> mismatch = new AtomicReference<>("it throws");
+        return Awaitility.await()
+                .forever()
+                .dontCatchUncaughtExceptions()
+                .conditionEvaluationListener(condition -> mismatch.set(condition.getDescription()))
+                .pollInSameThread()
+                .pollDelay(Duration.ZERO)
+                .pollInterval((count, previous) -> {
+                    if (elapsed().compareTo(limit) > 0) {
+                        throw current().fail("not met within " + AWAIT_TIMEOUT + " of virtual time: " + mismatch);
+                    }
+                    pass(POLL_INTERVAL);
+                    return Duration.ZERO;
+                });
+    }
+
+    /** Waits for a future, and returns or throws as its own join() does. */
+    public static <T> T join(CompletableFuture<T> future) {
+        return join(future, JOIN_TIMEOUT);
+    }
+
+    /** Joins a future, which has to end within the limit. */
+    public static <T> T join(CompletableFuture<T> future, Duration limit) {
+        try {
+            if (!current().await(future, limit.toNanos())) {
+                throw current().fail("the future has not ended within " + limit + " of virtual time");
+            }
+        } catch (InterruptedException interrupt) {
+            throw current().fail("interrupted while waiting for a future");
+        }
         return future.join();
     }
 
-    /** Never returns a reading twice, because the client orders events by their times. */
-    @Override
-    public synchronized long nanoTime() {
-        return ++now;
+    /** Starts a thread, which runs when this one waits. */
+    public static Thread start(Runnable task) {
+        Thread thread = current().threads("caller").newThread(task);
+        thread.start();
+        return thread;
     }
 
-    @Override
-    public Instant now() {
-        return Instant.EPOCH.plusNanos(now);
+    /** Makes a blocking call on another thread, and returns when that waits or has ended. */
+    public static <T> CompletableFuture<T> inBackground(Supplier<T> call) {
+        CompletableFuture<T> result = CompletableFuture.supplyAsync(call, VirtualTime::start);
+        settle();
+        return result;
     }
 
-    @Override
-    public RandomGenerator random() {
-        return random;
+    /** Returns an executor that starts a thread of this name for each task. */
+    public static Executor threadsNamed(String name) {
+        VirtualRuntime runtime = current();
+        return task -> runtime.threads(name).newThread(task).start();
     }
 
-    @Override
-    public long randomId() {
-        return random.nextLong();
+    /** Returns the names of the other threads that have not ended, after they have had their turns. */
+    public static List<String> otherThreads() {
+        settle();
+        return current().parkedThreads();
     }
 
-    @Override
-    public InetAddress[] addressesOf(String host) throws UnknownHostException {
-        throw new UnknownHostException(host);
+    /** Stops the clock until the JDK's own thread has run each orTimeout() of a millisecond, with its stages. */
+    public static void awaitJdkTimeouts() {
+        CompletableFuture<Boolean> later = new CompletableFuture<Boolean>().completeOnTimeout(true, 2, MILLISECONDS);
+        awaitInRealTime(later::isDone);
     }
 
-    /** Threads that get no turn before the test ends stay parked. Their names tell them from those of a real client. */
-    @Override
-    public ThreadFactory threads(String prefix) {
-        return task -> new Thread("virtual-" + prefix) {
-            @Override
-            public synchronized void start() {
-                setDaemon(true);
-                enqueue(this);
-                super.start();
+    /** Stops the clock until the JVM has put the references to all unreachable objects into their queues. */
+    public static void collectGarbage() {
+        // The JVM handles one collection after the other, but the references of each in any order.
+        for (int i = 0; i < 2; i++) {
+            ReferenceQueue<Object> queue = new ReferenceQueue<>();
+            Reference<Object> marker = new WeakReference<>(new Object(), queue);
+            System.gc();
+            awaitInRealTime(() -> queue.poll() != null);
+            Reference.reachabilityFence(marker);
+        }
+    }
+
+    private static void awaitInRealTime(BooleanSupplier condition) {
+        while (!condition.getAsBoolean()) {
+            if (Thread.currentThread().isInterrupted()) {
+                throw current().fail("interrupted while waiting for a thread of the JVM");
             }
+            LockSupport.parkNanos(MILLISECONDS.toNanos(1));
+        }
+    }
 
-            @Override
-            public void run() {
-                awaitTurn();
-                try {
-                    task.run();
-                } finally {
-                    endTurn();
-                }
+    private static void findWrongWaits() {
+        while (true) {
+            LockSupport.parkNanos(MILLISECONDS.toNanos(200));
+            VirtualRuntime runtime = current;
+            if (runtime != null) {
+                runtime.checkRunningThread();
             }
-        };
+        }
     }
 
+    /** Reports a wait that has failed, and lets the threads of closed clients end. */
     @Override
-    public void park(long nanos) {
-        Thread thread = Thread.currentThread();
-        synchronized (this) {
-            if (permits.remove(thread) || thread.isInterrupted() || nanos <= 0) {
-                return;
-            }
-            parkedUntil.put(thread, nanos > FOR_EVER - now ? FOR_EVER : now + nanos);
-            endTurn();
-        }
-        awaitTurn();
-    }
-
-    @Override
-    public synchronized void unpark(Thread thread) {
-        if (parkedUntil.containsKey(thread)) {
-            enqueue(thread);
-        } else {
-            permits.add(thread);
-        }
-    }
-
-    private synchronized void enqueue(Thread thread) {
-        wake(thread);
-        giveTurn();
-    }
-
-    private void awaitTurn() {
-        Thread thread = Thread.currentThread();
-        boolean wasInterrupted = false;
-        while (isWaiting(thread)) {
-            LockSupport.park(this);
-            wasInterrupted |= takeInterrupt(thread);
-        }
-        if (wasInterrupted) {
-            thread.interrupt();
-        }
-    }
-
-    private synchronized boolean isWaiting(Thread thread) {
-        return parkedUntil.containsKey(thread) || woken.contains(thread);
-    }
-
-    private synchronized boolean takeInterrupt(Thread thread) {
-        boolean isInterrupted = Thread.interrupted();
-        if (isInterrupted && parkedUntil.containsKey(thread)) {
-            enqueue(thread);
-        }
-        return isInterrupted;
-    }
-
-    private synchronized void endTurn() {
-        isTurnTaken = false;
-        giveTurn();
-    }
-
-    private void giveTurn() {
-        if (isTurnTaken) {
+    public void afterEach(ExtensionContext context) {
+        VirtualRuntime runtime = current;
+        if (runtime == null) {
             return;
         }
-        List.copyOf(parkedUntil.keySet()).stream().filter(Thread::isInterrupted).forEach(this::wake);
-        if (woken.isEmpty()) {
-            parkedUntil.entrySet().stream()
-                    .filter(parked -> parked.getValue() != FOR_EVER)
-                    .min(Map.Entry.comparingByValue())
-                    .ifPresent(first -> {
-                        now = Math.max(now, first.getValue());
-                        wake(first.getKey());
-                    });
+        try {
+            Thread.interrupted();
+            runtime.throwIfFailed();
+            pass(AWAIT_TIMEOUT);
+        } finally {
+            runtime.end();
+            current = null;
         }
-        isTurnTaken = !woken.isEmpty();
-        LockSupport.unpark(woken.poll());
-    }
-
-    private void wake(Thread thread) {
-        parkedUntil.remove(thread);
-        woken.add(thread);
     }
 }

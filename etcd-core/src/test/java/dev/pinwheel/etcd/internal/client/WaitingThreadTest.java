@@ -1,9 +1,12 @@
 package dev.pinwheel.etcd.internal.client;
 
 import static dev.pinwheel.etcd.internal.client.ScriptedTransport.grpcError;
+import static dev.pinwheel.etcd.internal.client.VirtualTime.join;
+import static dev.pinwheel.etcd.internal.client.VirtualTime.settle;
+import static dev.pinwheel.etcd.internal.client.VirtualTime.start;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
-import static org.awaitility.Awaitility.await;
 
 import dev.pinwheel.etcd.CallCancelledException;
 import dev.pinwheel.etcd.ClientListener;
@@ -16,18 +19,15 @@ import dev.pinwheel.etcd.v3.kv.OnceOption;
 import dev.pinwheel.etcd.v3.kv.Put;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What the thread of a blocking v3 call runs, and what it learns if its wait ends early. */
-@Timeout(30)
 class WaitingThreadTest {
 
     private final ScriptedEtcd etcd = new ScriptedEtcd();
@@ -72,7 +72,7 @@ class WaitingThreadTest {
 
             assertThat(Thread.interrupted()).isTrue();
             assertThat(cancelled.outcome()).isEqualTo(Outcome.UNKNOWN);
-            assertThat(cancelled.wasApplied().join()).isTrue();
+            assertThat(join(cancelled.wasApplied())).isTrue();
             if (!isJoined) { // The thread that has ended a joined put may also send the next one.
                 assertThat(transport.callers().size() > before).isEqualTo(callerRuns);
             }
@@ -111,13 +111,10 @@ class WaitingThreadTest {
         CompletableFuture<Put.Result> put;
         try (EtcdClient client = etcd.builder().listener(listener).build()) {
             put = client.async().kv().put("a", "1");
-            allHaveFailed.join();
+            join(allHaveFailed);
         }
 
-        assertThat(put)
-                .failsWithin(Duration.ofSeconds(10))
-                .withThrowableOfType(ExecutionException.class)
-                .withMessageContaining("the client was closed");
+        assertThatThrownBy(() -> join(put)).hasMessageContaining("the client was closed");
     }
 
     @Test // E13
@@ -126,7 +123,7 @@ class WaitingThreadTest {
             throw new RejectedExecutionException("full");
         };
         try (EtcdClient client = etcd.builder().callbackExecutor(full).build()) {
-            assertThat(client.async().kv().exactlyOnce().put("a", "1")).succeedsWithin(Duration.ofSeconds(10));
+            join(client.async().kv().exactlyOnce().put("a", "1"), Duration.ofSeconds(10));
         }
     }
 
@@ -142,14 +139,13 @@ class WaitingThreadTest {
             etcd.then(request -> ScriptedTransport.silence());
             CompletableFuture<?> withPermit = client.async().kv().get("a");
             CompletableFuture<CallCancelledException> thrown = new CompletableFuture<>();
-            Thread caller = new Thread(() ->
+            Thread caller = start(() ->
                     thrown.complete(catchThrowableOfType(CallCancelledException.class, () -> once.put("a", "1"))));
-            caller.start();
-            await().until(() -> caller.getState() == Thread.State.WAITING);
+            settle();
 
             caller.interrupt();
 
-            Outcome outcome = thrown.join().outcome();
+            Outcome outcome = join(thrown).outcome();
             withPermit.cancel(true);
             assertThat(outcome).isEqualTo(Outcome.NOT_APPLIED);
             assertThat(client.kv().get("a")).isEmpty();

@@ -2,6 +2,7 @@ package dev.pinwheel.etcd.internal.client;
 
 import static dev.pinwheel.etcd.internal.client.ScriptedWatches.put;
 import static dev.pinwheel.etcd.internal.client.ScriptedWatches.requested;
+import static dev.pinwheel.etcd.internal.client.VirtualTime.assertTakes;
 import static dev.pinwheel.etcd.internal.v3.wire.FakeWatches.FIRST;
 import static dev.pinwheel.etcd.internal.v3.wire.FakeWatches.created;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -14,22 +15,17 @@ import dev.pinwheel.etcd.v3.kv.KeyRange;
 import dev.pinwheel.etcd.v3.watch.WatchOptions;
 import dev.pinwheel.etcd.v3.watch.Watcher;
 import java.time.Duration;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Streams that are silent although they work. The probes succeed. */
-@Tag("full") // Waits for checks of the streams, which are five seconds apart.
-@Timeout(120)
 class WatchPingTest {
     private static final Duration SOON = Duration.ofSeconds(10);
     private static final Request PING = new Request(Kind.CREATE, 0);
     private static final Request PROGRESS = new Request(Kind.PROGRESS, 0);
 
     private final ScriptedEtcd etcd = new ScriptedEtcd();
-    private final EtcdClient client = ScriptedWatches.patient(etcd).build();
+    private final EtcdClient client = etcd.client();
 
     @AfterEach
     void close() {
@@ -37,7 +33,7 @@ class WatchPingTest {
     }
 
     private static Request next(ScriptedStream server) throws InterruptedException {
-        Awaitility.await().atMost(Duration.ofSeconds(20)).until(server::hasMore);
+
         return FakeWatches.request(server.received());
     }
 
@@ -45,7 +41,7 @@ class WatchPingTest {
     void proxyThatRefusesThePing_keepsItsStream() throws InterruptedException {
         try (Watcher watcher = client.kv().watch(KeyRange.all(), WatchOptions.after(4))) {
             ScriptedStream proxy = requested(etcd).send(created(0, 4));
-            assertThat(next(proxy)).isEqualTo(PING);
+            assertTakes(10_000, () -> assertThat(next(proxy)).isEqualTo(PING));
             proxy.send(FakeWatches.refusedWithoutHeader(), put(0, 5));
             assertThat(watcher.next(SOON)).isPresent();
         }
@@ -55,13 +51,19 @@ class WatchPingTest {
     void memberThatNeedsLongForAResponse_getsMoreTimeOnTheNextStream() throws InterruptedException {
         try (Watcher watcher = client.kv().watch(KeyRange.all(), WatchOptions.after(4))) {
             ScriptedStream first = requested(etcd).send(created(FIRST, 5));
-            assertThat(ScriptedWatches.next(first)).isEqualTo(PING);
-            assertThat(first.awaitCancelled()).isTrue();
+            assertTakes(10_000, () -> assertThat(ScriptedWatches.next(first)).isEqualTo(PING));
+            assertTakes(5_000, () -> assertThat(first.awaitCancelled()).isTrue());
 
             ScriptedStream second = requested(etcd).send(created(FIRST + 1, 5));
-            assertThat(ScriptedWatches.next(second)).isEqualTo(PING);
-            assertThat(next(second)).as("the check of the ping").isEqualTo(PROGRESS);
-            assertThat(next(second)).as("the check that ended the first").isEqualTo(PROGRESS);
+            assertTakes(10_000, () -> assertThat(ScriptedWatches.next(second)).isEqualTo(PING));
+            assertTakes(
+                    0,
+                    () -> assertThat(next(second)).as("the check of the ping").isEqualTo(PROGRESS));
+            assertTakes(
+                    5_000,
+                    () -> assertThat(next(second))
+                            .as("the check that ended the first")
+                            .isEqualTo(PROGRESS));
             second.send(put(FIRST + 1, 5));
             assertThat(watcher.next(SOON)).isPresent();
         }

@@ -3,6 +3,9 @@ package dev.pinwheel.etcd.internal.client;
 import static dev.pinwheel.etcd.internal.client.ScriptedWatches.next;
 import static dev.pinwheel.etcd.internal.client.ScriptedWatches.put;
 import static dev.pinwheel.etcd.internal.client.ScriptedWatches.requested;
+import static dev.pinwheel.etcd.internal.client.VirtualTime.assertTakes;
+import static dev.pinwheel.etcd.internal.client.VirtualTime.await;
+import static dev.pinwheel.etcd.internal.client.VirtualTime.join;
 import static dev.pinwheel.etcd.internal.v3.wire.FakeWatches.FIRST;
 import static dev.pinwheel.etcd.internal.v3.wire.FakeWatches.compacted;
 import static dev.pinwheel.etcd.internal.v3.wire.FakeWatches.created;
@@ -25,22 +28,18 @@ import dev.pinwheel.etcd.v3.watch.Watcher;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Progress reports and compactions on members that a test plays. */
-@Timeout(60)
 class WatchProgressTest {
     private static final long SECOND = FIRST + 1;
     private static final Duration SOON = Duration.ofSeconds(10);
 
     private final ScriptedEtcd etcd = new ScriptedEtcd();
-    private final EtcdClient client = ScriptedWatches.patient(etcd).build();
+    private final EtcdClient client = etcd.client();
 
     @AfterEach
     void close() {
@@ -63,14 +62,14 @@ class WatchProgressTest {
     void reportThatCreatedOvertakes_skipsNoChange() throws InterruptedException {
         try (Mirror mirror = client.kv().mirror(KeyRange.all())) {
             ScriptedStream server = requested(etcd).send(created(FIRST, 9));
-            CompletableFuture<Void> awaited = CompletableFuture.runAsync(() -> mirror.await(at(9)));
+            CompletableFuture<Void> awaited = CompletableFuture.runAsync(() -> mirror.await(at(9)), VirtualTime::start);
             assertThat(FakeWatches.request(server.received()).kind()).isEqualTo(Kind.PROGRESS);
             try (Watcher watcher = watch(4)) {
                 next(server);
                 server.send(created(SECOND, 9), progress(-1, 9), put(SECOND, 6), put(SECOND, 10));
                 assertThat(nextRevision(watcher)).isEqualTo(6);
             }
-            assertThat(awaited).succeedsWithin(SOON);
+            join(awaited, SOON);
         }
     }
 
@@ -98,7 +97,6 @@ class WatchProgressTest {
     }
 
     @Test // W11
-    @Tag("slow") // Waits for the first check of the stream.
     void watchThatKeepsReportsAway_isReopenedEarlier() throws InterruptedException {
         // The first has another range, or the two would share one watch at the member.
         try (Watcher behind = client.kv().watch(KeyRange.key("quiet"), WatchOptions.after(4));
@@ -106,24 +104,23 @@ class WatchProgressTest {
             ScriptedStream server = requested(etcd).send(created(FIRST, 9));
             assertThat(next(server)).isEqualTo(new Request(Kind.CREATE, 10));
             server.send(created(SECOND, 9));
-            assertThat(next(server)).isEqualTo(new Request(Kind.CANCEL, SECOND));
+            assertTakes(6_000, () -> assertThat(next(server)).isEqualTo(new Request(Kind.CANCEL, SECOND)));
             assertThat(next(server)).isEqualTo(new Request(Kind.CREATE, 9));
             server.send(created(SECOND + 1, 9), put(SECOND + 1, 9), progress(-1, 9), put(SECOND + 1, 10));
             assertThat(nextRevision(atPresent)).isEqualTo(10);
-            Awaitility.await().until(() -> behind.position().revision() == 9);
+            await().until(() -> behind.position().revision() == 9);
         }
     }
 
     @Test // V1, V3: The probes succeed, as they do on another connection.
-    @Tag("full") // Waits for five checks of the stream.
     void silentStream_staysOnlyWhileItAnswersPings() throws InterruptedException {
         try (Watcher watcher = watch(4)) {
             ScriptedStream server = requested(etcd).send(created(FIRST, 4));
             Request ping = new Request(Kind.CREATE, 0);
-            assertThat(next(server)).isEqualTo(ping);
+            assertTakes(10_000, () -> assertThat(next(server)).isEqualTo(ping));
             server.send(FakeWatches.refused("mvcc: watcher range is empty"));
-            assertThat(next(server)).isEqualTo(ping);
-            assertThat(server.awaitCancelled()).isTrue();
+            assertTakes(10_000, () -> assertThat(next(server)).isEqualTo(ping));
+            assertTakes(5_000, () -> assertThat(server.awaitCancelled()).isTrue());
             requested(etcd).send(created(SECOND, 5), put(SECOND, 5));
             assertThat(nextRevision(watcher)).isEqualTo(5);
         }

@@ -8,8 +8,6 @@ import dev.pinwheel.etcd.v2.keys.WatchOptions;
 import java.util.concurrent.Flow;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.reactivestreams.tck.TestEnvironment;
-import org.reactivestreams.tck.flow.FlowPublisherVerification;
 import org.testng.annotations.AfterClass;
 
 /** The publisher of watches by the rules of reactive streams, as their own kit tells them. */
@@ -17,15 +15,12 @@ import org.testng.annotations.AfterClass;
 class WatchPublisherTckTest {
 
     /** What the kit tries. */
-    public static final class Verification extends FlowPublisherVerification<WatchEvent> {
-        private final ScriptedTransport transport = new ScriptedTransport().onAny(WatchScripts::endless);
-        private final ScriptedTransport dead = new ScriptedTransport();
+    public static final class Verification extends ReactiveStreamsKit.Rules<WatchEvent> {
+        private final ScriptedTransport transport =
+                ScriptedTransport.inRealTime().onAny(WatchScripts::endless);
+        private final ScriptedTransport dead = ScriptedTransport.inRealTime();
         private final EtcdV2Client client = ScriptedClients.abc(transport);
         private final EtcdV2Client failing = ScriptedClients.abc(dead);
-
-        public Verification() {
-            super(new TestEnvironment(2_000, 200), 500);
-        }
 
         @Override
         public Flow.Publisher<WatchEvent> createFlowPublisher(long elements) {

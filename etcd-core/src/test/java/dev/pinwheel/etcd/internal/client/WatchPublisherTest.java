@@ -1,9 +1,11 @@
 package dev.pinwheel.etcd.internal.client;
 
+import static dev.pinwheel.etcd.internal.client.VirtualTime.await;
+import static dev.pinwheel.etcd.internal.client.VirtualTime.join;
+import static dev.pinwheel.etcd.internal.client.VirtualTime.pass;
 import static dev.pinwheel.etcd.internal.client.WatchScripts.change;
 import static dev.pinwheel.etcd.internal.client.WatchScripts.open;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import dev.pinwheel.etcd.v2.EtcdV2Client;
 import dev.pinwheel.etcd.v2.keys.WatchEvent;
@@ -12,14 +14,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Flow;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
-@Timeout(30)
 class WatchPublisherTest {
     private final ScriptedTransport transport = new ScriptedTransport();
     private final EtcdV2Client client = ScriptedClients.abc(transport);
@@ -33,17 +32,21 @@ class WatchPublisherTest {
     @Test // W8
     void slowSubscriber_getsOneEventAtATime() {
         transport.onAny(WatchScripts::endless);
-        CountDownLatch hold = new CountDownLatch(1);
-        Subscriber slow = new Subscriber(subscriber -> join(hold));
+        CompletableFuture<Boolean> hold = new CompletableFuture<>();
+        Subscriber slow = new Subscriber(subscriber -> {
+            join(hold);
+            pass(Duration.ofMillis(1)); // Otherwise the endless events would stop the clock.
+        });
 
         publisher.subscribe(slow);
         slow.subscription().request(Long.MAX_VALUE);
 
-        await().until(() -> transport.sent().size() >= 2);
-        await().during(Duration.ofMillis(200)).until(() -> transport.sent().size() <= 2);
-        hold.countDown();
+        pass(Duration.ofSeconds(1));
+        assertThat(transport.sent()).hasSize(2);
+        hold.complete(true);
         await().until(() -> slow.indexes.size() >= 100);
         assertThat(slow.indexes).startsWith(8L, 9L, 10L);
+        slow.subscription().cancel();
     }
 
     @Test // W9
@@ -57,7 +60,9 @@ class WatchPublisherTest {
         await().until(() -> transport.aborted() == 1);
         assertThat(once.indexes).containsExactly(8L);
         once.subscription().request(1);
-        await().during(Duration.ofMillis(200)).until(() -> transport.sent().size() == 2 && !once.end.isDone());
+        pass(Duration.ofSeconds(1));
+        assertThat(transport.sent()).hasSize(2);
+        assertThat(once.end).isNotDone();
     }
 
     @Test // W1
@@ -90,18 +95,9 @@ class WatchPublisherTest {
         publisher.subscribe(broken);
         broken.subscription().request(Long.MAX_VALUE);
 
-        await().dontCatchUncaughtExceptions().until(() -> !broken.indexes.isEmpty());
-        await().dontCatchUncaughtExceptions()
-                .during(Duration.ofMillis(200))
-                .until(() -> broken.indexes.size() == 1 && !broken.end.isDone());
-    }
-
-    private static void join(CountDownLatch latch) {
-        try {
-            latch.await();
-        } catch (InterruptedException e) {
-            throw new IllegalStateException(e);
-        }
+        pass(Duration.ofSeconds(1));
+        assertThat(broken.indexes).containsExactly(8L);
+        assertThat(broken.end).isNotDone();
     }
 
     /** Keeps the indexes, and then does something. */
@@ -116,7 +112,7 @@ class WatchPublisherTest {
         }
 
         Flow.Subscription subscription() {
-            return subscription.join();
+            return join(subscription);
         }
 
         @Override

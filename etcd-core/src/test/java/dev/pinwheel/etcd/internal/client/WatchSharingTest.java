@@ -3,6 +3,7 @@ package dev.pinwheel.etcd.internal.client;
 import static dev.pinwheel.etcd.internal.client.ScriptedWatches.next;
 import static dev.pinwheel.etcd.internal.client.ScriptedWatches.put;
 import static dev.pinwheel.etcd.internal.client.ScriptedWatches.requested;
+import static dev.pinwheel.etcd.internal.client.VirtualTime.await;
 import static dev.pinwheel.etcd.internal.v3.wire.FakeWatches.FIRST;
 import static dev.pinwheel.etcd.internal.v3.wire.FakeWatches.compacted;
 import static dev.pinwheel.etcd.internal.v3.wire.FakeWatches.created;
@@ -24,21 +25,18 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** V2.5: when watches share one watch at a member that the test plays. The first one is open after revision 4. */
-@Timeout(60)
 class WatchSharingTest {
     private static final long SECOND = FIRST + 1;
     private static final KeyRange KEY = KeyRange.key("a");
     private static final Duration SOON = Duration.ofSeconds(10);
 
     private final ScriptedEtcd etcd = new ScriptedEtcd();
-    private final EtcdClient client = ScriptedWatches.patient(etcd).build();
+    private final EtcdClient client = etcd.client();
     private final Watcher first = client.kv().watch(KEY, WatchOptions.after(4));
     private final List<Watcher> others = new ArrayList<>();
     private ScriptedStream server;
@@ -127,7 +125,7 @@ class WatchSharingTest {
         assertCancelled(SECOND);
 
         server.send(progress(-1, 20));
-        Awaitility.await().until(() -> second.position().revision() == 20);
+        await().until(() -> second.position().revision() == 20);
     }
 
     @Test

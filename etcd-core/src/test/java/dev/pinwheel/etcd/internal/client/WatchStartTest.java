@@ -1,6 +1,9 @@
 package dev.pinwheel.etcd.internal.client;
 
 import static dev.pinwheel.etcd.internal.client.ScriptedWatches.next;
+import static dev.pinwheel.etcd.internal.client.VirtualTime.assertTakes;
+import static dev.pinwheel.etcd.internal.client.VirtualTime.join;
+import static dev.pinwheel.etcd.internal.client.VirtualTime.settle;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -13,10 +16,8 @@ import dev.pinwheel.etcd.v3.watch.WatchOptions;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Watches from now on that start in the background, while the client writes. Their first read gets no response. */
-@Timeout(60)
 class WatchStartTest {
     private static final Duration SOON = Duration.ofSeconds(10);
 
@@ -46,11 +47,14 @@ class WatchStartTest {
     void writeThatWaits_endsAtItsDeadlineUnsent() {
         try (EtcdClient client = client(Duration.ofMinutes(1))) {
             var unused = watch(client, WatchOptions.fromNow());
-            assertThatThrownBy(() ->
-                            client.withDeadline(Duration.ofMillis(50)).kv().put("a", "1"))
-                    .isInstanceOfSatisfying(
-                            DeadlineExceededException.class,
-                            late -> assertThat(late.outcome()).isEqualTo(Outcome.NOT_APPLIED));
+            assertTakes(
+                    50,
+                    () -> assertThatThrownBy(() -> client.withDeadline(Duration.ofMillis(50))
+                                    .kv()
+                                    .put("a", "1"))
+                            .isInstanceOfSatisfying(
+                                    DeadlineExceededException.class,
+                                    late -> assertThat(late.outcome()).isEqualTo(Outcome.NOT_APPLIED)));
             assertThat(client.kv().get("a")).as("reads do not wait").isEmpty();
         }
     }
@@ -60,8 +64,10 @@ class WatchStartTest {
         try (EtcdClient client = client(Duration.ofMinutes(1))) {
             CompletableFuture<Void> watch = watch(client, WatchOptions.fromNow());
             CompletableFuture<Put.Result> write = client.async().kv().put("a", "1");
+            settle();
+            assertThat(write).isNotDone();
             watch.cancel(true);
-            assertThat(write).succeedsWithin(SOON);
+            assertTakes(0, () -> join(write, SOON));
         }
     }
 
@@ -72,14 +78,14 @@ class WatchStartTest {
             var unused = watch(client, WatchOptions.fromNow());
             write = client.async().kv().put("a", "1");
         }
-        assertThat(write.handle((result, failure) -> true)).succeedsWithin(SOON);
+        join(write.handle((result, failure) -> true), SOON);
     }
 
     @Test // A snapshot has the write, or an event after it.
     void watchFromSnapshot_delaysNoWrite() {
         try (EtcdClient client = client(Duration.ofMinutes(1))) {
             var unused = watch(client, WatchOptions.fromSnapshot());
-            assertThat(client.async().kv().put("a", "1")).succeedsWithin(SOON);
+            assertTakes(0, () -> join(client.async().kv().put("a", "1"), SOON));
         }
     }
 }

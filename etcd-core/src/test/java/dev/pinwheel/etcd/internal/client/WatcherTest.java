@@ -4,6 +4,12 @@ import static dev.pinwheel.etcd.internal.client.ScriptedTransport.refuse;
 import static dev.pinwheel.etcd.internal.client.ScriptedTransport.reset;
 import static dev.pinwheel.etcd.internal.client.ScriptedTransport.silence;
 import static dev.pinwheel.etcd.internal.client.ScriptedTransport.text;
+import static dev.pinwheel.etcd.internal.client.VirtualTime.await;
+import static dev.pinwheel.etcd.internal.client.VirtualTime.inBackground;
+import static dev.pinwheel.etcd.internal.client.VirtualTime.join;
+import static dev.pinwheel.etcd.internal.client.VirtualTime.pass;
+import static dev.pinwheel.etcd.internal.client.VirtualTime.settle;
+import static dev.pinwheel.etcd.internal.client.VirtualTime.start;
 import static dev.pinwheel.etcd.internal.client.WatchScripts.change;
 import static dev.pinwheel.etcd.internal.client.WatchScripts.cutOff;
 import static dev.pinwheel.etcd.internal.client.WatchScripts.dirDeleted;
@@ -36,12 +42,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
-@Timeout(30)
 class WatcherTest {
-    private final VirtualTime time = new VirtualTime();
-    private final ScriptedTransport transport = new ScriptedTransport(time);
+    private final ScriptedTransport transport = new ScriptedTransport();
     private final EtcdV2Client client = ScriptedClients.abc(transport);
 
     @AfterEach
@@ -55,12 +58,11 @@ class WatcherTest {
 
         try (Watcher watcher = client.keys().watcher("/foo")) {
             assertThat(watcher.next().index()).isEqualTo(8);
-            time.await()
-                    .untilAsserted(() -> assertThat(targets())
-                            .containsExactly(
-                                    "/v2/keys/foo?quorum=true",
-                                    "/v2/keys/foo?wait=true&waitIndex=8",
-                                    "/v2/keys/foo?wait=true&waitIndex=9"));
+            await().untilAsserted(() -> assertThat(targets())
+                    .containsExactly(
+                            "/v2/keys/foo?quorum=true",
+                            "/v2/keys/foo?wait=true&waitIndex=8",
+                            "/v2/keys/foo?wait=true&waitIndex=9"));
         }
     }
 
@@ -104,9 +106,8 @@ class WatcherTest {
         transport.on("a", empty(40), open(40));
 
         try (Watcher watcher = after(7)) {
-            time.await()
-                    .untilAsserted(() ->
-                            assertThat(watcher.position()).isEqualTo(new WatchPosition(ApiVersion.V2, "cafe", 40)));
+            await().untilAsserted(() ->
+                    assertThat(watcher.position()).isEqualTo(new WatchPosition(ApiVersion.V2, "cafe", 40)));
         }
     }
 
@@ -154,9 +155,9 @@ class WatcherTest {
         transport.on("a", open(300), open(600), open(600));
 
         try (Watcher watcher = after(7)) {
-            time.await().until(() -> watcher.position().revision() == 300);
+            await().until(() -> watcher.position().revision() == 300);
         }
-        time.await().until(() -> targets().contains("/v2/keys/foo?wait=true&waitIndex=301"));
+        await().until(() -> targets().contains("/v2/keys/foo?wait=true&waitIndex=301"));
     }
 
     @Test // F14
@@ -180,7 +181,7 @@ class WatcherTest {
             try (Watcher watcher = hurried.keys().watcher("/foo", WatchOptions.after(7))) {
                 assertThat(watcher.next().index()).isEqualTo(8);
             }
-            time.await().until(() -> hurried.endpoints().get(1).getHost().equals("a"));
+            await().until(() -> hurried.endpoints().get(1).getHost().equals("a"));
         }
     }
 
@@ -233,7 +234,7 @@ class WatcherTest {
         try (Watcher first = after(7)) {
             first.next();
             stored = first.position().toString();
-            time.await().until(() -> transport.sent().size() >= 2); // Else its second poll comes between those below.
+            await().until(() -> transport.sent().size() >= 2); // Else its second poll comes between those below.
         }
 
         try (Watcher second = client.keys().watcher("/foo", WatchOptions.from(WatchPosition.parse(stored)))) {
@@ -247,7 +248,7 @@ class WatcherTest {
         transport.on("a", change(8), open(8));
 
         try (Watcher watcher = after(7)) {
-            time.await().until(() -> watcher.next(Duration.ZERO).isPresent());
+            await().until(() -> watcher.next(Duration.ZERO).isPresent());
             assertThat(watcher.next(Duration.ZERO)).isEmpty();
             assertThatThrownBy(() -> watcher.next(Duration.ofNanos(-1))).isInstanceOf(IllegalArgumentException.class);
         }
@@ -270,9 +271,9 @@ class WatcherTest {
         transport.onAny(WatchScripts::endless);
 
         try (Watcher watcher = after(7)) {
-            time.await().until(() -> watcher.next(Duration.ofSeconds(5)).isPresent());
-            time.pass(Duration.ofMillis(200));
-            assertThat(transport.sent()).hasSizeLessThanOrEqualTo(2);
+            await().until(() -> watcher.next(Duration.ofSeconds(5)).isPresent());
+            pass(Duration.ofMillis(200));
+            assertThat(transport.sent()).hasSize(2);
             assertThat(watcher.position().revision())
                     .as("not ahead of what was taken")
                     .isEqualTo(8);
@@ -294,7 +295,7 @@ class WatcherTest {
         List<Watcher> watchers = IntStream.range(0, 50).mapToObj(i -> after(7)).toList();
 
         // The first does within a second, and then the others know what it has seen.
-        time.pass(Duration.ofSeconds(3));
+        pass(Duration.ofSeconds(3));
         assertThat(transport.count("a", "/v2/keys/foo")).isStrictlyBetween(50L, 70L);
         watchers.forEach(Watcher::close);
     }
@@ -303,15 +304,13 @@ class WatcherTest {
     void close_endsTheExchangeAndTheWait() {
         transport.on("a", open(7));
         Watcher watcher = after(7);
-        CompletableFuture<WatchEvent> waiting = CompletableFuture.supplyAsync(
-                watcher::next, task -> time.threads("reader").newThread(task).start());
-        time.pass(Duration.ofMillis(1)); // Ends when all threads wait.
+        CompletableFuture<WatchEvent> waiting = inBackground(watcher::next);
 
         watcher.close();
         watcher.close();
 
-        assertThatThrownBy(() -> time.join(waiting)).hasCauseInstanceOf(CallCancelledException.class);
-        time.await().until(() -> transport.aborted() == 1);
+        assertThatThrownBy(() -> join(waiting)).hasCauseInstanceOf(CallCancelledException.class);
+        await().until(() -> transport.aborted() == 1);
         assertThatThrownBy(watcher::next)
                 .isInstanceOf(IllegalStateException.class)
                 .hasMessageContaining("closed");
@@ -323,14 +322,14 @@ class WatcherTest {
         transport.on("a", open(7));
         try (Watcher watcher = after(7)) {
             CompletableFuture<Boolean> flag = new CompletableFuture<>();
-            Thread thread = time.threads("reader").newThread(() -> {
+            Thread thread = start(() -> {
                 assertThatThrownBy(watcher::next).isInstanceOf(CallCancelledException.class);
                 flag.complete(Thread.currentThread().isInterrupted());
             });
-            thread.start();
+            settle();
             thread.interrupt();
 
-            assertThat(time.join(flag)).isTrue();
+            assertThat(join(flag)).isTrue();
             assertThat(watcher.next(Duration.ZERO)).isEmpty();
         }
     }
@@ -338,7 +337,7 @@ class WatcherTest {
     @Test
     void closedClient_endsWaitingWatches() {
         Watcher between = after(7); // No member responds, so it backs off.
-        time.await().until(() -> transport.sent().size() > 4);
+        await().until(() -> transport.sent().size() > 4);
 
         client.close();
 

@@ -3,10 +3,11 @@ package dev.pinwheel.etcd.internal.client;
 import static dev.pinwheel.etcd.internal.client.ScriptedTransport.grpcError;
 import static dev.pinwheel.etcd.internal.client.ScriptedTransport.reset;
 import static dev.pinwheel.etcd.internal.client.ScriptedTransport.silence;
+import static dev.pinwheel.etcd.internal.client.VirtualTime.await;
+import static dev.pinwheel.etcd.internal.client.VirtualTime.join;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
-import static org.awaitility.Awaitility.await;
 
 import dev.pinwheel.etcd.CallCancelledException;
 import dev.pinwheel.etcd.EtcdException;
@@ -90,10 +91,10 @@ class WholeCallTest {
     void putAll_withTtls_grantsAllLeasesAtOnce() {
         network.hold("LeaseGrant");
         List<Put> timed = puts(127).stream().map(put -> put.withTtl(SOON)).toList();
-        CompletableFuture<Void> call = CompletableFuture.runAsync(() -> kv.putAll(timed));
+        CompletableFuture<Void> call = CompletableFuture.runAsync(() -> kv.putAll(timed), VirtualTime::start);
         await().untilAsserted(() -> assertThat(network.count()).isEqualTo(127));
         network.release();
-        assertThat(call).succeedsWithin(SOON);
+        join(call, SOON);
         assertThat(kv.get("k0").orElseThrow().leaseId())
                 .isNotIn(0L, kv.get("k1").orElseThrow().leaseId());
     }
@@ -120,6 +121,7 @@ class WholeCallTest {
         await().until(() -> sent("Txn") == 1);
         wrote.complete(false);
         assertThat(kv.get("a")).isPresent();
+
         assertThat(sent("LeaseRevoke")).isZero();
     }
 
@@ -149,7 +151,7 @@ class WholeCallTest {
         assertThatThrownBy(() -> client.withDeadline(Duration.ofSeconds(5)).kv().transact(tx -> {
                     if (late.isDone()) {
                         kv.delete("flag");
-                        etcd.answer(late.join());
+                        etcd.answer(join(late));
                     }
                     tx.get("flag");
                     tx.put("count", tx.get("count").orElseThrow().value() + "+1");

@@ -2,6 +2,8 @@ package dev.pinwheel.etcd.internal.client;
 
 import static dev.pinwheel.etcd.internal.client.ScriptedTransport.grpcError;
 import static dev.pinwheel.etcd.internal.client.ScriptedTransport.silence;
+import static dev.pinwheel.etcd.internal.client.VirtualTime.awaitJdkTimeouts;
+import static dev.pinwheel.etcd.internal.client.VirtualTime.join;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
@@ -57,7 +59,7 @@ class WriteOrderTest {
     }
 
     private static void assertInOrder(List<CompletableFuture<Put.Result>> puts) {
-        assertThat(puts.stream().map(put -> put.join().header().revision()).toList())
+        assertThat(puts.stream().map(put -> join(put).header().revision()).toList())
                 .isSorted();
     }
 
@@ -65,7 +67,7 @@ class WriteOrderTest {
     void joinedPuts_afterUnsettledWrite_keepTheirOrder() {
         CompletableFuture<HttpRequest> late = nextIsLate();
         CompletableFuture<Put.Result> other = joined.put("other", "1");
-        late.join();
+        join(late);
         network.hold("Txn");
         other.cancel(true);
         var puts = IntStream.range(0, 5).mapToObj(i -> joined.put("a", "" + i)).toList();
@@ -77,7 +79,7 @@ class WriteOrderTest {
     void joinedPut_withTtl_isOvertakenOnlyByOtherKeys() {
         network.hold("LeaseGrant");
         var puts = List.of(joined.put(Put.of("a", "1").withTtl(SOON)), joined.put("a", "2"));
-        assertThat(joined.put("b", "1")).succeedsWithin(SOON);
+        join(joined.put("b", "1"), SOON);
         network.release();
         assertInOrder(puts);
     }
@@ -89,8 +91,8 @@ class WriteOrderTest {
         CompletableFuture<Put.Result> timed = joined.put(Put.of("a", "1").withTtl(SOON));
         CompletableFuture<Put.Result> next = joined.put("a", "2");
         network.release();
-        assertThatThrownBy(timed::join).hasCauseInstanceOf(RefusedException.class);
-        assertThat(next).succeedsWithin(SOON);
+        assertThatThrownBy(() -> join(timed)).hasCauseInstanceOf(RefusedException.class);
+        join(next, SOON);
     }
 
     @Test
@@ -102,7 +104,7 @@ class WriteOrderTest {
                 joined.put(Put.of("a", "3").returnPrevious()));
         network.release();
         assertInOrder(puts);
-        assertThat(puts.get(2).join().previous().orElseThrow().value()).isEqualTo("2");
+        assertThat(join(puts.get(2)).previous().orElseThrow().value()).isEqualTo("2");
     }
 
     @ParameterizedTest // TC6
@@ -111,14 +113,15 @@ class WriteOrderTest {
         AsyncKv once = isJoined ? joined : client.async().kv().exactlyOnce();
         CompletableFuture<HttpRequest> late = nextIsLate();
         CompletableFuture<Put.Result> old = once.put("a", "old");
-        HttpRequest sent = late.join();
+        HttpRequest sent = join(late);
         CompletableFuture<?> ended = switch (end) {
             case "orTimeout" -> old.orTimeout(1, TimeUnit.MILLISECONDS);
             case "completeOnTimeout" -> old.completeOnTimeout(null, 1, TimeUnit.MILLISECONDS);
             default -> old.thenApply(Put.Result::header).orTimeout(1, TimeUnit.MILLISECONDS);
         };
-        ended.handle((value, failure) -> true).join();
-        once.put("a", "new").join();
+        awaitJdkTimeouts();
+        join(ended.handle((value, failure) -> true));
+        join(once.put("a", "new"));
         etcd.answer(sent);
         assertThat(etcd.store().entries()).containsEntry("a", "new");
     }
@@ -130,7 +133,7 @@ class WriteOrderTest {
         EtcdException unknown = catchThrowableOfType(EtcdException.class, () -> hasty.put("a", "1"));
         unknown.wasApplied().cancel(true);
         etcd.transport().onAny(etcd::answer);
-        assertThat(unknown.wasApplied()).succeedsWithin(SOON).isEqualTo(false);
+        assertThat(join(unknown.wasApplied(), SOON)).isFalse();
     }
 
     @ParameterizedTest
@@ -142,17 +145,15 @@ class WriteOrderTest {
         List<CompletableFuture<Throwable>> ends = IntStream.range(0, 5000)
                 .mapToObj(i -> once.put("k" + i, "1").handle((written, failure) -> failure))
                 .toList();
-        assertThat(CompletableFuture.allOf(ends.toArray(CompletableFuture[]::new)))
-                .succeedsWithin(SOON);
+        join(CompletableFuture.allOf(ends.toArray(CompletableFuture[]::new)), SOON);
         etcd.transport().onAny(etcd::answer);
         for (CompletableFuture<Throwable> end : ends) {
-            assertThat(end.join())
+            assertThat(join(end))
                     .isInstanceOfSatisfying(
                             EtcdException.class,
-                            failure -> assertThat(failure.wasApplied())
-                                    .succeedsWithin(SOON)
-                                    .isEqualTo(false));
+                            failure ->
+                                    assertThat(join(failure.wasApplied(), SOON)).isFalse());
         }
-        assertThat(joined.put("later", "1")).succeedsWithin(SOON);
+        join(joined.put("later", "1"), SOON);
     }
 }

@@ -1,5 +1,6 @@
 package dev.pinwheel.etcd.internal.client;
 
+import static dev.pinwheel.etcd.internal.client.VirtualTime.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pinwheel.etcd.WatchPosition;
@@ -56,7 +57,7 @@ class WrittenInputsTest {
     }
 
     private static String endpoints(String text) {
-        try (EtcdClient client = EtcdClient.builder()
+        try (EtcdClient client = CoreClientProvider.newV3Builder(runtime())
                 .transport(new ScriptedTransport())
                 .random(ScriptedClients.inOrder())
                 .endpoints(text)

@@ -1,15 +1,16 @@
 package dev.pinwheel.etcd.internal.observe;
 
+import static dev.pinwheel.etcd.internal.client.VirtualTime.await;
+import static dev.pinwheel.etcd.internal.client.VirtualTime.collectGarbage;
+import static dev.pinwheel.etcd.internal.client.VirtualTime.elapsed;
+import static dev.pinwheel.etcd.internal.client.VirtualTime.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pinwheel.etcd.ClientListener;
-import dev.pinwheel.etcd.internal.runtime.SystemRuntime;
 import dev.pinwheel.etcd.internal.runtime.Timer;
 import java.lang.ref.Reference;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 
 /** Resources that the application forgets. */
@@ -18,7 +19,7 @@ class UnclosedResourcesTest {
 
     @Test
     void unreachableResource_isClosedAndReported() {
-        try (Timer timer = new Timer(new SystemRuntime())) {
+        try (Timer timer = new Timer(runtime())) {
             UnclosedResources unclosed = new UnclosedResources(
                     timer, Runnable::run, new ClientEvents(List.of(new Listener()), Runnable::run));
             Object kept = new Object();
@@ -27,10 +28,9 @@ class UnclosedResourcesTest {
                 unclosed.track(new Object(), "the closed one", () -> reports.add("closed the closed one"))
                         .closed();
                 unclosed.track(new Object(), "the lost one", () -> reports.add("closed the lost one"));
-                Awaitility.await().atMost(Duration.ofSeconds(20)).until(() -> {
-                    System.gc();
-                    return reports.size() == 2;
-                });
+                collectGarbage();
+                await().until(() -> reports.size() == 2);
+                assertThat(elapsed()).hasMillis(2_000);
             } finally {
                 Reference.reachabilityFence(kept);
             }

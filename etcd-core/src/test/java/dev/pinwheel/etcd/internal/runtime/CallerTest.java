@@ -1,5 +1,6 @@
 package dev.pinwheel.etcd.internal.runtime;
 
+import static dev.pinwheel.etcd.internal.client.VirtualTime.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -15,7 +16,7 @@ class CallerTest {
         Error broken = new Error("scripted");
         List<String> ran = new ArrayList<>();
         CompletableFuture<String> work = new CompletableFuture<>();
-        Caller caller = new Caller(Runnable::run, new SystemRuntime());
+        Caller caller = new Caller(Runnable::run, runtime());
         caller.execute(() -> {
             throw broken;
         });

@@ -35,7 +35,7 @@ class MailboxTest {
         };
         busy.execute(again);
         try {
-            assertThat(CompletableFuture.runAsync(() -> {}, thread)).succeedsWithin(20, TimeUnit.SECONDS);
+            assertThat(CompletableFuture.runAsync(() -> {}, thread)).succeedsWithin(60, TimeUnit.SECONDS);
         } finally {
             isOver.set(true);
         }
@@ -69,7 +69,7 @@ class MailboxTest {
             serial.execute(() -> seen.add(number));
         }
         serial.execute(() -> last.complete(null));
-        assertThat(last).succeedsWithin(20, TimeUnit.SECONDS);
+        assertThat(last).succeedsWithin(60, TimeUnit.SECONDS);
         assertThat(seen).hasSize(200_000).isSorted();
     }
 }

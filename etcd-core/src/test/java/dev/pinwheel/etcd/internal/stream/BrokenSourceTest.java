@@ -1,8 +1,8 @@
 package dev.pinwheel.etcd.internal.stream;
 
+import static dev.pinwheel.etcd.internal.client.VirtualTime.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.pinwheel.etcd.internal.runtime.SystemRuntime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Flow;
@@ -17,7 +17,7 @@ class BrokenSourceTest {
     @ParameterizedTest
     @ValueSource(strings = {"start", "later request", "reason"})
     void stepThrows_subscriberGetsTheCause(String step) {
-        new EventPublisher<String>(Runnable::run, new SystemRuntime(), listener -> source(step, listener))
+        new EventPublisher<String>(Runnable::run, runtime(), listener -> source(step, listener))
                 .subscribe(new Flow.Subscriber<>() {
                     @Override
                     public void onSubscribe(Flow.Subscription subscription) {

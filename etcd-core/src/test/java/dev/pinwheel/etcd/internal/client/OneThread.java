@@ -1,0 +1,43 @@
+package dev.pinwheel.etcd.internal.client;
+
+import dev.pinwheel.etcd.internal.runtime.ClientRuntime;
+import dev.pinwheel.etcd.internal.runtime.Futures;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/** An executor with one thread of a runtime, which starts with the first task. */
+final class OneThread implements Executor, AutoCloseable {
+    private final Inbox<Runnable> tasks;
+    private final Thread thread;
+    private final AtomicBoolean isStarted = new AtomicBoolean();
+    private volatile boolean isClosed;
+
+    OneThread(ClientRuntime runtime, String name) {
+        tasks = new Inbox<>(runtime);
+        thread = runtime.threads(name).newThread(this::runTasks);
+    }
+
+    @Override
+    public void execute(Runnable task) {
+        tasks.add(task);
+        if (!isStarted.getAndSet(true)) {
+            thread.start();
+        }
+    }
+
+    private void runTasks() {
+        while (!isClosed) {
+            try {
+                Futures.guard(tasks.take(), Futures::log);
+            } catch (InterruptedException ofAnEarlierTask) {
+                // Only close() ends the thread.
+            }
+        }
+    }
+
+    @Override
+    public void close() {
+        isClosed = true;
+        tasks.add(() -> {});
+    }
+}
