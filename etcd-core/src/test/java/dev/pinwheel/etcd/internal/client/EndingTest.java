@@ -202,7 +202,6 @@ class EndingTest {
 
     @Test
     void close_leavesNoThread() {
-
         transport.on("a", silence());
         try (EtcdV2Client client = warm(clientOf(transport, "a").responseTimeout(ScriptedClients.SHORT))) {
             assertThatThrownBy(() -> client.keys().get("/foo")).isInstanceOf(ClusterException.class);

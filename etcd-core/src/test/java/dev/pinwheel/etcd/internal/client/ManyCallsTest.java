@@ -46,7 +46,8 @@ class ManyCallsTest {
         script.on("a", bar("get"));
         try (EtcdV2Client client = oneAtATime(callerRuns, "a").build()) {
             List<CompletableFuture<KeysResponse>> blocking = IntStream.range(0, 100)
-                    .mapToObj(i -> inBackground(() -> client.keys().get("/foo")))
+                    .mapToObj(i ->
+                            CompletableFuture.supplyAsync(() -> client.keys().get("/foo"), VirtualTime::start))
                     .toList();
             List<CompletableFuture<KeysResponse>> futures = IntStream.range(0, 100)
                     .mapToObj(i -> client.async().keys().get("/foo"))
@@ -67,7 +68,6 @@ class ManyCallsTest {
         script.on("a", silence()).on("b", bar("get"));
         Duration timeout = Duration.ofMillis(500);
         try (EtcdV2Client client = warm(oneAtATime(callerRuns, "a", "b").responseTimeout(timeout))) {
-
             CompletableFuture<KeysResponse> first =
                     inBackground(() -> client.keys().get("/foo"));
 

@@ -55,7 +55,6 @@ class MirrorAgeTest {
     @Test // V5
     void restoreDuringAConfirmation_doesNotStopLaterOnes() throws InterruptedException {
         try (Mirror mirror = mirrorAt(1)) {
-
             etcd.then(confirmation -> emptyStore(CLUSTER, 1000)); // All later reads find revision 1.
             pass(Duration.ofSeconds(12));
 

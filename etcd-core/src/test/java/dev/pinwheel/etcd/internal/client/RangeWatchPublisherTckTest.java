@@ -27,7 +27,6 @@ class RangeWatchPublisherTckTest {
         private final ExecutorService member = Executors.newCachedThreadPool();
 
         public Verification() {
-
             member.execute(this::accept);
         }
 

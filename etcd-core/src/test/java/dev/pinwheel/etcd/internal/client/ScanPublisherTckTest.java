@@ -23,7 +23,6 @@ class ScanPublisherTckTest {
         private final EtcdClient failing = failing();
 
         public Verification() {
-
             client.kv()
                     .putAll(IntStream.range(0, ENTRIES)
                             .mapToObj(i -> Put.of("key" + i, "value"))

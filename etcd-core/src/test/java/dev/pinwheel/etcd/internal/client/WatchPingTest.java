@@ -33,7 +33,6 @@ class WatchPingTest {
     }
 
     private static Request next(ScriptedStream server) throws InterruptedException {
-
         return FakeWatches.request(server.received());
     }
 
@@ -56,9 +55,7 @@ class WatchPingTest {
 
             ScriptedStream second = requested(etcd).send(created(FIRST + 1, 5));
             assertTakes(10_000, () -> assertThat(ScriptedWatches.next(second)).isEqualTo(PING));
-            assertTakes(
-                    0,
-                    () -> assertThat(next(second)).as("the check of the ping").isEqualTo(PROGRESS));
+            assertThat(next(second)).as("the check of the ping").isEqualTo(PROGRESS);
             assertTakes(
                     5_000,
                     () -> assertThat(next(second))

@@ -44,7 +44,6 @@ class TimerTest {
 
     @Test
     void tasksDueAtTheSameTime_runInOrder() {
-
         List<String> asked = new ArrayList<>();
         for (int i = 0; i < 100; i++) {
             asked.add("task " + i + " at 0");
@@ -57,7 +56,6 @@ class TimerTest {
 
     @Test
     void cancelledTask_neverRuns() {
-
         after(Duration.ofMillis(20), "cancelled").cancel();
         after(Duration.ofMillis(40), "kept");
 
