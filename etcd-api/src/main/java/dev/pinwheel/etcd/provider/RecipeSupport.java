@@ -13,6 +13,8 @@ import java.util.random.RandomGenerator;
 /**
  * What {@code etcd-recipes} needs of a client beyond its public API: its clock and threads, and its leases and locks.
  * The engine's threads complete the futures, so their stages must not block. Thread-safe.
+ *
+ * <p>The recipes refuse a client of another version. Those of version 0.3 do not, and fail if a method here is renamed.
  */
 public interface RecipeSupport {
 

@@ -23,7 +23,11 @@ import java.time.Duration;
  */
 public interface Recipes {
 
-    /** Returns the recipes of a client, or of a view with a namespace or a deadline. */
+    /**
+     * Returns the recipes of a client, or of a view with a namespace or a deadline.
+     *
+     * @throws IllegalStateException if the client has another version than {@code etcd-recipes}
+     */
     static Recipes of(EtcdClient etcd) {
         return ClientRecipes.of(etcd);
     }
