@@ -7,9 +7,8 @@ import dev.pinwheel.etcd.v3.lease.Leases;
 import dev.pinwheel.etcd.v3.lock.Elections;
 import dev.pinwheel.etcd.v3.lock.Lock;
 import java.io.IOException;
-import java.time.Duration;
 
-/** An instance of a service that is being updated. It is compiled with the old version, too. */
+/** An instance of a service that is being updated. It is compiled with old versions, too. */
 final class RollingUpdate {
     static final int ROUNDS = 50;
     static final String REGISTERED = "services/reports";
@@ -18,22 +17,30 @@ final class RollingUpdate {
     private RollingUpdate() {}
 
     /**
-     * Registers the instance and does its work. Then prints a line, and runs until its input ends.
+     * Registers the instance and does its work, and prints a line after each step. Then runs until its input ends.
      *
      * @param arguments the endpoint, and the name of the instance
      */
     @SuppressWarnings("try") // The registration lasts until the instance ends.
     public static void main(String... arguments) throws IOException {
-        try (EtcdClient etcd = EtcdClient.connect(arguments[0]);
+        try (EtcdClient etcd = connect(arguments[0]);
                 Leases.Registration registration = register(etcd, arguments[1])) {
+            System.out.println("registered");
             work(etcd, arguments[1]);
             System.out.println("done");
             System.in.transferTo(System.out);
         }
     }
 
+    static EtcdClient connect(String endpoint) {
+        return Timeouts.forSlowMachine(EtcdClient.builder())
+                .transport("jetty")
+                .endpoints(endpoint)
+                .build();
+    }
+
     static Leases.Registration register(EtcdClient etcd, String name) {
-        return etcd.leases().register(Put.of(REGISTERED, name), Duration.ofSeconds(10));
+        return etcd.leases().register(Put.of(REGISTERED, name), Timeouts.LONG);
     }
 
     /** Increments a counter in steps that only a lock keeps together, and leads now and then. */
