@@ -39,7 +39,7 @@ final class CurrentApi {
 
     private void addArtifact(Path module) {
         String pom = read(module.resolve("pom.xml"));
-        if (pom.contains("<skip>true</skip>")) {
+        if (pom.contains("<skip>true<") || pom.contains("<maven.deploy.skip>true<")) {
             return; // It is not published.
         }
         Path sources = module.resolve("src/main/java");
@@ -92,7 +92,7 @@ final class CurrentApi {
         List<String> known =
                 matches(OPTION, script.substring(comment.length()) + read(command.resolveSibling("toolchain.sh")));
         for (String module : matches(BUILT_MODULE, script)) {
-            sources(PROJECT.resolve(module).resolve("src/main"))
+            sources(Project.module(module).resolve("src/main"))
                     .forEach(source -> known.addAll(matches(OPTION_IN_JAVA, read(source))));
         }
         add(

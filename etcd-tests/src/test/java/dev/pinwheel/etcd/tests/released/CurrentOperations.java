@@ -104,7 +104,7 @@ final class CurrentOperations implements CallObserver {
     }
 
     private void callResources() {
-        try (EtcdClient etcd = connect(EtcdClient.builder());
+        try (EtcdClient etcd = connect(Timeouts.forSlowMachine(EtcdClient.builder()));
                 Leases.Registration registration = etcd.leases().register(Put.of("a", "1"), TTL);
                 Elections.Leadership leadership = etcd.elections().campaign("b", "1")) {
             etcd.kv()

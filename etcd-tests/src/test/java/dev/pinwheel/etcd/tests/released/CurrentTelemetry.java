@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import dev.pinwheel.etcd.ClusterException;
 import dev.pinwheel.etcd.RefusedException;
@@ -42,16 +43,15 @@ final class CurrentTelemetry implements ObservationHandler<EtcdCallContext> {
     static Set<String> collect() throws IOException {
         CurrentTelemetry telemetry = new CurrentTelemetry();
         MeterRegistry meters = new SimpleMeterRegistry();
-        makeCalls(new EtcdMetrics(meters));
+        makeCalls(new EtcdMetrics(meters), meters);
         meters.getMeters().stream()
                 .filter(meter -> meter.getId().syntheticAssociation() == null)
                 .forEach(telemetry::addMeter);
 
         ObservationRegistry observations = ObservationRegistry.create();
         observations.observationConfig().observationHandler(telemetry);
-        makeCalls(new EtcdMetrics(new SimpleMeterRegistry())
-                .withObservations(observations)
-                .withKeysInSpans());
+        MeterRegistry unrecorded = new SimpleMeterRegistry();
+        makeCalls(new EtcdMetrics(unrecorded).withObservations(observations).withKeysInSpans(), unrecorded);
 
         telemetry.addFromFile("prometheus-alerts.yml", "- (alert: \\w+)");
         telemetry.addFromFile("grafana-dashboard.json", "(?m)^  (\"uid\": \"[^\"]+\")");
@@ -59,10 +59,9 @@ final class CurrentTelemetry implements ObservationHandler<EtcdCallContext> {
     }
 
     /** Makes calls with each kind of result. */
-    private static void makeCalls(EtcdMetrics metrics) {
+    private static void makeCalls(EtcdMetrics metrics, MeterRegistry meters) {
         try (EmbeddedEtcd cluster = EmbeddedEtcd.start(1);
-                EtcdClient etcd =
-                        metrics.build(EtcdClient.builder().transport("jdk").endpoints(cluster.endpoints()))) {
+                EtcdClient etcd = metrics.build(builder(cluster))) {
             etcd.kv().put("a", "1");
             assertThatThrownBy(() -> etcd.kv().put(Put.of("a", "1").withLease(1)))
                     .isInstanceOf(RefusedException.class);
@@ -74,12 +73,20 @@ final class CurrentTelemetry implements ObservationHandler<EtcdCallContext> {
         }
         try (EmbeddedEtcd cluster = EmbeddedEtcd.start(1)) {
             cluster.members().get(0).kill();
-            EtcdClient.Builder builder = EtcdClient.builder().transport("jdk").endpoints(cluster.endpoints());
+            EtcdClient.Builder builder = builder(cluster);
             metrics.configure(builder);
             try (EtcdClient etcd = builder.build()) {
                 assertThatThrownBy(() -> etcd.kv().get("a")).isInstanceOf(ClusterException.class);
+                await("a listener counts the failed attempt")
+                        .pollInterval(Duration.ofMillis(10))
+                        .atMost(Timeouts.LONG)
+                        .until(() -> meters.find("etcd.client.attempts.failed").counter() != null);
             }
         }
+    }
+
+    private static EtcdClient.Builder builder(EmbeddedEtcd cluster) {
+        return Timeouts.forSlowMachine(EtcdClient.builder()).transport("jdk").endpoints(cluster.endpoints());
     }
 
     private void addMeter(Meter meter) {

@@ -18,8 +18,10 @@ class EndpointAsUriTest {
     void path_reachesTheServerWhole(String path) {
         try (EmbeddedEtcd cluster = EmbeddedEtcd.start(1)) {
             List<URI> given = List.of(URI.create(cluster.endpoints().get(0) + path));
-            try (EtcdV2Client etcd =
-                    EtcdV2Client.builder().transport("okhttp").endpoints(given).build()) {
+            try (EtcdV2Client etcd = Timeouts.forSlowMachine(EtcdV2Client.builder())
+                    .transport("okhttp")
+                    .endpoints(given)
+                    .build()) {
                 assertThat(etcd.endpoints()).isEqualTo(given);
 
                 assertThatThrownBy(() -> etcd.keys().get("/k")).isInstanceOf(EtcdException.class);

@@ -20,7 +20,7 @@ class ProbesAndFaultsTest {
     void countedFault_hitsTheFirstCall() {
         try (EmbeddedEtcd cluster = EmbeddedEtcd.start(3)) {
             cluster.faults().next(1).inject(Fault.resetAfterApplying());
-            try (EtcdClient etcd = EtcdClient.builder()
+            try (EtcdClient etcd = Timeouts.forSlowMachine(EtcdClient.builder())
                     .transport("jdk")
                     .endpoints(cluster.endpoints())
                     .build()) {

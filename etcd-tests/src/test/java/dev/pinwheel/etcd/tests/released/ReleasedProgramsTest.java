@@ -25,6 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /**
  * Programs of released versions. Each jar has their sources, and their class files as they were compiled against that
  * version. {@code LaunchTest} and {@code ProgramsTest} run those of 0.1.0-SNAPSHOT, which are in {@code programs.jar}.
+ * The later programs check their own results, so that no change of the tests can change what they expect.
  */
 @Tag("programs")
 class ReleasedProgramsTest {
@@ -34,15 +35,20 @@ class ReleasedProgramsTest {
     private Path dir;
 
     @ParameterizedTest
-    @ValueSource(strings = {"programs.jar", "programs-0.2.0.jar"})
+    @ValueSource(strings = {"programs.jar", "programs-0.2.0.jar", "programs-0.3.0.jar"})
     void sources_compile(String jar) throws IOException {
         assertCompiles(jar);
     }
 
-    /** The program checks its own results, so that no change of the tests can change what it expects. */
     @Test
-    void classFiles_getTheResultsOfTheirVersion() throws Exception {
+    @Tag("real-time") // The program has the client's default timeouts.
+    void classFilesOfB7d5b806_getTheResultsOfTheirVersion() throws Exception {
         run("programs-0.2.0.jar", "Service", dir.toString());
+    }
+
+    @Test
+    void classFilesOf4c6ecfa6_getTheResultsOfTheirVersion() throws Exception {
+        run("programs-0.3.0.jar", "Coordination");
     }
 
     /** The class file is the same for 0.1.0-SNAPSHOT and 0.2.0-SNAPSHOT. Neither has {@code ContextException}. */

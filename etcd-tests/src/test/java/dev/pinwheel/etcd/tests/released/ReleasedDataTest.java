@@ -1,4 +1,4 @@
-package dev.pinwheel.etcd.tests;
+package dev.pinwheel.etcd.tests.released;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -36,13 +36,20 @@ class ReleasedDataTest {
     @BeforeAll
     static void restore() throws IOException, InterruptedException {
         cluster = RealEtcd.restore("3.6", SNAPSHOT);
-        etcd = AdministrationTest.client(cluster.endpoints()).build();
+        etcd = Timeouts.forSlowMachine(EtcdClient.builder())
+                .transport("jdk")
+                .endpoints(cluster.endpoints())
+                .build();
     }
 
     @AfterAll
     static void stop() {
-        etcd.close();
-        cluster.close();
+        if (etcd != null) {
+            etcd.close();
+        }
+        if (cluster != null) {
+            cluster.close();
+        }
     }
 
     @Test

@@ -1,0 +1,47 @@
+package dev.pinwheel.etcd.dagger;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
+
+import java.io.IOException;
+import java.lang.reflect.Method;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** The bindings are package-private, but applications call the factories that Dagger names after them. */
+class ReleasedBindingsTest {
+    private static final Path RELEASED = Path.of("src/test/resources/released");
+
+    /** Also writes the current lines to {@code target}, from where a release records them. */
+    @Test
+    void bindings_keepTheirNamesAndTypes() throws IOException {
+        List<String> current = Stream.of(EtcdModule.class.getDeclaredMethods())
+                .filter(method -> !method.isSynthetic())
+                .map(Method::toGenericString)
+                .sorted()
+                .toList();
+        Files.write(Files.createDirectories(Path.of("target")).resolve("bindings.txt"), current);
+
+        assertThat(Files.readAllLines(RELEASED.resolve("bindings.txt")))
+                .isNotEmpty()
+                .filteredOn(line -> !current.contains(line))
+                .as("released bindings that are gone; keep them beside the new ones")
+                .isEmpty();
+    }
+
+    /** The program calls each factory, and checks its own results. */
+    @Test
+    void componentsOfReleasedVersion_run() throws Exception {
+        URL[] path = {RELEASED.resolve("programs-0.3.0.jar").toUri().toURL()};
+        try (URLClassLoader loader = new URLClassLoader(path, EtcdModule.class.getClassLoader())) {
+            Method main = loader.loadClass("Injected").getMethod("main", String[].class);
+
+            assertThatCode(() -> main.invoke(null, (Object) new String[0])).doesNotThrowAnyException();
+        }
+    }
+}
