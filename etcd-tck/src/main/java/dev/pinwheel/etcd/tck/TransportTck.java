@@ -68,6 +68,9 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * <p>Tests of a capability run only if your factory declares it. If your HTTP stack cannot keep a rule, call
  * {@link #skip} in the constructor.
  *
+ * <p>Tests with an upper limit in real time have the tag {@code real-time}; run them on an idle machine. If a filter
+ * removes tests of a required rule, the verdict is "not certified".
+ *
  * <p>The tests need JUnit 5 and jqwik, which this module brings along. All servers listen on loopback.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -201,7 +204,7 @@ public abstract class TransportTck extends CommonChapters {
 
     @BeforeProperty
     void prepareRandomExchanges() {
-        randomExchanges = new ExchangeCheck(new Fixture(factory(), new Timeouts(timeFactor())));
+        randomExchanges = new ExchangeCheck(new Fixture(factory(), new Timeouts(timeFactor()).forHangs()));
     }
 
     /** T2.3 to T2.5, T3.4, T3.6, T3.7 and T3.11. If it fails, jqwik prints the smallest script that fails. */

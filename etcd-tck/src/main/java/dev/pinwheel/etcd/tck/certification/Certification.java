@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import dev.pinwheel.etcd.spi.Capability;
 import dev.pinwheel.etcd.tck.fixture.Fixture;
+import dev.pinwheel.etcd.tck.fixture.Timeouts;
 import dev.pinwheel.etcd.tck.rule.BrokenRuleError;
 import dev.pinwheel.etcd.tck.rule.Certifies;
 import dev.pinwheel.etcd.tck.rule.Rule;
@@ -44,7 +45,11 @@ public final class Certification
         if (suite.isEmpty()) {
             suite = context.getUniqueId();
             Settings settings = source.get();
-            results = new Results(settings);
+            results = new Results(
+                    settings,
+                    PlannedTest.findAll(
+                            context.getRequiredTestClass(),
+                            element -> whyDisabled(element, settings).isEmpty()));
             silentExchanges = settings.skips().containsKey(Rule.T6_5) ? null : SilentExchanges.begin(settings);
         }
     }
@@ -62,13 +67,15 @@ public final class Certification
 
     @Override
     public ConditionEvaluationResult evaluateExecutionCondition(ExtensionContext context) {
-        AnnotatedElement element = context.getElement().orElseThrow();
-        Settings settings = results().settings();
-        return Stream.of(lackOfCapability(element, settings), lackOfHttp1(element, settings), skip(element, settings))
-                .flatMap(Optional::stream)
-                .findFirst()
+        return whyDisabled(context.getElement().orElseThrow(), results().settings())
                 .map(ConditionEvaluationResult::disabled)
                 .orElseGet(() -> ConditionEvaluationResult.enabled("applies"));
+    }
+
+    private static Optional<String> whyDisabled(AnnotatedElement element, Settings settings) {
+        return Stream.of(lackOfCapability(element, settings), lackOfHttp1(element, settings), skip(element, settings))
+                .flatMap(Optional::stream)
+                .findFirst();
     }
 
     private static Optional<String> lackOfCapability(AnnotatedElement element, Settings settings) {
@@ -105,7 +112,12 @@ public final class Certification
         Settings settings = results().settings();
         return type == Settings.class
                 ? settings
-                : new Fixture(settings.factory(), settings.timeouts(), isOnCaller(context), settings.speaksHttp1());
+                : new Fixture(settings.factory(), timeouts(context), isOnCaller(context), settings.speaksHttp1());
+    }
+
+    private Timeouts timeouts(ExtensionContext context) {
+        Timeouts timeouts = results().settings().timeouts();
+        return AnnotationSupport.isAnnotated(context.getElement(), RealTime.class) ? timeouts : timeouts.forHangs();
     }
 
     @Override
@@ -129,7 +141,7 @@ public final class Certification
                 nameOf(call.getExecutable(), context),
                 rulesOf(call.getExecutable()).collect(Collectors.toSet()),
                 isOnCaller(context),
-                results().settings().timeouts());
+                timeouts(context));
         try (Fixture fixture = fixtureOf(call)) {
             testRun.run(invocation, fixture);
         } catch (BrokenRuleError broken) {
@@ -139,7 +151,7 @@ public final class Certification
             }
             throw broken;
         } finally {
-            results().add(testRun);
+            results().add(new PlannedTest(context.getRequiredTestClass(), call.getExecutable(), isOnCaller(context)), testRun);
         }
     }
 
@@ -156,7 +168,7 @@ public final class Certification
                 .orElseThrow(() -> new IllegalStateException(call.getExecutable() + " takes no " + Fixture.class));
     }
 
-    private static Stream<Rule> rulesOf(AnnotatedElement element) {
+    static Stream<Rule> rulesOf(AnnotatedElement element) {
         return AnnotationSupport.findAnnotation(element, Certifies.class).stream()
                 .flatMap(certifies -> Arrays.stream(certifies.value()));
     }
@@ -166,8 +178,7 @@ public final class Certification
         return Stream.iterate(
                         Optional.of(context), Optional::isPresent, inner -> inner.flatMap(ExtensionContext::getParent))
                 .flatMap(outer -> outer.flatMap(ExtensionContext::getTestClass).stream())
-                .flatMap(type -> AnnotationSupport.findAnnotation(type, RequiresCapability.class).stream())
-                .anyMatch(required -> required.value() == Capability.CALLER_RUNS);
+                .anyMatch(PlannedTest::runsOnCaller);
     }
 
     private Results results() {

@@ -23,6 +23,7 @@ final class ComplianceReport {
         FAILED,
         SKIPPED,
         NOT_APPLICABLE,
+        PARTLY_RUN,
         NOT_RUN
     }
 
@@ -79,6 +80,7 @@ final class ComplianceReport {
             case FAILED -> "**failed " + results.failed(rule).size() + "**, passed " + passed;
             case SKIPPED -> "skipped: " + settings.skips().get(rule);
             case NOT_APPLICABLE -> "not applicable" + reason(rule);
+            case PARTLY_RUN -> "incomplete: passed " + passed + ", methods not run " + results.missing(rule);
             case NOT_RUN -> "not run" + reason(rule);
         };
     }
@@ -98,13 +100,14 @@ final class ComplianceReport {
         if (!results.failed(rule).isEmpty()) {
             return State.FAILED;
         }
+        boolean isComplete = results.missing(rule) == 0;
         if (!results.passed(rule).isEmpty()) {
-            return State.PASSED;
+            return isComplete ? State.PASSED : State.PARTLY_RUN;
         }
         boolean undeclared = rule.capability()
                 .filter(needed -> !settings.factory().capabilities().contains(needed))
                 .isPresent();
-        return undeclared || isAboutRefusedOptions(rule) ? State.NOT_APPLICABLE : State.NOT_RUN;
+        return undeclared || (isComplete && isAboutRefusedOptions(rule)) ? State.NOT_APPLICABLE : State.NOT_RUN;
     }
 
     /** A transport may refuse options by name. Rules about these options then do not apply. */
@@ -119,7 +122,7 @@ final class ComplianceReport {
     private String verdict() {
         String broken = required(State.FAILED);
         String skipped = required(State.SKIPPED);
-        String missing = required(State.NOT_RUN);
+        String missing = required(State.NOT_RUN, State.PARTLY_RUN);
         if (!broken.isEmpty() || !skipped.isEmpty()) {
             return "not compliant" + list(": breaks ", broken) + list(": skips ", skipped);
         }
@@ -133,9 +136,9 @@ final class ComplianceReport {
         return "compliant" + list(", but for ", deviations);
     }
 
-    private String required(State state) {
+    private String required(State... states) {
         return Arrays.stream(Rule.values())
-                .filter(rule -> rule.level() == Level.REQUIRED && state(rule) == state)
+                .filter(rule -> rule.level() == Level.REQUIRED && List.of(states).contains(state(rule)))
                 .map(Rule::id)
                 .collect(Collectors.joining(", "));
     }

@@ -10,9 +10,11 @@ final class Results {
     private final Settings settings;
     private final long started = System.nanoTime();
     private final List<TestRun> runs = new CopyOnWriteArrayList<>();
+    private final List<PlannedTest> missing;
 
-    Results(Settings settings) {
+    Results(Settings settings, List<PlannedTest> planned) {
         this.settings = settings;
+        this.missing = new CopyOnWriteArrayList<>(planned);
     }
 
     Settings settings() {
@@ -27,8 +29,14 @@ final class Results {
         return runs.size();
     }
 
-    void add(TestRun run) {
+    void add(PlannedTest test, TestRun run) {
+        missing.remove(test);
         runs.add(run);
+    }
+
+    /** Counts the test methods of a rule that apply to the transport, but have not run. */
+    long missing(Rule rule) {
+        return missing.stream().filter(test -> test.certifies(rule)).count();
     }
 
     /** The tests that found this rule broken, whichever rules they certify. */

@@ -23,7 +23,7 @@ import org.opentest4j.TestAbortedException;
 
 /** Runs one test on a thread that may hang, and keeps the result. */
 final class TestRun {
-    private static final Duration LIMIT = Duration.ofSeconds(60);
+    private static final int MAX_LONG_TIMEOUTS = 6;
     private static final long POLL_MILLIS = 200;
 
     private final String name;
@@ -118,7 +118,7 @@ final class TestRun {
                 return;
             } catch (TimeoutException late) {
                 boolean overdue =
-                        System.nanoTime() - started > timeouts.scaled(LIMIT).toNanos();
+                        System.nanoTime() - started > MAX_LONG_TIMEOUTS * timeouts.longTimeout().toNanos();
                 if (overdue || fixture.isStuck()) {
                     throw late;
                 }

@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.pinwheel.etcd.spi.Transport;
 import dev.pinwheel.etcd.spi.TransportException.Kind;
 import dev.pinwheel.etcd.tck.certification.OverHttp1;
+import dev.pinwheel.etcd.tck.certification.RealTime;
 import dev.pinwheel.etcd.tck.fixture.DaemonThread;
 import dev.pinwheel.etcd.tck.fixture.Fixture;
 import dev.pinwheel.etcd.tck.fixture.RecordingListener;
@@ -40,6 +41,7 @@ public abstract class CallerChapter {
     @ParameterizedTest
     @ValueSource(strings = {"", "HTTP/1.1 200 OK\r\nContent-Length: 10\r\n\r\nabc"})
     @Certifies(Rule.T2_8)
+    @RealTime
     void interruptedCaller_endsExchange(String response, Fixture fixture) throws Exception {
         RawServer server = fixture.plain(answeringAndStalling(response));
         RecordingListener listener = fixture.unlimited();
@@ -54,6 +56,7 @@ public abstract class CallerChapter {
     @ValueSource(booleans = {false, true})
     @Certifies({Rule.T2_8, Rule.T7_1})
     @OverHttp1
+    @RealTime
     void callWaitingForConnection_canBeCancelledOrInterrupted(boolean byInterruption, Fixture fixture)
             throws Exception {
         Semaphore mayAnswer = new Semaphore(0);

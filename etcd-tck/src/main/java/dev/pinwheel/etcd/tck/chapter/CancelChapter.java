@@ -11,6 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.pinwheel.etcd.spi.Transport;
 import dev.pinwheel.etcd.spi.TransportException.Kind;
 import dev.pinwheel.etcd.tck.certification.OverHttp1;
+import dev.pinwheel.etcd.tck.certification.RealTime;
 import dev.pinwheel.etcd.tck.fixture.DaemonThread;
 import dev.pinwheel.etcd.tck.fixture.Fixture;
 import dev.pinwheel.etcd.tck.fixture.RecordingListener;
@@ -71,6 +72,7 @@ public abstract class CancelChapter {
     @ParameterizedTest
     @EnumSource
     @Certifies({Rule.T4_2, Rule.T4_3})
+    @RealTime
     void cancelInPhase_closesConnection(Phase phase, Fixture fixture) throws Exception {
         cancelIn(phase, false, false, fixture);
         cancelIn(phase, false, true, fixture);
@@ -97,6 +99,7 @@ public abstract class CancelChapter {
     @ValueSource(booleans = {false, true})
     @Certifies({Rule.T4_2, Rule.T4_3})
     @OverHttp1
+    @RealTime
     void cancelWhileSendingBody_closesConnection(boolean reused, Fixture fixture) throws Exception {
         Semaphore begun = new Semaphore(0);
         Semaphore mayRead = new Semaphore(0);
@@ -128,6 +131,7 @@ public abstract class CancelChapter {
     @Test
     @Certifies(Rule.T4_2)
     @OverHttp1
+    @RealTime
     void cancelWhileWaitingForConnection_sendsNothing(Fixture fixture) throws Exception {
         RawServer server = fixture.plain(silent());
         Transport limited = fixture.transport(options -> options.maxConnectionsPerEndpoint(1));
@@ -141,6 +145,7 @@ public abstract class CancelChapter {
 
     @Test
     @Certifies(Rule.T4_2)
+    @RealTime
     void cancelWhileConnecting_failsAsNotSent(Fixture fixture) throws Exception {
         URI unanswered = fixture.unansweredUri();
         RecordingListener listener = fixture.execute(
@@ -152,6 +157,7 @@ public abstract class CancelChapter {
 
     @Test
     @Certifies({Rule.T4_2, Rule.T4_3})
+    @RealTime
     void cancelDuringTlsHandshake_closesConnection(Fixture fixture) throws Exception {
         Semaphore begun = new Semaphore(0);
         RawServer server = fixture.plain((RawScript) connection -> {
@@ -269,6 +275,7 @@ public abstract class CancelChapter {
 
     @Test
     @Certifies({Rule.T2_4, Rule.T4_2, Rule.T4_3})
+    @RealTime
     void cancelAtAnyMoment_endsOnceAndClosesConnection(Fixture fixture) throws Exception {
         for (int moment = 0; moment < MOMENTS; moment++) {
             try (RawServer server = fixture.plain(warmThen(ServerConnection::stall))) {

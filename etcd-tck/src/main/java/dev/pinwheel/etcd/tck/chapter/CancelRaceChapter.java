@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.pinwheel.etcd.spi.Transport;
 import dev.pinwheel.etcd.spi.TransportException.Kind;
+import dev.pinwheel.etcd.tck.certification.RealTime;
 import dev.pinwheel.etcd.tck.fixture.Fixture;
 import dev.pinwheel.etcd.tck.fixture.RecordingListener;
 import dev.pinwheel.etcd.tck.fixture.Signal;
@@ -43,6 +44,7 @@ public abstract class CancelRaceChapter {
 
     @Test
     @Certifies({Rule.T2_4, Rule.T4_2})
+    @RealTime
     void cancelWhileWholeResponseWaitsForDemand_endsOnce(Fixture fixture) throws Exception {
         RawServer server = fixture.plain(answering(ok("x")));
         RecordingListener listener = fixture.get(server, fixture.withoutDemand());
@@ -69,6 +71,7 @@ public abstract class CancelRaceChapter {
 
     @Test
     @Certifies({Rule.T2_4, Rule.T4_2})
+    @RealTime
     void cancelNearEndOfResponse_endsOnce(Fixture fixture) throws Exception {
         RawServer server = fixture.plain(answering(ok("x")));
         Transport transport = fixture.transport();

@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.pinwheel.etcd.spi.Transport;
 import dev.pinwheel.etcd.spi.TransportException.Kind;
+import dev.pinwheel.etcd.tck.certification.RealTime;
 import dev.pinwheel.etcd.tck.fixture.Fixture;
 import dev.pinwheel.etcd.tck.fixture.NewThreads;
 import dev.pinwheel.etcd.tck.fixture.RecordingListener;
@@ -38,6 +39,7 @@ public abstract class CloseChapter {
 
     @Test
     @Certifies(Rule.T4_6)
+    @RealTime
     void close_endsExchangesInEveryPhase(Fixture fixture) throws Exception {
         RawServer silent = fixture.plain(silent());
         RawServer half = fixture.plain(answeringAndStalling("HTTP/1.1 200 OK\r\nContent-Length: 10\r\n\r\nabc"));
@@ -58,6 +60,7 @@ public abstract class CloseChapter {
 
     @Test
     @Certifies(Rule.T4_6)
+    @RealTime
     void close_closesIdleConnections(Fixture fixture) throws Exception {
         RawServer server = fixture.plain(answering(ok("x")));
         RawServer encrypted = fixture.tls(fixture.certificates().server(), answering(ok("x")));
@@ -71,6 +74,7 @@ public abstract class CloseChapter {
 
     @Test
     @Certifies(Rule.T4_6)
+    @RealTime
     void close_endsThreadsOfFactory(Fixture fixture) throws Exception {
         RecordingThreadFactory threads = new RecordingThreadFactory();
         RawServer server = fixture.plain(answering(ok("x")));
@@ -86,6 +90,7 @@ public abstract class CloseChapter {
     /** Some stacks start threads of their own only when many connections are made at once. */
     @Test
     @Certifies(Rule.T4_6)
+    @RealTime
     void closeDuringManyExchanges_endsAllThreads(Fixture fixture) throws Exception {
         RawServer server = fixture.plain(silent());
         Optional<BlackHole> hole = BlackHole.openFilled();
@@ -160,6 +165,7 @@ public abstract class CloseChapter {
 
     @Test
     @Certifies(Rule.T4_6)
+    @RealTime
     void closeWhileConnecting_leavesNoSocketOpen(Fixture fixture) throws Exception {
         for (int moment = 0; moment < MOMENTS; moment++) {
             try (RawServer server = fixture.plain((RawScript) ServerConnection::stall)) {

@@ -6,6 +6,7 @@ import static dev.pinwheel.etcd.tck.server.Scripts.ok;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.pinwheel.etcd.spi.Transport;
+import dev.pinwheel.etcd.tck.certification.RealTime;
 import dev.pinwheel.etcd.tck.fixture.Fixture;
 import dev.pinwheel.etcd.tck.rule.Certifies;
 import dev.pinwheel.etcd.tck.rule.Rule;
@@ -36,6 +37,7 @@ public abstract class DelayChapter {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     @Certifies(Rule.T6_7)
+    @RealTime
     void largeRequests_leaveAsSoonAsSmallOnes(boolean tls, Fixture fixture) throws Exception {
         RawServer server = fixture.server(tls, answering(ok("x")));
         Transport transport = fixture.transportTo(server);

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.pinwheel.etcd.spi.Transport;
 import dev.pinwheel.etcd.tck.certification.OverHttp1;
+import dev.pinwheel.etcd.tck.certification.RealTime;
 import dev.pinwheel.etcd.tck.fixture.Fixture;
 import dev.pinwheel.etcd.tck.fixture.RecordingListener;
 import dev.pinwheel.etcd.tck.rule.Certifies;
@@ -45,6 +46,7 @@ public abstract class EarlyEndChapter {
     @CsvSource({"false, 300", "true, 50"})
     @Certifies(Rule.T4_3)
     @OverHttp1
+    @RealTime
     void cancelRightAfterExecute_leavesNoSocketOpen(boolean tls, int exchanges, Fixture fixture) throws Exception {
         RawServer server = stalling(tls, fixture);
         Transport transport = fixture.transportTo(server);
@@ -79,6 +81,7 @@ public abstract class EarlyEndChapter {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     @Certifies(Rule.T4_6)
+    @RealTime
     void closeRightAfterExecute_leavesNoSocketOpen(boolean tls, Fixture fixture) throws Exception {
         RawServer server = stalling(tls, fixture);
         List<RecordingListener> closed = new ArrayList<>();

@@ -71,7 +71,7 @@ public abstract class FactoryChapter {
 
     private static TransportConfig.Builder set(String option, TransportConfig.Builder options, Fixture fixture) {
         return switch (option) {
-            case "connectTimeout" -> options.connectTimeout(Duration.ofMillis(1_500));
+            case "connectTimeout" -> options.connectTimeout(Duration.ofMillis(31_500));
             case "connectionIdleTimeout" -> options.connectionIdleTimeout(Duration.ofSeconds(7));
             case "maxConnectionsPerEndpoint" -> options.maxConnectionsPerEndpoint(3);
             case "http2" -> options.http2(Http2.NEGOTIATE);

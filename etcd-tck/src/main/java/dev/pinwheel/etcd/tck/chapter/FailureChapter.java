@@ -15,6 +15,7 @@ import dev.pinwheel.etcd.spi.Transport;
 import dev.pinwheel.etcd.spi.TransportException;
 import dev.pinwheel.etcd.spi.TransportException.Kind;
 import dev.pinwheel.etcd.tck.certification.OverHttp1;
+import dev.pinwheel.etcd.tck.certification.RealTime;
 import dev.pinwheel.etcd.tck.fixture.Fixture;
 import dev.pinwheel.etcd.tck.fixture.RecordingListener;
 import dev.pinwheel.etcd.tck.rule.Certifies;
@@ -23,6 +24,7 @@ import dev.pinwheel.etcd.tck.server.RawServer;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.URI;
 import java.time.Duration;
@@ -34,10 +36,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** T5 over plain TCP: what went wrong, and whether the request was sent. */
 public abstract class FailureChapter {
 
-    /** Returns a URI that refuses connections. Its port is bound, so that no other server can listen there. */
+    /**
+     * Returns a URI that refuses connections. Its port is bound, so that no other server can listen there. The socket
+     * is connected, because macOS is reported to ignore connects to a port that is only bound.
+     */
     private static URI refusing(Fixture fixture) throws IOException {
         Socket mute = fixture.closing(new Socket());
         mute.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+        mute.connect(fixture.closing(new ServerSocket(0, 1, InetAddress.getLoopbackAddress())).getLocalSocketAddress());
         return URI.create("http://127.0.0.1:" + mute.getLocalPort() + "/");
     }
 
@@ -70,6 +76,7 @@ public abstract class FailureChapter {
 
     @Test
     @Certifies(Rule.T5_2)
+    @RealTime
     void unansweredConnect_failsWithConnectTimeout(Fixture fixture) throws Exception {
         URI unanswered = fixture.unansweredUri();
         Transport transport = fixture.transport(options -> options.connectTimeout(Duration.ofMillis(300)));
@@ -163,7 +170,7 @@ public abstract class FailureChapter {
         transport.close();
         assertTrue(!lost.awaitFailure().requestNotSent(), "connection lost: " + lost.awaitFailure());
         assertTrue(!cancelled.awaitFailure().requestNotSent(), "cancelled: " + cancelled.awaitFailure());
-        if (closed.endsWithin(fixture.timeouts().shortTimeout())) { // If not, T4.6 is broken.
+        if (closed.endsWithin(fixture.timeouts().scaled(Duration.ofSeconds(3)))) { // If not, T4.6 is broken.
             assertTrue(!closed.awaitFailure().requestNotSent(), "closed: " + closed.awaitFailure());
         }
     }

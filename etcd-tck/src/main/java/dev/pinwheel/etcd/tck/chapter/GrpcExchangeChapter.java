@@ -15,6 +15,7 @@ import dev.pinwheel.etcd.spi.Headers;
 import dev.pinwheel.etcd.spi.Transport;
 import dev.pinwheel.etcd.spi.TransportException;
 import dev.pinwheel.etcd.spi.TransportException.Kind;
+import dev.pinwheel.etcd.tck.certification.RealTime;
 import dev.pinwheel.etcd.tck.fixture.Fixture;
 import dev.pinwheel.etcd.tck.fixture.RecordingListener;
 import dev.pinwheel.etcd.tck.fixture.Signal;
@@ -169,6 +170,7 @@ public abstract class GrpcExchangeChapter {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     @Certifies(Rule.T8_3)
+    @RealTime
     void partsOfOpenRequest_leaveAtOnce(boolean tls, Fixture fixture) throws Exception {
         AtomicLong arrival = new AtomicLong();
         RawServer server = Grpc.server(tls, fixture, Http2Peer.speaking(peer -> {

@@ -12,6 +12,7 @@ import dev.pinwheel.etcd.spi.Http2;
 import dev.pinwheel.etcd.spi.Transport;
 import dev.pinwheel.etcd.spi.TransportException;
 import dev.pinwheel.etcd.spi.TransportException.Kind;
+import dev.pinwheel.etcd.tck.certification.RealTime;
 import dev.pinwheel.etcd.tck.fixture.Fixture;
 import dev.pinwheel.etcd.tck.fixture.RecordingListener;
 import dev.pinwheel.etcd.tck.fixture.Signal;
@@ -180,6 +181,7 @@ public abstract class Http2Chapter {
 
     @Test
     @Certifies({Rule.T4_3, Rule.T4_4})
+    @RealTime
     void cancel_resetsStreamAndLeavesOthersAlone(Fixture fixture) throws Exception {
         Semaphore sent = new Semaphore(0);
         Semaphore reset = new Semaphore(0);
@@ -316,6 +318,7 @@ public abstract class Http2Chapter {
 
     @Test
     @Certifies(Rule.T7_4)
+    @RealTime
     void idleConnection_isClosed(Fixture fixture) throws Exception {
         RawServer server = server(fixture, answering("a", "b"));
         warm(transport(fixture, Duration.ofMillis(150)), server, fixture);
@@ -324,6 +327,7 @@ public abstract class Http2Chapter {
 
     @Test
     @Certifies(Rule.T4_6)
+    @RealTime
     void close_endsStreamsAndConnection(Fixture fixture) throws Exception {
         Semaphore arrived = new Semaphore(0);
         RawServer server = server(fixture, peer -> {

@@ -9,6 +9,7 @@ import dev.pinwheel.etcd.spi.Transport;
 import dev.pinwheel.etcd.spi.TransportException;
 import dev.pinwheel.etcd.spi.TransportException.Kind;
 import dev.pinwheel.etcd.tck.certification.OverHttp1;
+import dev.pinwheel.etcd.tck.certification.RealTime;
 import dev.pinwheel.etcd.tck.fixture.Fixture;
 import dev.pinwheel.etcd.tck.fixture.RecordingListener;
 import dev.pinwheel.etcd.tck.fixture.Signal;
@@ -38,6 +39,7 @@ public abstract class IsolationChapter {
     @ValueSource(ints = {2, 100})
     @Certifies(Rule.T5_8)
     @OverHttp1
+    @RealTime
     void unansweredHandshake_failsOneExchangeAtMost(int connections, Fixture fixture) throws Exception {
         Semaphore mayAnswer = new Semaphore(0);
         Semaphore never = new Semaphore(0);
@@ -90,6 +92,7 @@ public abstract class IsolationChapter {
     @Test
     @Certifies(Rule.T5_8)
     @OverHttp1
+    @RealTime
     void unansweredConnect_leavesOpenConnectionAlone(Fixture fixture) throws Exception {
         BlackHole server = fixture.closing(BlackHole.open());
         Transport transport = fixture.transport(

@@ -12,6 +12,7 @@ import dev.pinwheel.etcd.spi.Capability;
 import dev.pinwheel.etcd.spi.Transport;
 import dev.pinwheel.etcd.spi.TransportException.Kind;
 import dev.pinwheel.etcd.tck.certification.OverHttp1;
+import dev.pinwheel.etcd.tck.certification.RealTime;
 import dev.pinwheel.etcd.tck.certification.Settings;
 import dev.pinwheel.etcd.tck.fixture.Fixture;
 import dev.pinwheel.etcd.tck.fixture.NewThreads;
@@ -149,6 +150,7 @@ public abstract class ScaleChapter {
 
     @Test
     @Certifies(Rule.T7_4)
+    @RealTime
     void idleConnections_areClosed(Fixture fixture) throws Exception {
         RawServer plain = fixture.plain(answering(ok("x")));
         RawServer encrypted = fixture.tls(fixture.certificates().server(), answering(ok("x")));
@@ -163,6 +165,7 @@ public abstract class ScaleChapter {
 
     @Test
     @Certifies(Rule.T7_4)
+    @RealTime
     void deadConnections_areNoticedBeforeReuse(Fixture fixture) throws Exception {
         Transport transport = fixture.transport();
         Semaphore dead = new Semaphore(0);

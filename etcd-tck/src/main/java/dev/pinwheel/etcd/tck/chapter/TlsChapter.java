@@ -13,6 +13,7 @@ import dev.pinwheel.etcd.spi.Transport;
 import dev.pinwheel.etcd.spi.TransportException;
 import dev.pinwheel.etcd.spi.TransportException.Kind;
 import dev.pinwheel.etcd.tck.certification.OverHttp1;
+import dev.pinwheel.etcd.tck.certification.RealTime;
 import dev.pinwheel.etcd.tck.fixture.Certificates;
 import dev.pinwheel.etcd.tck.fixture.Fixture;
 import dev.pinwheel.etcd.tck.fixture.RecordingListener;
@@ -124,6 +125,7 @@ public abstract class TlsChapter {
 
     @Test
     @Certifies(Rule.T5_2)
+    @RealTime
     void unansweredHandshake_failsWithConnectTimeout(Fixture fixture) throws Exception {
         RawServer server = fixture.plain((RawScript) ServerConnection::stall);
         Transport transport = fixture.transport(
@@ -180,6 +182,7 @@ public abstract class TlsChapter {
     @Test
     @Certifies(Rule.T5_6)
     @OverHttp1
+    @RealTime
     void lateRefusedClientCertificate_isNotReportedAsNotSent(Fixture fixture) throws Exception {
         for (int i = 0; i < 2; i++) {
             RawServer server = fixture.tls(fixture.certificates().rejectingServer(), answering(ok("x")));

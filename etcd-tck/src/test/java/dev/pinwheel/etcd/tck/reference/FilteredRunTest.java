@@ -1,0 +1,53 @@
+package dev.pinwheel.etcd.tck.reference;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.platform.engine.discovery.DiscoverySelectors.selectClass;
+
+import dev.pinwheel.etcd.spi.TransportFactory;
+import dev.pinwheel.etcd.tck.TransportTck;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.platform.engine.FilterResult;
+import org.junit.platform.engine.support.descriptor.MethodSource;
+import org.junit.platform.launcher.PostDiscoveryFilter;
+import org.junit.platform.testkit.engine.EngineTestKit;
+
+class FilteredRunTest {
+    private static final Path REPORTS = Path.of("target", "etcd-tck", "filtered");
+
+    @Test
+    void ruleWithFilteredTests_isNotReportedAsPassed() throws IOException {
+        Set<String> methods = Set.of("create_opensNoConnection", "twoTransports_haveSeparateConnections");
+        PostDiscoveryFilter filter = test -> FilterResult.includedIf(test.getSource()
+                .filter(source -> source instanceof MethodSource method && methods.contains(method.getMethodName()))
+                .isPresent());
+
+        EngineTestKit.engine("junit-jupiter")
+                .selectors(selectClass(Suite.class))
+                .filters(filter)
+                .execute()
+                .testEvents()
+                .assertStatistics(tests -> tests.succeeded(2));
+
+        assertThat(Files.readString(REPORTS.resolve("reference.md")))
+                .startsWith("# Transport \"reference\": not certified: without T1.2, T1.3, ")
+                .containsPattern("T1\\.1 .*\\| passed 1 ")
+                .containsPattern("T1\\.2 .*\\| not run ")
+                .containsPattern("T1\\.3 .*\\| incomplete: passed 1, methods not run 1 ");
+    }
+
+    static class Suite extends TransportTck {
+        @Override
+        protected TransportFactory factory() {
+            return new ReferenceTransportFactory(Flaws.none());
+        }
+
+        @Override
+        protected Path reports() {
+            return REPORTS;
+        }
+    }
+}
