@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import dev.pinwheel.etcd.spi.Capability;
 import dev.pinwheel.etcd.spi.TransportFactory;
 import dev.pinwheel.etcd.tck.certification.Certification;
+import dev.pinwheel.etcd.tck.certification.RandomTest;
 import dev.pinwheel.etcd.tck.certification.RequiresCapability;
 import dev.pinwheel.etcd.tck.certification.Settings;
 import dev.pinwheel.etcd.tck.chapter.CallerChapter;
@@ -33,12 +34,8 @@ import java.util.EnumMap;
 import java.util.Map;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
-import net.jqwik.api.lifecycle.AddLifecycleHook;
 import net.jqwik.api.lifecycle.AfterProperty;
 import net.jqwik.api.lifecycle.BeforeProperty;
-import net.jqwik.api.lifecycle.LifecycleContext;
-import net.jqwik.api.lifecycle.PropertyLifecycleContext;
-import net.jqwik.api.lifecycle.SkipExecutionHook;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.ClassOrderer;
 import org.junit.jupiter.api.MethodOrderer;
@@ -89,7 +86,7 @@ public abstract class TransportTck extends CommonChapters {
         // Nothing to set up.
     }
 
-    /** Creates the factory of the transport to certify. The suite calls this once. */
+    /** Creates the factory of the transport to certify. The suite calls this a few times. */
     protected abstract TransportFactory factory();
 
     /**
@@ -209,7 +206,7 @@ public abstract class TransportTck extends CommonChapters {
 
     /** T2.3 to T2.5, T3.4, T3.6, T3.7 and T3.11. If it fails, jqwik prints the smallest script that fails. */
     @Property(tries = 400)
-    @AddLifecycleHook(UnlessRuleIsSkipped.class)
+    @Reported(RandomTest.EXCHANGES)
     void randomExchange_endsAsExpected(@ForAll(supplier = RandomExchanges.class) ExchangeScript script)
             throws InterruptedException {
         requireNonNull(randomExchanges, "randomExchanges").run(script);
@@ -222,14 +219,7 @@ public abstract class TransportTck extends CommonChapters {
         }
     }
 
-    /** Reports the random exchanges as skipped, not as passed, if the transport cannot keep one of their rules. */
-    static final class UnlessRuleIsSkipped implements SkipExecutionHook {
-        @Override
-        public SkipResult shouldBeSkipped(LifecycleContext context) {
-            TransportTck suite = (TransportTck) ((PropertyLifecycleContext) context).testInstance();
-            return Collections.disjoint(suite.skips.keySet(), ExchangeCheck.RULES)
-                    ? SkipResult.doNotSkip()
-                    : SkipResult.skip("the transport skips a rule that the random exchanges test");
-        }
+    final boolean skipsRuleOfRandomExchanges() {
+        return !Collections.disjoint(skips.keySet(), ExchangeCheck.RULES);
     }
 }

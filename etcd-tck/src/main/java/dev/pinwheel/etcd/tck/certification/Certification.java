@@ -151,7 +151,10 @@ public final class Certification
             }
             throw broken;
         } finally {
-            results().add(new PlannedTest(context.getRequiredTestClass(), call.getExecutable(), isOnCaller(context)), testRun);
+            results()
+                    .add(
+                            new PlannedTest(context.getRequiredTestClass(), call.getExecutable(), isOnCaller(context)),
+                            testRun);
         }
     }
 

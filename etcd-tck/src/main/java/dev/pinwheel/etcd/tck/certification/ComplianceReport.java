@@ -4,10 +4,6 @@ import dev.pinwheel.etcd.spi.Capability;
 import dev.pinwheel.etcd.tck.fixture.OptionRefusedSkip;
 import dev.pinwheel.etcd.tck.rule.Level;
 import dev.pinwheel.etcd.tck.rule.Rule;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -36,19 +32,13 @@ final class ComplianceReport {
     }
 
     void publish() {
-        Path file = settings.reports().resolve(settings.factory().name() + ".md");
-        try {
-            Files.createDirectories(settings.reports());
-            Files.writeString(file, markdown());
-        } catch (IOException broken) {
-            throw new UncheckedIOException(broken);
-        }
-        System.out.println("etcd-tck: " + settings.factory().name() + " is " + verdict() + " (" + file + ")");
+        ReportFile file = new ReportFile(settings.factory(), settings.reports());
+        file.publishRules(verdict(), markdown());
+        System.out.println("etcd-tck: " + settings.factory().name() + " is " + verdict() + " (" + file.path() + ")");
     }
 
-    String markdown() {
-        return "# Transport \"" + settings.factory().name() + "\": " + verdict() + "\n\n"
-                + "Capabilities: " + capabilities() + ". Time factor "
+    private String markdown() {
+        return "Capabilities: " + capabilities() + ". Time factor "
                 + settings.timeouts().factor() + (settings.scale() ? ", at scale" : ", without scale") + ", Java "
                 + Runtime.version() + ", " + results.tests() + " tests, " + seconds(results.duration()) + ".\n\n"
                 + "| rule | text | level | result | time |\n|---|---|---|---|---|\n"
@@ -138,7 +128,8 @@ final class ComplianceReport {
 
     private String required(State... states) {
         return Arrays.stream(Rule.values())
-                .filter(rule -> rule.level() == Level.REQUIRED && List.of(states).contains(state(rule)))
+                .filter(rule ->
+                        rule.level() == Level.REQUIRED && List.of(states).contains(state(rule)))
                 .map(Rule::id)
                 .collect(Collectors.joining(", "));
     }

@@ -43,7 +43,8 @@ public final class SilentExchanges implements AutoCloseable {
 
     /** Opens the exchanges on another thread, because a transport may hang. */
     static SilentExchanges begin(Settings settings) {
-        SilentExchanges silentExchanges = new SilentExchanges(new Fixture(settings.factory(), settings.timeouts().forHangs()));
+        SilentExchanges silentExchanges = new SilentExchanges(
+                new Fixture(settings.factory(), settings.timeouts().forHangs()));
         DaemonThread.startInOwnGroup("tck-silent-exchanges", silentExchanges.opening);
         return silentExchanges;
     }

@@ -117,8 +117,8 @@ final class TestRun {
                 task.get(POLL_MILLIS, TimeUnit.MILLISECONDS);
                 return;
             } catch (TimeoutException late) {
-                boolean overdue =
-                        System.nanoTime() - started > MAX_LONG_TIMEOUTS * timeouts.longTimeout().toNanos();
+                boolean overdue = System.nanoTime() - started
+                        > MAX_LONG_TIMEOUTS * timeouts.longTimeout().toNanos();
                 if (overdue || fixture.isStuck()) {
                     throw late;
                 }

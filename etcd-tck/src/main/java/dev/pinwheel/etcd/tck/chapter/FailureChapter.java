@@ -43,7 +43,8 @@ public abstract class FailureChapter {
     private static URI refusing(Fixture fixture) throws IOException {
         Socket mute = fixture.closing(new Socket());
         mute.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
-        mute.connect(fixture.closing(new ServerSocket(0, 1, InetAddress.getLoopbackAddress())).getLocalSocketAddress());
+        mute.connect(fixture.closing(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()))
+                .getLocalSocketAddress());
         return URI.create("http://127.0.0.1:" + mute.getLocalPort() + "/");
     }
 

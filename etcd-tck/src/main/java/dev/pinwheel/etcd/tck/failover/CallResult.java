@@ -8,6 +8,17 @@ import java.util.Optional;
 
 /** How a call ended: successfully, if there is no failure. */
 record CallResult(Call call, Optional<Throwable> failure, Duration duration) {
+    /** Makes a call, and waits for its end. */
+    static CallResult of(Call call, Workload workload) {
+        long started = System.nanoTime();
+        Optional<Throwable> failure = Optional.empty();
+        try {
+            workload.send(call);
+        } catch (Throwable thrown) {
+            failure = Optional.of(thrown);
+        }
+        return new CallResult(call, failure, Duration.ofNanos(System.nanoTime() - started));
+    }
 
     /** Whether etcd answered, successfully or with a refusal. */
     boolean isAnswered() {

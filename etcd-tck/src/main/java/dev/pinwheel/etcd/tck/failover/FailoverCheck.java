@@ -5,107 +5,97 @@ import dev.pinwheel.etcd.spi.TransportFactory;
 import dev.pinwheel.etcd.tck.failover.Step.Operation;
 import dev.pinwheel.etcd.tck.fixture.DaemonThread;
 import dev.pinwheel.etcd.tck.fixture.Timeouts;
-import dev.pinwheel.etcd.v2.EtcdV2Client;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.SplittableRandom;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 
-/** Runs steps with a new cluster and a new client, and checks the {@link Invariants}. */
+/** Runs steps with a new cluster and a new client, and throws an AssertionError if an invariant is broken. */
 public record FailoverCheck(TransportFactory factory, Timeouts timeouts, boolean checksResources) {
-    private static final Duration RESPONSE_TIMEOUT = Duration.ofMillis(200);
-    private static final Duration DEADLINE = Duration.ofMillis(900);
-    private static final Duration TOLERANCE = Duration.ofSeconds(4); // The machine may be busy.
     private static final Duration RELEASE_TIMEOUT = Duration.ofSeconds(8); // T4.6 says 5 s.
-    private static final int BODY_LIMIT = 1_000_000;
+    private static final Duration QUICK_ELECTION = Duration.ofMillis(100);
 
-    /**
-     * Throws an AssertionError if an invariant is broken. The seed decides the order of the client's endpoints, and
-     * whether the client sends probes. Without them, the pin is checked as well; probes could move it at any time.
-     */
-    public void run(List<Step> steps, long seed) throws InterruptedException {
-        boolean hasProbes = seed % 2 != 0;
+    /** Runs steps of {@link RandomSteps.V2}. Some checks have upper limits in real time. */
+    public void runV2(List<Step> steps, long seed) throws InterruptedException {
         OpenResources resources = new OpenResources(factory);
+        List<List<Call>> calls = calls(steps);
         try (EmbeddedEtcd cluster = EmbeddedEtcd.start(RandomSteps.MEMBERS)) {
-            List<List<Call>> calls = calls(steps);
-            prepare(calls, cluster);
-            EtcdV2Client.Builder builder = EtcdV2Client.builder()
-                    .endpoints(cluster.endpoints())
-                    .transport(resources)
-                    .responseTimeout(RESPONSE_TIMEOUT)
-                    .bodyLimit(BODY_LIMIT)
-                    .random(new SplittableRandom(seed));
-            if (!hasProbes) {
-                builder.livenessProbeAfter(Duration.ZERO).quorumProbeInterval(Duration.ZERO);
+            try (Workload workload = new V2Workload(cluster, resources, timeouts, flat(calls), seed)) {
+                run(steps, calls, cluster, workload);
             }
-            try (EtcdV2Client client = builder.build()) {
-                Invariants invariants = new Invariants(
-                        cluster, RESPONSE_TIMEOUT, timeouts.scaled(TOLERANCE).plus(DEADLINE), !hasProbes);
-                run(steps, calls, cluster, client, invariants);
-            }
-            if (checksResources) {
-                awaitRelease(resources, cluster.endpoints());
-            }
+            awaitRelease(resources, cluster.endpoints(), timeouts.scaled(RELEASE_TIMEOUT));
         }
     }
 
+    /** Runs steps of {@link RandomSteps.V3}, with a watch that is open from the start. */
+    public void runV3(List<Step> steps, long seed) throws InterruptedException {
+        OpenResources resources = new OpenResources(factory);
+        List<Step> all = new ArrayList<>(steps);
+        all.add(0, new Step.Calls(List.of(Operation.WATCH)));
+        List<List<Call>> calls = calls(all);
+        try (EmbeddedEtcd cluster = EmbeddedEtcd.builder()
+                .members(RandomSteps.MEMBERS)
+                .electionTimeout(QUICK_ELECTION)
+                .start()) {
+            try (Workload workload = new V3Workload(cluster, resources, timeouts, flat(calls), seed)) {
+                run(all, calls, cluster, workload);
+            }
+            awaitRelease(resources, cluster.endpoints(), timeouts.longTimeout());
+        }
+    }
+
+    /** Returns the calls of each step. */
     private static List<List<Call>> calls(List<Step> steps) {
         List<List<Call>> calls = new ArrayList<>();
         int number = 0;
         for (Step step : steps) {
+            List<Call> together = new ArrayList<>();
             if (step instanceof Step.Calls some) {
-                List<Call> together = new ArrayList<>();
                 for (Operation operation : some.operations()) {
                     together.add(new Call(number++, operation));
                 }
-                calls.add(together);
             }
+            calls.add(together);
         }
         return calls;
     }
 
-    private void prepare(List<List<Call>> calls, EmbeddedEtcd cluster) {
-        try (EtcdV2Client client = EtcdV2Client.builder()
-                .endpoints(cluster.endpoints())
-                .transport(factory)
-                .build()) {
-            calls.forEach(together -> together.forEach(call -> call.prepare(client.keys())));
-        }
+    private static List<Call> flat(List<List<Call>> calls) {
+        return calls.stream().flatMap(List::stream).toList();
     }
 
-    private static void run(
-            List<Step> steps, List<List<Call>> calls, EmbeddedEtcd cluster, EtcdV2Client client, Invariants invariants)
+    private void run(List<Step> steps, List<List<Call>> calls, EmbeddedEtcd cluster, Workload workload)
             throws InterruptedException {
         FaultInjector faults = new FaultInjector(cluster);
         List<CallResult> all = new ArrayList<>();
-        int next = 0;
-        for (Step step : steps) {
-            if (step instanceof Step.Calls) {
-                List<CallResult> results = runTogether(calls.get(next++), client.withDeadline(DEADLINE));
-                invariants.checkEnded(results, client.endpoints());
-                all.addAll(results);
-            } else {
-                faults.apply(step);
-            }
+        for (int i = 0; i < steps.size(); i++) {
+            faults.apply(steps.get(i));
+            List<CallResult> results = runTogether(calls.get(i), workload);
+            results.forEach(Invariants::checkFailure);
+            workload.checkEnded(results);
+            all.addAll(results);
         }
         faults.apply(new Step.Repair()); // Resumed members apply the requests that wait there.
-        invariants.checkApplied(all);
+        workload.checkEffects(all);
     }
 
-    private static List<CallResult> runTogether(List<Call> calls, EtcdV2Client client) throws InterruptedException {
+    private List<CallResult> runTogether(List<Call> calls, Workload workload) throws InterruptedException {
         List<FutureTask<CallResult>> tasks = new ArrayList<>();
         for (Call call : calls) {
-            FutureTask<CallResult> task = new FutureTask<>(() -> call.run(client.keys()));
+            FutureTask<CallResult> task = new FutureTask<>(() -> CallResult.of(call, workload));
             tasks.add(task);
             DaemonThread.start("tck-caller", task);
         }
         List<CallResult> results = new ArrayList<>();
         for (FutureTask<CallResult> task : tasks) {
             try {
-                results.add(task.get());
+                results.add(task.get(timeouts.longTimeout().toNanos(), TimeUnit.NANOSECONDS));
+            } catch (TimeoutException hung) {
+                throw new AssertionError("F12: a call does not end: " + calls.get(results.size()), hung);
             } catch (ExecutionException impossible) {
                 throw new IllegalStateException(impossible);
             }
@@ -113,11 +103,15 @@ public record FailoverCheck(TransportFactory factory, Timeouts timeouts, boolean
         return results;
     }
 
-    private void awaitRelease(OpenResources resources, List<URI> endpoints) throws InterruptedException {
+    private void awaitRelease(OpenResources resources, List<URI> endpoints, Duration timeout)
+            throws InterruptedException {
+        if (!checksResources) {
+            return;
+        }
         long started = System.nanoTime();
         List<String> open = resources.find(endpoints);
         while (!open.isEmpty()) {
-            if (System.nanoTime() - started > timeouts.scaled(RELEASE_TIMEOUT).toNanos()) {
+            if (System.nanoTime() - started > timeout.toNanos()) {
                 throw new AssertionError("still open after the client was closed: " + open);
             }
             timeouts.pause(Duration.ofMillis(5));

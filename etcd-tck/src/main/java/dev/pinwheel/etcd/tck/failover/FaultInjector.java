@@ -20,6 +20,12 @@ final class FaultInjector {
     void apply(Step step) {
         if (step instanceof Step.FailNext next) {
             cluster.faults().next(next.requests()).on(member(next.member())).inject(next.fault().fault);
+        } else if (step instanceof Step.FailNextAnywhere next) {
+            cluster.faults().next(next.requests()).inject(next.fault().fault);
+        } else if (step instanceof Step.Isolate isolate) {
+            member(isolate.member()).isolate();
+        } else if (step instanceof Step.ResetConnections reset) {
+            resetIfRunning(member(reset.member()));
         } else if (step instanceof Step.Refuse refuse) {
             cluster.faults().always().on(member(refuse.member())).inject(Fault.refuse());
         } else if (step instanceof Step.KillOrRestart kill) {
@@ -30,6 +36,13 @@ final class FaultInjector {
             cluster.faults().clear();
             List.copyOf(killed).forEach(this::killOrRestart);
             List.copyOf(paused).forEach(this::pauseOrResume);
+            cluster.heal();
+        }
+    }
+
+    private void resetIfRunning(EmbeddedMember member) {
+        if (!killed.contains(member) && !paused.contains(member)) {
+            member.resetConnections();
         }
     }
 

@@ -20,7 +20,12 @@ enum RequestFault {
     INTERNAL_ERROR(Fault.answer(500, "Internal Server Error")),
     NOT_ETCD(Fault.answer(200, "<html>welcome</html>")),
     NOT_HTTP(Fault.garbage("SSH-2.0-OpenSSH_9.2\r\n".getBytes(StandardCharsets.US_ASCII))),
-    HUGE_BODY(Fault.hugeBody(50_000_000, BodyFraming.CHUNKED));
+    HUGE_BODY(Fault.hugeBody(50_000_000, BodyFraming.CHUNKED)),
+    // Only v3.
+    GO_AWAY(Fault.goAway()),
+    LATE_RESPONSE(Fault.delay(Duration.ofMillis(300))),
+    NO_LEADER_STATUS(Fault.status(14, "etcdserver: no leader")),
+    BAD_GATEWAY(Fault.answer(502, "Bad Gateway"));
 
     @SuppressWarnings("ImmutableEnumChecker") // Faults are immutable, but not annotated.
     final Fault fault;

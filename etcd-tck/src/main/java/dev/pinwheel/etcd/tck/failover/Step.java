@@ -10,12 +10,21 @@ public sealed interface Step {
         GET,
         SET,
         CREATE,
+        DELETE,
+        // Only v2.
         COMPARE_AND_SWAP,
         CREATE_IN_ORDER,
-        DELETE;
+        // Only v3.
+        SET_EXACTLY_ONCE,
+        /** Opens a watch, which has to deliver all changes since the start of the test. */
+        WATCH,
+        /** Grants a lease that the client keeps alive, and writes a key with it. */
+        SET_WITH_LEASE,
+        RENEW,
+        REVOKE;
 
         boolean isWrite() {
-            return this != GET;
+            return this != GET && this != WATCH && this != RENEW;
         }
     }
 
@@ -24,6 +33,15 @@ public sealed interface Step {
 
     /** Makes the next requests at a member fail. */
     record FailNext(int member, int requests, RequestFault fault) implements Step {}
+
+    /** Makes the next requests fail, at whichever member. */
+    record FailNextAnywhere(int requests, RequestFault fault) implements Step {}
+
+    /** Cuts a member off from the others until the next {@link Repair}. */
+    record Isolate(int member) implements Step {}
+
+    /** Resets the open connections of a running member. */
+    record ResetConnections(int member) implements Step {}
 
     /** Lets a member refuse new connections until the next {@link Repair}. */
     record Refuse(int member) implements Step {}
@@ -34,6 +52,6 @@ public sealed interface Step {
     /** Pauses a running member, or resumes a paused one. */
     record PauseOrResume(int member) implements Step {}
 
-    /** Removes all faults, and starts all members. */
+    /** Removes all faults and partitions, and starts all members. */
     record Repair() implements Step {}
 }

@@ -1,0 +1,13 @@
+package dev.pinwheel.etcd.transport.jdk;
+
+import dev.pinwheel.etcd.spi.TransportFactory;
+import dev.pinwheel.etcd.tck.FailoverTck;
+
+/** Runs the client's failover tests on this transport. */
+class JdkFailoverTest extends FailoverTck {
+
+    @Override
+    protected TransportFactory factory() {
+        return new JdkTransportFactory();
+    }
+}
