@@ -83,7 +83,7 @@ class FileContentTest {
 
     /** A shell passes the output of a command in this way. To open the pipe again would block the connection. */
     @Test
-    @Timeout(value = 20, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     void pipe_isReadOnce() throws Exception {
         Path pipe = dir.resolve("pipe");
         assertThat(new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor())

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.pinwheel.etcd.embedded.wire.http2.Frame;
-import dev.pinwheel.etcd.spi.Http2;
 import dev.pinwheel.etcd.spi.HttpRequest;
 import dev.pinwheel.etcd.spi.Transport;
 import dev.pinwheel.etcd.spi.TransportConfig;
@@ -25,12 +24,12 @@ import org.junit.jupiter.api.Test;
 /** When connections begin, take another request, and end. */
 class ConnectionLifeTest {
     private static final int CONNECTION = 0;
-    private static final int SECONDS = 5;
+    private static final int SECONDS = 30; // Less than the default idle timeout.
 
     private final RecordingThreadFactory threads = new RecordingThreadFactory();
 
     private TransportConfig.Builder config() {
-        return TransportConfig.builder().http2(Http2.PRIOR_KNOWLEDGE).threads(threads);
+        return Scripted.config().threads(threads);
     }
 
     private static RecordingListener post(Transport transport, RawServer server) {

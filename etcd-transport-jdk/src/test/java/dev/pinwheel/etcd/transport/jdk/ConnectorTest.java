@@ -6,6 +6,7 @@ import dev.pinwheel.etcd.spi.HttpRequest;
 import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.URI;
 import org.junit.jupiter.api.Test;
@@ -22,9 +23,12 @@ class ConnectorTest {
 
     @Test
     void refusedConnection_hasNoOtherReason() throws Exception {
-        try (Socket notListening = new Socket();
+        try (ServerSocket other = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+                Socket notListening = new Socket();
                 JdkTransport transport = Scripted.transport()) {
             notListening.bind(new InetSocketAddress(InetAddress.getByAddress(new byte[] {127, 0, 0, 1}), 0));
+            // On macOS, the port of a socket that is only bound is silent, and refuses nothing.
+            notListening.connect(other.getLocalSocketAddress());
             URI server = URI.create("http://127.0.0.1:" + notListening.getLocalPort());
             assertThat(Scripted.start(transport, HttpRequest.builder("POST", server))
                             .awaitFailure())

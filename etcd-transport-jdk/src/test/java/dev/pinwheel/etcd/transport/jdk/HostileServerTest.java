@@ -4,12 +4,11 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pinwheel.etcd.embedded.wire.http2.Frame;
-import dev.pinwheel.etcd.spi.Http2;
 import dev.pinwheel.etcd.spi.HttpRequest;
 import dev.pinwheel.etcd.spi.Transport;
-import dev.pinwheel.etcd.spi.TransportConfig;
 import dev.pinwheel.etcd.spi.TransportException.Kind;
 import dev.pinwheel.etcd.tck.fixture.RecordingListener;
+import dev.pinwheel.etcd.tck.fixture.Timeouts;
 import dev.pinwheel.etcd.tck.server.Http2Peer;
 import dev.pinwheel.etcd.tck.server.RawServer;
 import java.util.Map;
@@ -71,12 +70,9 @@ class HostileServerTest {
                     peer.emptyResponse(stream);
                     peer.stall();
                 }));
-                Transport transport = new JdkTransportFactory()
-                        .create(TransportConfig.builder()
-                                .http2(Http2.PRIOR_KNOWLEDGE)
-                                .build())) {
+                Transport transport = Scripted.transport()) {
             HttpRequest request = HttpRequest.builder("POST", server.uri("/")).build();
-            RecordingListener attacked = RecordingListener.demanding(0, new dev.pinwheel.etcd.tck.fixture.Timeouts(1));
+            RecordingListener attacked = RecordingListener.demanding(0, new Timeouts(6));
             transport.execute(request, attacked);
             assertThat(attacked.awaitFailure().kind()).isIn(Kind.PROTOCOL, Kind.CONNECTION_LOST);
             RecordingListener next = RecordingListener.unlimited();

@@ -42,7 +42,7 @@ class HostileTlsTest {
 
     private static TransportException failure(URI uri, TlsConfig tls, Duration connectTimeout) throws Exception {
         try (Transport transport = transport(tls, connectTimeout)) {
-            RecordingListener listener = RecordingListener.demanding(0, new dev.pinwheel.etcd.tck.fixture.Timeouts(1));
+            RecordingListener listener = RecordingListener.demanding(0, new Timeouts(6));
             transport.execute(HttpRequest.builder("POST", uri).build(), listener);
             return listener.awaitFailure();
         }

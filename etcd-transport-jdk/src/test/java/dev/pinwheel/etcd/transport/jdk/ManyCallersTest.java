@@ -2,10 +2,8 @@ package dev.pinwheel.etcd.transport.jdk;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.pinwheel.etcd.spi.Http2;
 import dev.pinwheel.etcd.spi.HttpRequest;
 import dev.pinwheel.etcd.spi.Transport;
-import dev.pinwheel.etcd.spi.TransportConfig;
 import dev.pinwheel.etcd.spi.TransportException.Kind;
 import dev.pinwheel.etcd.tck.fixture.RecordingListener;
 import dev.pinwheel.etcd.tck.server.Http2Peer;
@@ -38,10 +36,7 @@ class ManyCallersTest {
                         }
                     }
                 }));
-                Transport transport = new JdkTransportFactory()
-                        .create(TransportConfig.builder()
-                                .http2(Http2.PRIOR_KNOWLEDGE)
-                                .build())) {
+                Transport transport = Scripted.transport()) {
             List<Future<Void>> all = new ArrayList<>();
             for (int i = 0; i < CALLERS; i++) {
                 SplittableRandom random = new SplittableRandom(i);

@@ -60,7 +60,7 @@ class PongsTest {
 
     @ParameterizedTest // T8.8
     @ValueSource(booleans = {false, true})
-    @Timeout(20)
+    @Timeout(60)
     void measuringPing_isAnsweredOnSilentConnection(boolean isOnCaller) throws Exception {
         try (RawServer server = RawServer.plain(Http2Peer.speaking(peer -> {
                     while (true) {

@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -25,6 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class StreamLimitTest {
 
     @Test
+    @Tag("real-time")
     void noStreamsAllowed_costsOneConnection() throws Exception {
         try (RawServer server = RawServer.plain(Http2Peer.speaking(0, Http2Peer::stall));
                 Transport transport = new JdkTransport(config().connectTimeout(Duration.ofSeconds(1))

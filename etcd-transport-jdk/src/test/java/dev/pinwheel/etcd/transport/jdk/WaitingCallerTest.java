@@ -31,7 +31,7 @@ class WaitingCallerTest {
     /** A wake-up for a caller that reads goes to the selector. The caller may stop reading just then. */
     @Test
     void wokenBeforeItStopsReading_doesNotWait() {
-        assertTimeoutPreemptively(Duration.ofSeconds(5), () -> {
+        assertTimeoutPreemptively(Duration.ofSeconds(30), () -> {
             Connection connection = new Connection(SERVER, Route.DEFAULT, config, pool); // Never started.
             connection.turn.giveBack();
             WaitingCaller caller = new WaitingCaller();

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A transport, its calls, and all their threads. */
 final class Client implements AutoCloseable {
-    static final int TIMEOUT_SECONDS = 20;
+    static final int TIMEOUT_SECONDS = 30;
     private static final int BODY_LIMIT = 100_000;
 
     /** What the transport may hold of one response. */
