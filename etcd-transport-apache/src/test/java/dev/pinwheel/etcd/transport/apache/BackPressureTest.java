@@ -12,6 +12,7 @@ import dev.pinwheel.etcd.spi.TlsConfig;
 import dev.pinwheel.etcd.spi.Transport;
 import dev.pinwheel.etcd.tck.fixture.RecordingListener;
 import dev.pinwheel.etcd.tck.fixture.Signal;
+import dev.pinwheel.etcd.tck.fixture.Timeouts;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -25,6 +26,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import javax.net.ServerSocketFactory;
 import org.apache.hc.core5.reactor.IOReactorConfig;
 import org.apache.hc.core5.util.TimeValue;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -42,18 +45,25 @@ class BackPressureTest {
 
     private final AtomicLong written = new AtomicLong();
 
+    @Test
+    void fastServer_isHeldBack_untilThereIsDemand() throws Exception { // T3.8
+        assertHeldBack("Transfer-Encoding: chunked", false, 8192);
+    }
+
     @ParameterizedTest
     @CsvSource({
         "Content-Length: 1000000000, false, 8192",
         "Connection: close, false, 8192",
-        "Transfer-Encoding: chunked, false, 8192",
         "Transfer-Encoding: chunked, false, 131072", // Large enough for the server to be faster than the decoder.
         "Content-Length: 1000000000, true, 8192",
         "Transfer-Encoding: chunked, true, 8192",
     })
-    void fastServer_isHeldBack_untilThereIsDemand(String framing, boolean encrypted, int kernelBuffer)
-            throws Exception {
-        // T3.8
+    @Tag("slow")
+    void fastServer_isHeldBack_inOtherSettings(String framing, boolean encrypted, int kernelBuffer) throws Exception {
+        assertHeldBack(framing, encrypted, kernelBuffer);
+    }
+
+    private void assertHeldBack(String framing, boolean encrypted, int kernelBuffer) throws Exception {
         CertificateAuthority authority = CertificateAuthority.create();
         ServerSocketFactory sockets = encrypted
                 ? authority
@@ -82,7 +92,7 @@ class BackPressureTest {
             for (int i = 1; i <= 100; i++) {
                 int chunks = i;
                 listener.request(1);
-                await().pollInterval(Duration.ofMillis(10)).until(() -> chunksOf(listener) == chunks);
+                Timeouts.DEFAULT.await(() -> chunksOf(listener) == chunks, "one more chunk");
             }
             awaitStandstill();
             assertThat(written.get() - onTheWire(listener, framing))

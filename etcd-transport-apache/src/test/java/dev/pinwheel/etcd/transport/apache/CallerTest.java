@@ -33,6 +33,7 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Semaphore;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -64,6 +65,17 @@ class CallerTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void interruptionEndsTheExchange_andTheFlagStaysSet(boolean limited) throws Exception {
+        interruptCaller(limited, Given.LONG_TIMEOUT);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    @Tag("real-time")
+    void interruption_takesEffectSoon(boolean limited) throws Exception {
+        interruptCaller(limited, Timeouts.DEFAULT.shortTimeout());
+    }
+
+    private static void interruptCaller(boolean limited, Duration limit) throws Exception {
         // T2.8
         try (RawServer server = RawServer.plain(silent());
                 Transport transport = transport(limited)) {
@@ -76,10 +88,10 @@ class CallerTest {
             caller.start();
             Timeouts.DEFAULT.await(() -> server.hasSeen("/"), "the server has the request");
             caller.interrupt();
-            Timeouts.DEFAULT.awaitSoon(stillInterrupted, "the caller is back, and interrupted");
+            Timeouts.DEFAULT.await(stillInterrupted, 1, limit, "the caller is back, and interrupted");
             assertThat(listener.awaitFailure().kind()).isEqualTo(Kind.CANCELLED);
             assertThat(listener.awaitFailure().requestNotSent()).isFalse();
-            Timeouts.DEFAULT.awaitSoon(server.ended(), "the server sees the end");
+            Timeouts.DEFAULT.await(server.ended(), 1, limit, "the server sees the end");
         }
     }
 
@@ -105,6 +117,17 @@ class CallerTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void closeEndsIt_andLaterOnesAtOnce(boolean limited) throws Exception {
+        closeDuringExchange(limited, Given.LONG_TIMEOUT);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    @Tag("real-time")
+    void close_reachesTheServerSoon(boolean limited) throws Exception {
+        closeDuringExchange(limited, Timeouts.DEFAULT.shortTimeout());
+    }
+
+    private static void closeDuringExchange(boolean limited, Duration limit) throws Exception {
         // T4.6
         try (RawServer server = RawServer.plain(silent())) {
             RecordingListener running = RecordingListener.unlimited();
@@ -113,7 +136,7 @@ class CallerTest {
             Timeouts.DEFAULT.await(() -> server.hasSeen("/"), "the server has the request");
             transport.close();
             assertThat(running.awaitFailure().kind()).isEqualTo(Kind.CLOSED);
-            Timeouts.DEFAULT.awaitSoon(server.ended(), "the server sees the end");
+            Timeouts.DEFAULT.await(server.ended(), 1, limit, "the server sees the end");
             RecordingListener late = RecordingListener.unlimited();
             transport.executeOnCaller(get(server.uri("/late")), late);
             assertThat(late.awaitFailure().kind()).isEqualTo(Kind.CLOSED);
@@ -169,18 +192,16 @@ class CallerTest {
     @Test
     void pooledConnectionClosedByServer_carriesNoWrite() throws Exception {
         // T7.4
-        Semaphore closed = new Semaphore(0);
         try (RawServer server = RawServer.plain(connection -> {
                     connection.readRequest();
                     connection.write(ok("x"));
-                    closed.release();
                 });
                 Transport transport = Given.transport()) {
             for (int i = 0; i < 5; i++) {
                 RecordingListener listener = RecordingListener.unlimited();
                 transport.executeOnCaller(put(server.uri("/"), "value=" + i), listener);
                 assertThat(listener.awaitBody()).isEqualTo("x");
-                Timeouts.DEFAULT.await(closed, "the script is over");
+                Timeouts.DEFAULT.await(() -> server.openConnections() == 0, "the server has closed the connection");
                 Timeouts.DEFAULT.pause(Duration.ofMillis(100)); // Until the close has arrived.
             }
             assertThat(server.requests()).hasSize(5);
@@ -188,6 +209,7 @@ class CallerTest {
     }
 
     @Test
+    @Tag("slow")
     void manyCallersAtOnce_neverWaitForAConnection_norFail() throws Exception {
         // T7.1
         Queue<TransportException> failures = new ConcurrentLinkedQueue<>();

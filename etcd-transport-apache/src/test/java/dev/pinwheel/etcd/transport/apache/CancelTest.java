@@ -16,6 +16,7 @@ import dev.pinwheel.etcd.tck.server.ServerConnection;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -27,6 +28,7 @@ class CancelTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
+    @Tag("real-time")
     void ofManyCancelledExchanges_noneLeavesItsConnectionOpen(boolean reused) throws Exception {
         // T4.3
         try (RawServer server = RawServer.plain(warmThen(ServerConnection::stall));
@@ -47,32 +49,33 @@ class CancelTest {
     }
 
     @Test
+    @Tag("slow")
     void cancelAtAnyMoment_reportsUnsentOnlyIfItIs() throws Exception {
         // T5.3
         int unsent = 0;
-        try (RawServer server = RawServer.plain(warmThen(ServerConnection::stall));
-                Transport transport = Given.transport()) {
-            for (int i = 0; i < 3 * MANY; i++) {
-                if (i % 2 == 0) {
-                    execute(transport, get(server.uri("/warm"))).awaitBody();
-                }
-                String target = "/watch/" + i;
-                RecordingListener watch = execute(transport, get(server.uri(target)));
-                for (int spin = i * 500; spin > 0; spin--) {
-                    Thread.onSpinWait();
-                }
-                watch.cancel();
-                TransportException failure = watch.awaitFailure();
-                assertThat(failure.kind()).isEqualTo(Kind.CANCELLED);
-                if (failure.requestNotSent()) {
-                    unsent++;
-                    assertThat(server.hasSeen(target))
-                            .as("%s was not sent", target)
-                            .isFalse();
+        try (RawServer server = RawServer.plain(warmThen(ServerConnection::stall))) {
+            try (Transport transport = Given.transport()) {
+                for (int i = 0; i < 3 * MANY; i++) {
+                    if (i % 2 == 0) {
+                        execute(transport, get(server.uri("/warm"))).awaitBody();
+                    }
+                    String target = "/watch/" + i;
+                    RecordingListener watch = execute(transport, get(server.uri(target)));
+                    for (int spin = i * 500; spin > 0; spin--) {
+                        Thread.onSpinWait();
+                    }
+                    watch.cancel();
+                    TransportException failure = watch.awaitFailure();
+                    assertThat(failure.kind()).isEqualTo(Kind.CANCELLED);
+                    if (failure.requestNotSent()) {
+                        unsent++;
+                        assertThat(server.hasSeen(target))
+                                .as("%s was not sent", target)
+                                .isFalse();
+                    }
                 }
             }
-            int open = server.accepted().availablePermits() - server.ended().availablePermits();
-            Timeouts.DEFAULT.await(server.ended(), open, SOON, "every connection that was accepted is closed");
+            Timeouts.DEFAULT.await(() -> server.openConnections() == 0, "every connection is closed");
         }
         assertThat(unsent).as("moments before the request was sent").isPositive();
     }
@@ -98,6 +101,7 @@ class CancelTest {
     }
 
     @Test
+    @Tag("real-time")
     void close_endsExchangesThatHttpClientWouldNot() throws Exception {
         // T4.6
         List<RecordingListener> silent = new ArrayList<>();

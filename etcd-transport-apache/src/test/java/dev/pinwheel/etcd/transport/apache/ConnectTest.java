@@ -6,6 +6,7 @@ import static dev.pinwheel.etcd.tck.server.Scripts.ok;
 import static dev.pinwheel.etcd.transport.apache.Given.execute;
 import static dev.pinwheel.etcd.transport.apache.Given.executeOnCaller;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.abort;
 
 import dev.pinwheel.etcd.embedded.tls.CertificateAuthority;
 import dev.pinwheel.etcd.embedded.tls.CertificateSpec;
@@ -17,6 +18,7 @@ import dev.pinwheel.etcd.tck.fixture.RecordingListener;
 import dev.pinwheel.etcd.tck.fixture.Timeouts;
 import dev.pinwheel.etcd.tck.server.RawServer;
 import dev.pinwheel.etcd.tck.server.TlsOptions;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.URI;
@@ -28,6 +30,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicReference;
 import org.apache.hc.client5.http.DnsResolver;
 import org.apache.hc.client5.http.impl.InMemoryDnsResolver;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -78,6 +81,16 @@ class ConnectTest {
 
     @Test
     void slowLookup_doesNotBlockExecute_andCanBeCancelled() throws Exception {
+        cancelLookup(Given.LONG_TIMEOUT);
+    }
+
+    @Test
+    @Tag("real-time")
+    void cancelDuringLookup_takesEffectSoon() throws Exception {
+        cancelLookup(Timeouts.DEFAULT.shortTimeout());
+    }
+
+    private static void cancelLookup(Duration limit) throws Exception {
         // T2.2
         HangingResolver resolver = new HangingResolver();
         try (Transport transport =
@@ -87,7 +100,7 @@ class ConnectTest {
             assertThat(resolver.asker.get()).isNotSameAs(Thread.currentThread());
             assertThat(listener.isEnded()).isFalse();
             listener.cancel();
-            assertThat(listener.endsWithin(Timeouts.DEFAULT.shortTimeout())).isTrue();
+            assertThat(listener.endsWithin(limit)).isTrue();
             assertThat(listener.awaitFailure().kind()).isEqualTo(Kind.CANCELLED);
             assertThat(listener.awaitFailure().requestNotSent()).isTrue();
             resolver.goOn.countDown();
@@ -97,6 +110,17 @@ class ConnectTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void slowLookupOfCaller_canBeCancelledOrInterrupted(boolean interrupt) throws Exception {
+        endLookupOfCaller(interrupt, Given.LONG_TIMEOUT);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    @Tag("real-time")
+    void endOfCallersLookup_takesEffectSoon(boolean interrupt) throws Exception {
+        endLookupOfCaller(interrupt, Timeouts.DEFAULT.shortTimeout());
+    }
+
+    private static void endLookupOfCaller(boolean interrupt, Duration limit) throws Exception {
         // T2.8
         HangingResolver resolver = new HangingResolver();
         try (Transport transport =
@@ -109,7 +133,7 @@ class ConnectTest {
             } else {
                 listener.cancel();
             }
-            assertThat(listener.endsWithin(Timeouts.DEFAULT.shortTimeout())).isTrue();
+            assertThat(listener.endsWithin(limit)).isTrue();
             assertThat(listener.awaitFailure().kind()).isEqualTo(Kind.CANCELLED);
             assertThat(listener.awaitFailure().requestNotSent()).isTrue();
             resolver.goOn.countDown();
@@ -119,6 +143,7 @@ class ConnectTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void refusedAddress_nextOneIsTried(boolean onCaller) throws Exception {
+        assumeLoopback("127.0.0.2");
         // T5.2
         try (RawServer server = RawServer.plain(answering(ok("x")));
                 Transport transport = Given.transport(resolving("127.0.0.2", "127.0.0.1"), options -> options)) {
@@ -130,7 +155,9 @@ class ConnectTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
+    @Tag("real-time")
     void unansweredHandshake_nextAddressIsTried(boolean onCaller) throws Exception {
+        assumeLoopback("127.0.0.2");
         // T5.2
         TlsOptions tls = TlsOptions.of(authority.serverContext(authority.issue(CertificateSpec.server(HOST))));
         try (RawServer server = RawServer.tls(tls, answering(ok("x")));
@@ -147,7 +174,10 @@ class ConnectTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
+    @Tag("real-time")
     void connectTimeout_coversAllAddressesAndHandshakes(boolean onCaller) throws Exception {
+        assumeLoopback("127.0.0.2");
+        assumeLoopback("127.0.0.3");
         // T5.2
         try (ServerSocket silent = new ServerSocket(0, 10, InetAddress.getByName("127.0.0.2"));
                 ServerSocket second = new ServerSocket(silent.getLocalPort(), 10, InetAddress.getByName("127.0.0.3"));
@@ -173,6 +203,14 @@ class ConnectTest {
             transport.executeOnCaller(get(uri), listener);
         } else {
             execute(transport, get(uri), listener);
+        }
+    }
+
+    private static void assumeLoopback(String address) {
+        try {
+            new ServerSocket(0, 1, InetAddress.getByName(address)).close();
+        } catch (IOException missing) {
+            abort("this system's loopback interface lacks " + address + "; that of macOS has only 127.0.0.1");
         }
     }
 }

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 
 /** The factory, and its customizers for the native builders. */
 class FactoryTest {
-    private static final TransportConfig DEFAULTS = TransportConfig.builder().build();
+    private static final TransportConfig DEFAULTS = Given.config().build();
 
     @Test
     void serviceLoader_findsFactory() {

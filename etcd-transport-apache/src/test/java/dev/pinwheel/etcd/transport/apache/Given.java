@@ -4,11 +4,19 @@ import dev.pinwheel.etcd.spi.HttpRequest;
 import dev.pinwheel.etcd.spi.Transport;
 import dev.pinwheel.etcd.spi.TransportConfig;
 import dev.pinwheel.etcd.tck.fixture.RecordingListener;
+import java.time.Duration;
 import java.util.function.UnaryOperator;
 
 /** Creates what many tests need. */
 final class Given {
+    /** A limit in time that only a hang reaches. It is below the default idle timeout of connections. */
+    static final Duration LONG_TIMEOUT = Duration.ofSeconds(30);
+
     private Given() {}
+
+    static TransportConfig.Builder config() {
+        return TransportConfig.builder().connectTimeout(LONG_TIMEOUT);
+    }
 
     static Transport transport() {
         return transport(options -> options);
@@ -19,7 +27,7 @@ final class Given {
     }
 
     static Transport transport(ApacheTransportFactory factory, UnaryOperator<TransportConfig.Builder> options) {
-        return factory.create(options.apply(TransportConfig.builder()).build());
+        return factory.create(options.apply(config()).build());
     }
 
     static RecordingListener execute(Transport transport, HttpRequest request) {

@@ -10,6 +10,7 @@ import dev.pinwheel.etcd.tck.fixture.RecordingListener;
 import dev.pinwheel.etcd.tck.server.Http2Peer;
 import dev.pinwheel.etcd.tck.server.RawServer;
 import java.io.IOException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** HttpCore ends a shared connection for many reasons that concern only one of its streams. */
@@ -17,6 +18,7 @@ class Http2CancelTest {
     private static final int MANY = 1_000;
 
     @Test
+    @Tag("slow")
     void cancelAtAnyMoment_leavesSharedConnectionAlive() throws Exception {
         // T4.4, T8.4
         try (RawServer server = RawServer.plain(Http2Peer.speaking(Http2CancelTest::answerFirstLast));
