@@ -9,13 +9,13 @@ import dev.pinwheel.etcd.spi.Transport;
 import dev.pinwheel.etcd.spi.TransportException.Kind;
 import dev.pinwheel.etcd.tck.fixture.Fixture;
 import dev.pinwheel.etcd.tck.fixture.RecordingListener;
-import dev.pinwheel.etcd.tck.fixture.Timeouts;
 import dev.pinwheel.etcd.tck.server.Http2Peer;
 import dev.pinwheel.etcd.tck.server.RawServer;
 import dev.pinwheel.etcd.tck.server.Script;
 import java.time.Duration;
 import java.util.concurrent.Semaphore;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class BlockedWritesTest {
     private static final int LARGE = 24 * 1024 * 1024; // More than the buffers of the sockets.
 
-    private final Fixture fixture = new Fixture(new OkHttpTransportFactory(), Timeouts.DEFAULT);
+    private final Fixture fixture = Given.fixture();
 
     @AfterEach
     void close() {
@@ -32,6 +32,7 @@ class BlockedWritesTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
+    @Tag("real-time")
     void cancelledUpload_endsWhenNoOtherExchangeNeedsTheConnection(boolean isTls) throws Exception {
         Semaphore isDeaf = new Semaphore(0);
         Script script = Http2Peer.speaking(Frame.ofSetting(Frame.INITIAL_WINDOW_SIZE, LARGE), peer -> {

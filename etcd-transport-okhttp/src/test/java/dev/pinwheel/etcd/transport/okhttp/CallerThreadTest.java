@@ -14,6 +14,7 @@ import dev.pinwheel.etcd.spi.TransportException.Kind;
 import dev.pinwheel.etcd.tck.fixture.Fixture;
 import dev.pinwheel.etcd.tck.fixture.RecordingListener;
 import dev.pinwheel.etcd.tck.fixture.Signal;
+import dev.pinwheel.etcd.tck.fixture.Timeouts;
 import dev.pinwheel.etcd.tck.server.Http2Peer;
 import dev.pinwheel.etcd.tck.server.RawServer;
 import dev.pinwheel.etcd.tck.server.Script;
@@ -24,6 +25,7 @@ import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -97,6 +99,17 @@ class CallerThreadTest {
     @ParameterizedTest
     @ValueSource(strings = {"http", "https", "https, HTTP/2 asked for"})
     void interruption_isCancelled_andKeepsTheFlag(String scheme) throws Exception {
+        interruptCaller(scheme, Given.LONG_TIMEOUT);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"http", "https", "https, HTTP/2 asked for"})
+    @Tag("real-time")
+    void interruption_takesEffectSoon(String scheme) throws Exception {
+        interruptCaller(scheme, Timeouts.DEFAULT.shortTimeout());
+    }
+
+    private void interruptCaller(String scheme, Duration limit) throws Exception {
         RawServer server = scheme.equals("http")
                 ? fixture.plain(silent())
                 : fixture.tls(fixture.certificates().server(), silent());
@@ -107,12 +120,12 @@ class CallerThreadTest {
         Thread caller = call(transport, get(server.uri("/")), listener);
         fixture.timeouts().await(() -> server.hasSeen("/"), "the request has arrived");
         caller.interrupt();
-        assertThat(listener.endsWithin(fixture.timeouts().shortTimeout())).isTrue();
+        assertThat(listener.endsWithin(limit)).isTrue();
         assertThat(listener.awaitFailure().kind()).isEqualTo(Kind.CANCELLED);
         assertThat(listener.awaitFailure().requestNotSent()).isFalse();
         assertReturns(caller, listener);
         assertThat(interrupted).isTrue();
-        fixture.timeouts().awaitSoon(server.ended(), "the server sees the end");
+        fixture.timeouts().await(server.ended(), 1, limit, "the server sees the end");
     }
 
     @ParameterizedTest
@@ -132,10 +145,10 @@ class CallerThreadTest {
                 : fixture.tls(fixture.certificates().server().agreeingTo("h2"), script);
         Transport transport = http2();
         RecordingListener other = fixture.execute(transport, get(server.uri("/")));
-        fixture.timeouts().awaitSoon(arrived, "the other request has arrived");
+        fixture.timeouts().await(arrived, "the other request has arrived");
         RecordingListener listener = fixture.unlimited();
         Thread caller = call(transport, get(server.uri("/")), listener);
-        fixture.timeouts().awaitSoon(arrived, "the request has arrived");
+        fixture.timeouts().await(arrived, "the request has arrived");
         caller.interrupt();
         assertThat(listener.awaitFailure().kind()).isEqualTo(Kind.CANCELLED);
         assertReturns(caller, listener);
@@ -145,14 +158,24 @@ class CallerThreadTest {
 
     @Test
     void interruptionOfAHandshakeForHttp2_isCancelled() throws Exception {
+        interruptHandshake(Timeouts.DEFAULT.longTimeout());
+    }
+
+    @Test
+    @Tag("real-time")
+    void interruptionOfAHandshake_reachesTheServerSoon() throws Exception {
+        interruptHandshake(Timeouts.DEFAULT.shortTimeout());
+    }
+
+    private void interruptHandshake(Duration limit) throws Exception {
         RawServer server = fixture.plain(ServerConnection::stall);
         RecordingListener listener = fixture.unlimited();
         Thread caller = call(http2(), get(URI.create("https://" + server.authority())), listener);
-        fixture.timeouts().awaitSoon(server.accepted(), "the exchange connects");
+        fixture.timeouts().await(server.accepted(), "the exchange connects");
         caller.interrupt();
         assertThat(listener.awaitFailure(Kind.CANCELLED).requestNotSent()).isTrue();
         assertReturns(caller, listener);
-        fixture.timeouts().awaitSoon(server.ended(), "the server sees the end");
+        fixture.timeouts().await(server.ended(), 1, limit, "the server sees the end");
     }
 
     private Transport http2() {
@@ -185,12 +208,22 @@ class CallerThreadTest {
 
     @Test
     void interruptionWhileStalledByDemand_isCancelled() throws Exception {
+        interruptStalledCaller(Given.LONG_TIMEOUT);
+    }
+
+    @Test
+    @Tag("real-time")
+    void interruptionWhileStalledByDemand_takesEffectSoon() throws Exception {
+        interruptStalledCaller(Timeouts.DEFAULT.shortTimeout());
+    }
+
+    private void interruptStalledCaller(Duration limit) throws Exception {
         RawServer server = fixture.plain(answering(ok("x".repeat(100_000))));
         RecordingListener listener = fixture.withoutDemand();
         Thread caller = call(fixture.transport(), get(server.uri("/")), listener);
         listener.awaitHead();
         caller.interrupt();
-        assertThat(listener.endsWithin(fixture.timeouts().shortTimeout())).isTrue();
+        assertThat(listener.endsWithin(limit)).isTrue();
         assertThat(listener.awaitFailure().kind()).isEqualTo(Kind.CANCELLED);
         assertReturns(caller, listener);
     }

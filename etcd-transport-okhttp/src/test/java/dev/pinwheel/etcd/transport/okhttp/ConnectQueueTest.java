@@ -8,6 +8,7 @@ import dev.pinwheel.etcd.spi.Transport;
 import dev.pinwheel.etcd.spi.TransportException.Kind;
 import dev.pinwheel.etcd.tck.fixture.Fixture;
 import dev.pinwheel.etcd.tck.fixture.RecordingListener;
+import dev.pinwheel.etcd.tck.fixture.Timeouts;
 import dev.pinwheel.etcd.tck.server.Http2Peer;
 import dev.pinwheel.etcd.tck.server.RawServer;
 import java.net.URI;
@@ -67,7 +68,7 @@ class ConnectQueueTest {
         cancelled.cancel();
         assertThat(cancelled.awaitFailure(Kind.CANCELLED).requestNotSent()).isTrue();
         connecting.cancel();
-        fixture.timeouts().awaitSoon(server.accepted(), "the next exchange connects");
+        Timeouts.DEFAULT.await(server.accepted(), "the next exchange connects"); // Before any connect timeout.
         assertThat(waiting.endsWithin(Duration.ZERO)).isFalse();
     }
 }

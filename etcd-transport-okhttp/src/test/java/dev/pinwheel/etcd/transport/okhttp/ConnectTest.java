@@ -4,19 +4,22 @@ import static dev.pinwheel.etcd.tck.fixture.Requests.get;
 import static dev.pinwheel.etcd.tck.server.Scripts.answering;
 import static dev.pinwheel.etcd.tck.server.Scripts.ok;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assumptions.assumeThat;
+import static org.junit.jupiter.api.Assumptions.abort;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.pinwheel.etcd.spi.Transport;
 import dev.pinwheel.etcd.spi.TransportException;
 import dev.pinwheel.etcd.spi.TransportException.Kind;
 import dev.pinwheel.etcd.tck.fixture.Fixture;
 import dev.pinwheel.etcd.tck.fixture.RecordingListener;
+import dev.pinwheel.etcd.tck.fixture.Timeouts;
 import dev.pinwheel.etcd.tck.server.RawServer;
 import java.io.IOException;
 import java.lang.reflect.Method;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Proxy;
+import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.URI;
 import java.net.UnknownHostException;
@@ -25,12 +28,14 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
+import java.util.stream.Stream;
 import javax.net.SocketFactory;
 import okhttp3.Call;
 import okhttp3.OkHttpClient;
 import okhttp3.Request;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.RepetitionInfo;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -44,6 +49,16 @@ class ConnectTest {
 
     @Test
     void slowLookup_doesNotBlockExecute_andCanBeCancelled() throws Exception {
+        cancelLookup(Given.LONG_TIMEOUT);
+    }
+
+    @Test
+    @Tag("real-time")
+    void cancelDuringLookup_takesEffectSoon() throws Exception {
+        cancelLookup(Timeouts.DEFAULT.shortTimeout());
+    }
+
+    private static void cancelLookup(Duration limit) throws Exception {
         // T4.3
         CountDownLatch never = new CountDownLatch(1);
         Semaphore asked = new Semaphore(0);
@@ -59,7 +74,7 @@ class ConnectTest {
             RecordingListener listener = fixture.execute(fixture.transport(), get(URI.create("http://hangs.test/")));
             fixture.timeouts().await(asked, "the resolver is asked");
             listener.cancel();
-            assertThat(listener.endsWithin(fixture.timeouts().shortTimeout())).isTrue();
+            assertThat(listener.endsWithin(limit)).isTrue();
             assertThat(listener.awaitFailure().kind()).isEqualTo(Kind.CANCELLED);
             assertThat(listener.awaitFailure().requestNotSent()).isTrue();
             never.countDown();
@@ -81,10 +96,13 @@ class ConnectTest {
 
     @Test
     void deadAddress_nextOneIsTried() throws Exception {
+        assumeLoopback("127.0.0.2");
         // OkHttp 4 leaves the next address to the next request.
-        assumeThat(OkHttpClient.Builder.class.getMethods())
-                .extracting(Method::getName)
-                .contains("fastFallback");
+        assumeTrue(
+                Stream.of(OkHttpClient.Builder.class.getMethods())
+                        .map(Method::getName)
+                        .anyMatch("fastFallback"::equals),
+                "this test needs OkHttp 5");
         InetAddress dead = InetAddress.getByAddress("two.test", new byte[] {127, 0, 0, 2});
         InetAddress alive = InetAddress.getByAddress("two.test", new byte[] {127, 0, 0, 1});
         try (Fixture fixture = Given.fixture(builder -> builder.dns(host -> List.of(dead, alive)))) {
@@ -113,6 +131,7 @@ class ConnectTest {
     }
 
     @Test
+    @Tag("real-time")
     void connectTimeout_coversTheHandshake() throws Exception {
         // T5.2
         try (Fixture fixture = Given.fixture()) {
@@ -126,12 +145,13 @@ class ConnectTest {
             assertThat(failure.requestNotSent()).isTrue();
             assertThat(failure.getCause()).isNotNull();
             assertThat(Duration.ofNanos(System.nanoTime() - started)).isGreaterThan(Duration.ofMillis(290));
-            fixture.timeouts().awaitSoon(server.ended(), "the server sees the end");
+            Timeouts.DEFAULT.awaitSoon(server.ended(), "the server sees the end");
         }
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
+    @Tag("real-time")
     void slowResponse_isNotEndedByTheConnectTimeout(boolean reused) throws Exception {
         // T6.5
         Semaphore mayAnswer = new Semaphore(0);
@@ -170,6 +190,7 @@ class ConnectTest {
     }
 
     @RepeatedTest(40)
+    @Tag("real-time")
     void cancelAroundTheBeginningOfTheHandshake_isNotForgotten(RepetitionInfo repetition) throws Exception {
         // T4.3
         try (Fixture fixture = Given.fixture()) {
@@ -182,7 +203,7 @@ class ConnectTest {
                 Thread.onSpinWait();
             }
             listener.cancel();
-            assertThat(listener.endsWithin(fixture.timeouts().shortTimeout())).isTrue();
+            assertThat(listener.endsWithin(Timeouts.DEFAULT.shortTimeout())).isTrue();
             assertThat(listener.awaitFailure().kind()).isEqualTo(Kind.CANCELLED);
             assertThat(listener.awaitFailure().requestNotSent()).isTrue();
         }
@@ -240,6 +261,7 @@ class ConnectTest {
     }
 
     @RepeatedTest(40)
+    @Tag("real-time")
     void closeWhileConnecting_leavesNoSocketOpen(RepetitionInfo repetition) throws Exception {
         try (Fixture fixture = Given.fixture()) {
             RawServer server = fixture.plain(connection -> connection.stall());
@@ -252,8 +274,16 @@ class ConnectTest {
             }
             transport.close();
             if (server.accepted().tryAcquire()) {
-                fixture.timeouts().awaitSoon(server.ended(), "the server sees the end");
+                Timeouts.DEFAULT.awaitSoon(server.ended(), "the server sees the end");
             }
+        }
+    }
+
+    private static void assumeLoopback(String address) {
+        try {
+            new ServerSocket(0, 1, InetAddress.getByName(address)).close();
+        } catch (IOException missing) {
+            abort("this system's loopback interface lacks " + address + "; that of macOS has only 127.0.0.1");
         }
     }
 }

@@ -16,6 +16,7 @@ import java.util.Random;
 import java.util.concurrent.Semaphore;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.RepeatedTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Rule T7.1: a limit of connections, which OkHttp does not have. */
@@ -89,6 +90,7 @@ class ConnectionPermitsTest {
     }
 
     @RepeatedTest(20)
+    @Tag("slow")
     void noPermitIsLost_howeverExchangesEnd() throws Exception {
         // T7.1
         Random random = new Random();

@@ -17,7 +17,6 @@ import java.net.ProtocolException;
 import java.net.SocketException;
 import java.net.SocketTimeoutException;
 import java.net.URI;
-import java.time.Duration;
 import java.util.Random;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
@@ -45,7 +44,7 @@ class FailuresTest {
     }
 
     private ExchangeProgress fresh() {
-        return new ExchangeProgress(Duration.ofSeconds(1), timer);
+        return new ExchangeProgress(Given.LONG_TIMEOUT, timer);
     }
 
     private ExchangeProgress sent() {

@@ -2,11 +2,17 @@ package dev.pinwheel.etcd.transport.okhttp;
 
 import dev.pinwheel.etcd.tck.fixture.Fixture;
 import dev.pinwheel.etcd.tck.fixture.Timeouts;
+import java.time.Duration;
 import java.util.function.Consumer;
 import okhttp3.OkHttpClient;
 
 /** Creates what many tests need. */
 final class Given {
+    /** Timeouts that only a hang reaches. The long one is below the default idle timeout of connections. */
+    private static final Timeouts TIMEOUTS = new Timeouts(3);
+
+    static final Duration LONG_TIMEOUT = TIMEOUTS.longTimeout();
+
     private Given() {}
 
     static Fixture fixture() {
@@ -14,6 +20,6 @@ final class Given {
     }
 
     static Fixture fixture(Consumer<OkHttpClient.Builder> customizer) {
-        return new Fixture(new OkHttpTransportFactory().customize(customizer), Timeouts.DEFAULT);
+        return new Fixture(new OkHttpTransportFactory().customize(customizer), TIMEOUTS);
     }
 }

@@ -72,7 +72,7 @@ class HeadInterceptorTest {
         assertThat(failure.kind()).as(failure.toString()).isEqualTo(Kind.PROTOCOL);
         assertThat(failure.requestNotSent()).isFalse();
         assertThat(failure.getCause()).isNotNull();
-        fixture.timeouts().awaitSoon(server.ended(), "the server sees the end");
+        fixture.timeouts().await(server.ended(), "the server sees the end");
     }
 
     @Test

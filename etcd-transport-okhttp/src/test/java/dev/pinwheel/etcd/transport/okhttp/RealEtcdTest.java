@@ -2,7 +2,6 @@ package dev.pinwheel.etcd.transport.okhttp;
 
 import static dev.pinwheel.etcd.tck.fixture.Requests.get;
 import static dev.pinwheel.etcd.tck.fixture.Requests.request;
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pinwheel.etcd.embedded.tls.CertificateAuthority;
@@ -16,6 +15,8 @@ import dev.pinwheel.etcd.spi.Transport;
 import dev.pinwheel.etcd.spi.TransportException.Kind;
 import dev.pinwheel.etcd.tck.fixture.Fixture;
 import dev.pinwheel.etcd.tck.fixture.RecordingListener;
+import dev.pinwheel.etcd.testing.EtcdVersions;
+import dev.pinwheel.etcd.testing.RealEtcdCommand;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Proxy;
@@ -25,7 +26,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.stream.Stream;
 import okhttp3.Call;
 import okhttp3.EventListener;
 import okhttp3.Protocol;
@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.FieldSource;
 
 /** HTTP/2 with real servers, of the versions in the system property {@code etcd.versions}. */
 @Tag("real-etcd")
@@ -54,25 +54,21 @@ class RealEtcdTest {
     }));
     private final CertificateAuthority authority = CertificateAuthority.create();
     private final TlsConfig tls = new TlsConfig(authority.clientContext(), authority.trustManager(), true);
-    private @Nullable Process etcd;
-
-    static Stream<String> versions() {
-        return Stream.of(System.getProperty("etcd.versions", "3.4").split(",", -1));
-    }
+    private @Nullable RealEtcdCommand etcd;
 
     @AfterEach
     void stop() {
         fixture.close();
         if (etcd != null) {
-            etcd.destroy();
-            etcd.onExit().join();
+            etcd.close();
         }
     }
 
     @Test
+    @Tag("slow")
     void v2Watches_areCarriedByHttp2(@TempDir Path certificates) throws Exception {
         // T6.6, T7.2
-        URI endpoint = startWithTls("3.4", certificates);
+        URI endpoint = startWithTls(EtcdVersions.V2, certificates);
         Transport transport =
                 fixture.transport(options -> options.http2(Http2.NEGOTIATE).tls(tls));
         List<RecordingListener> watches = new ArrayList<>();
@@ -94,13 +90,14 @@ class RealEtcdTest {
     }
 
     @ParameterizedTest
-    @MethodSource("versions")
+    @FieldSource(EtcdVersions.EACH_VERSION)
     void grpc_onHttp(String version) throws Exception {
         exchangeMessages(start(version), fixture.transport(options -> options.http2(Http2.PRIOR_KNOWLEDGE)));
     }
 
     @ParameterizedTest
-    @MethodSource("versions")
+    @FieldSource(EtcdVersions.EACH_VERSION)
+    @Tag("slow")
     void grpc_onHttps(String version, @TempDir Path certificates) throws Exception {
         URI endpoint = startWithTls(version, certificates);
         exchangeMessages(
@@ -157,15 +154,9 @@ class RealEtcdTest {
         return start(version, "--tls", certificates.toString());
     }
 
-    private URI start(String... arguments) throws IOException {
-        List<String> command = new ArrayList<>(List.of("../bin/real-etcd"));
-        command.addAll(List.of(arguments));
-        Process started = new ProcessBuilder(command)
-                .redirectError(ProcessBuilder.Redirect.INHERIT)
-                .start();
+    private URI start(String version, String... options) {
+        RealEtcdCommand started = RealEtcdCommand.start(version, options);
         etcd = started;
-        String line = started.inputReader(UTF_8).readLine();
-        assertThat(line).startsWith("ready ");
-        return URI.create(line.substring("ready ".length()));
+        return started.endpoints().get(0);
     }
 }

@@ -5,7 +5,6 @@ import dev.pinwheel.etcd.spi.Route;
 import dev.pinwheel.etcd.spi.Transport;
 import dev.pinwheel.etcd.spi.TransportConfig;
 import dev.pinwheel.etcd.tck.fixture.Fixture;
-import dev.pinwheel.etcd.tck.fixture.Timeouts;
 import dev.pinwheel.etcd.tck.server.RawServer;
 import dev.pinwheel.etcd.tck.server.Scripts;
 import java.net.InetAddress;
@@ -17,7 +16,7 @@ import org.junit.jupiter.api.Test;
 
 /** Rule T9.2 with a customizer. */
 class RoutesTest {
-    private final Fixture fixture = new Fixture(new OkHttpTransportFactory(), Timeouts.DEFAULT);
+    private final Fixture fixture = Given.fixture();
 
     @AfterEach
     void close() {
@@ -30,7 +29,7 @@ class RoutesTest {
         Transport transport = fixture.closing(new OkHttpTransportFactory()
                 .customize(client -> client.dns(host -> List.of(InetAddress.getLoopbackAddress())))
                 .create(TransportConfig.builder()
-                        .connectTimeout(Timeouts.DEFAULT.longTimeout())
+                        .connectTimeout(Given.LONG_TIMEOUT)
                         .build()));
         Route elsewhere = new Route(Optional.of(InetAddress.getByName("127.0.0.2")), 0);
         URI uri = URI.create("http://etcd.invalid:" + server.uri("/").getPort() + "/");

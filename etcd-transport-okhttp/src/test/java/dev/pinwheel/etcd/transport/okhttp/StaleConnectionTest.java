@@ -22,10 +22,12 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Semaphore;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Pooled connections that must not carry another request (T4.5, T5.3, T6.1, T7.4). */
 class StaleConnectionTest {
@@ -59,6 +61,7 @@ class StaleConnectionTest {
     static Stream<Arguments> waysToLeave() {
         return Stream.of(Leaving.values())
                 .flatMap(leaving -> Stream.of(false, true)
+                        .filter(tls -> !tls || leaving != Leaving.FIN)
                         .flatMap(tls -> Stream.of("GET", "PUT").map(method -> Arguments.of(leaving, tls, method))));
     }
 
@@ -73,7 +76,18 @@ class StaleConnectionTest {
     @ParameterizedTest
     @MethodSource("waysToLeave")
     void staleConnection_requestIsSentOnceOnAnother(Leaving leaving, boolean tls, String method) throws Exception {
-        // T5.3, T7.4
+        assertSentOnce(leaving, tls, method, TRIES);
+    }
+
+    /** The server waits long for the end of a TLS session. */
+    @ParameterizedTest
+    @ValueSource(strings = {"GET", "PUT"})
+    @Tag("slow")
+    void endedTlsSession_requestIsSentOnceOnAnother(String method) throws Exception {
+        assertSentOnce(Leaving.FIN, true, method, 2);
+    }
+
+    private void assertSentOnce(Leaving leaving, boolean tls, String method, int tries) throws Exception { // T5.3, T7.4
         RawServer server = server(tls, connection -> {
             scripts.add(Thread.currentThread());
             connection.readRequest();
@@ -86,7 +100,6 @@ class StaleConnectionTest {
             }
         });
         Transport transport = transport();
-        int tries = tls && leaving == Leaving.FIN ? 2 : TRIES; // The server waits long for the end of a TLS session.
         for (int i = 1; i <= tries; i++) {
             HttpRequest next = method.equals("GET") ? get(server.uri("/" + i)) : put(server.uri("/" + i), "value=1");
             assertThat(fixture.execute(transport, next).awaitBody()).isEqualTo("x");

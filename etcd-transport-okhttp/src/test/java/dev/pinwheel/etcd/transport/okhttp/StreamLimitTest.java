@@ -5,7 +5,6 @@ import dev.pinwheel.etcd.spi.HttpRequest;
 import dev.pinwheel.etcd.spi.Transport;
 import dev.pinwheel.etcd.spi.TransportConfig;
 import dev.pinwheel.etcd.tck.fixture.Fixture;
-import dev.pinwheel.etcd.tck.fixture.Timeouts;
 import dev.pinwheel.etcd.tck.server.Http2Peer;
 import dev.pinwheel.etcd.tck.server.RawServer;
 import org.junit.jupiter.api.AfterEach;
@@ -13,7 +12,7 @@ import org.junit.jupiter.api.Test;
 
 /** Rule T8.13 with a customizer. */
 class StreamLimitTest {
-    private final Fixture fixture = new Fixture(new OkHttpTransportFactory(), Timeouts.DEFAULT);
+    private final Fixture fixture = Given.fixture();
 
     @AfterEach
     void close() {
@@ -34,7 +33,7 @@ class StreamLimitTest {
                 }))
                 .create(TransportConfig.builder()
                         .http2(Http2.PRIOR_KNOWLEDGE)
-                        .connectTimeout(Timeouts.DEFAULT.longTimeout())
+                        .connectTimeout(Given.LONG_TIMEOUT)
                         .build()));
         for (int i = 0; i < 4; i++) {
             fixture.execute(

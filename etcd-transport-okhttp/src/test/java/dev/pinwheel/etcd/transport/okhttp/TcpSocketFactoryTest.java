@@ -33,7 +33,7 @@ class TcpSocketFactoryTest {
             sockets.close();
             assertThat(connected.isClosed()).isTrue();
             assertThat(fresh.isClosed()).isTrue();
-            fixture.timeouts().awaitSoon(server.ended(), "the server sees the end");
+            fixture.timeouts().await(server.ended(), "the server sees the end");
             assertThatExceptionOfType(SocketException.class).isThrownBy(sockets::createSocket);
             sockets.close();
         }

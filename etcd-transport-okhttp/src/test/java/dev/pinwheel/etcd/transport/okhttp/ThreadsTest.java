@@ -5,6 +5,7 @@ import static dev.pinwheel.etcd.tck.server.Scripts.answering;
 import static dev.pinwheel.etcd.tck.server.Scripts.ok;
 import static dev.pinwheel.etcd.tck.server.Scripts.silent;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import dev.pinwheel.etcd.spi.Transport;
 import dev.pinwheel.etcd.spi.TransportException;
@@ -65,9 +66,10 @@ class ThreadsTest {
             watches.add(fixture.execute(transport, get(server.uri("/" + i))));
         }
         fixture.timeouts().await(() -> server.requests().size() == WATCHES, "all watches are open");
-        assertThat(Thread.getAllStackTraces().keySet())
+        // Threads of earlier tests may still be ending.
+        await().untilAsserted(() -> assertThat(Thread.getAllStackTraces().keySet())
                 .filteredOn(thread -> thread.getName().startsWith("etcd-transport"))
-                .isEmpty();
+                .isEmpty());
         watches.get(0).cancel();
         assertThat(watches.get(0).awaitFailure().kind()).isEqualTo(Kind.CANCELLED);
         RecordingListener onCaller = fixture.unlimited();
