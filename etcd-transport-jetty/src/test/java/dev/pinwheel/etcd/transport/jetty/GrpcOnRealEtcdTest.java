@@ -1,6 +1,5 @@
 package dev.pinwheel.etcd.transport.jetty;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -10,23 +9,23 @@ import dev.pinwheel.etcd.spi.HttpRequest;
 import dev.pinwheel.etcd.spi.TlsConfig;
 import dev.pinwheel.etcd.spi.Transport;
 import dev.pinwheel.etcd.spi.TransportConfig;
+import dev.pinwheel.etcd.testing.EtcdVersions;
+import dev.pinwheel.etcd.testing.RealEtcdCommand;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyStore;
 import java.security.cert.CertificateFactory;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;
-import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509TrustManager;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.FieldSource;
 
 /** gRPC calls to real servers, of the versions in the system property {@code etcd.versions}. */
 @Tag("real-etcd")
@@ -35,33 +34,29 @@ class GrpcOnRealEtcdTest {
     private static final byte[] EMPTY_MESSAGE = new byte[5];
     private static final byte[] RENEW_LEASE_1 = {0, 0, 0, 0, 2, 8, 1};
 
-    static Stream<String> versions() {
-        return Stream.of(System.getProperty("etcd.versions", "3.4").split(",", -1));
-    }
-
     @ParameterizedTest
-    @MethodSource("versions")
+    @FieldSource(EtcdVersions.EACH_VERSION)
     void plaintextServer_answersCallsAndStreams(String version) throws Exception {
-        try (Etcd etcd = Etcd.start(version);
+        try (RealEtcdCommand etcd = RealEtcdCommand.start(version);
                 Transport transport = transport(options -> options)) {
-            assertCalls(transport, etcd.endpoint);
-            assertStreams(transport, etcd.endpoint);
+            assertCalls(transport, etcd.endpoints().get(0));
+            assertStreams(transport, etcd.endpoints().get(0));
         }
     }
 
     @ParameterizedTest
-    @MethodSource("versions")
+    @FieldSource(EtcdVersions.EACH_VERSION)
+    @Tag("slow")
     void tlsServer_answersCallsAndStreams(String version, @TempDir Path certificates) throws Exception {
-        try (Etcd etcd = Etcd.start(version, "--tls", certificates.toString());
+        try (RealEtcdCommand etcd = RealEtcdCommand.start(version, "--tls", certificates.toString());
                 Transport transport = transport(options -> options.tls(trusting(certificates.resolve("ca.pem"))))) {
-            assertCalls(transport, etcd.endpoint);
-            assertStreams(transport, etcd.endpoint);
+            assertCalls(transport, etcd.endpoints().get(0));
+            assertStreams(transport, etcd.endpoints().get(0));
         }
     }
 
     private static Transport transport(UnaryOperator<TransportConfig.Builder> options) {
-        return Given.transport(
-                common -> options.apply(common).http2(Http2.PRIOR_KNOWLEDGE).connectTimeout(Duration.ofSeconds(20)));
+        return Given.transport(common -> options.apply(common).http2(Http2.PRIOR_KNOWLEDGE));
     }
 
     private static void assertCalls(Transport transport, URI endpoint) throws Exception {
@@ -128,26 +123,6 @@ class GrpcOnRealEtcdTest {
             return new TlsConfig(context, (X509TrustManager) factory.getTrustManagers()[0], true);
         } catch (Exception e) {
             throw new IllegalStateException(e);
-        }
-    }
-
-    private record Etcd(Process process, URI endpoint) implements AutoCloseable {
-
-        static Etcd start(String version, String... options) throws Exception {
-            List<String> command = new ArrayList<>(List.of("../bin/real-etcd", version));
-            command.addAll(List.of(options));
-            Process process = new ProcessBuilder(command)
-                    .redirectError(ProcessBuilder.Redirect.INHERIT)
-                    .start();
-            String ready = process.inputReader(UTF_8).readLine();
-            assertThat(ready).startsWith("ready ");
-            return new Etcd(process, URI.create(ready.substring("ready ".length())));
-        }
-
-        @Override
-        public void close() {
-            process.destroy();
-            process.onExit().join();
         }
     }
 }

@@ -9,7 +9,6 @@ import dev.pinwheel.etcd.spi.Http2;
 import dev.pinwheel.etcd.spi.Transport;
 import dev.pinwheel.etcd.tck.fixture.Fixture;
 import dev.pinwheel.etcd.tck.fixture.RecordingListener;
-import dev.pinwheel.etcd.tck.fixture.Timeouts;
 import dev.pinwheel.etcd.tck.server.Http2Peer;
 import dev.pinwheel.etcd.tck.server.RawServer;
 import dev.pinwheel.etcd.tck.server.Script;
@@ -33,7 +32,7 @@ class IdleTimeoutTest {
     private final List<SocketEndPoint> sockets = new CopyOnWriteArrayList<>();
     private final Semaphore asked = new Semaphore(0);
     private final Semaphore mayAnswer = new Semaphore(0);
-    private final Fixture fixture = new Fixture(new JettyTransportFactory().customize(this::observe), Timeouts.DEFAULT);
+    private final Fixture fixture = Given.fixture(new JettyTransportFactory().customize(this::observe));
 
     @AfterEach
     void close() {

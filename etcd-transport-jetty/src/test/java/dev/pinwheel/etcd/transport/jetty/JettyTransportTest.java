@@ -36,11 +36,12 @@ import org.eclipse.jetty.client.HttpClient;
 import org.eclipse.jetty.util.Promise;
 import org.eclipse.jetty.util.SocketAddressResolver;
 import org.eclipse.jetty.util.ssl.SslContextFactory;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The factory, and tests of rules T that need access to Jetty's own client. */
 class JettyTransportTest {
-    private static final TransportConfig DEFAULTS = TransportConfig.builder().build();
+    private static final TransportConfig DEFAULTS = Given.config().build();
 
     @Test
     void serviceLoader_findsFactory() {
@@ -91,6 +92,16 @@ class JettyTransportTest {
 
     @Test
     void slowLookup_doesNotBlockExecute_andCanBeCancelled() throws Exception {
+        cancelLookup(Timeouts.DEFAULT.longTimeout());
+    }
+
+    @Test
+    @Tag("real-time")
+    void cancelDuringLookup_takesEffectSoon() throws Exception {
+        cancelLookup(Duration.ofSeconds(2));
+    }
+
+    private static void cancelLookup(Duration limit) throws Exception {
         // T2.2
         CountDownLatch neverResolves = new CountDownLatch(1);
         Semaphore asked = new Semaphore(0);
@@ -102,7 +113,7 @@ class JettyTransportTest {
             Timeouts.DEFAULT.await(asked, "the name is looked up");
             assertThat(listener.isEnded()).isFalse();
             listener.cancel();
-            assertThat(listener.endsWithin(Duration.ofSeconds(2))).isTrue();
+            assertThat(listener.endsWithin(limit)).isTrue();
             assertThat(listener.awaitFailure().kind()).isEqualTo(Kind.CANCELLED);
             assertThat(listener.awaitFailure().requestNotSent()).isTrue();
             neverResolves.countDown();
@@ -134,7 +145,7 @@ class JettyTransportTest {
                 .customize(client -> ((NegotiatingTransport) client.getHttpClientTransport())
                         .getClientConnector()
                         .setSslContextFactory(new SlowTls(idleTimeout.multipliedBy(5))));
-        try (Fixture fixture = new Fixture(factory, Timeouts.DEFAULT)) {
+        try (Fixture fixture = Given.fixture(factory)) {
             RawServer server = fixture.tls(fixture.certificates().server(), answering(ok("x")));
             Transport transport = fixture.transport(options -> options.connectionIdleTimeout(idleTimeout));
             assertThat(fixture.execute(transport, get(server.uri("/"))).awaitBody())
@@ -159,7 +170,7 @@ class JettyTransportTest {
                                 return super.newSSLEngine(host, port);
                             }
                         }));
-        try (Fixture fixture = new Fixture(factory, Timeouts.DEFAULT);
+        try (Fixture fixture = Given.fixture(factory);
                 LogSearch warnings = LogSearch.forTexts("Could not create EndPoint")) {
             RawServer server = fixture.tls(fixture.certificates().server(), answering(ok("x")));
             Transport transport = fixture.transport();
@@ -192,6 +203,7 @@ class JettyTransportTest {
     }
 
     @Test
+    @Tag("real-time")
     void closeInsideCallback_returnsSoon() throws Exception {
         // T4.6
         try (RawServer server = RawServer.plain(answering(ok("x")))) {

@@ -6,7 +6,6 @@ import dev.pinwheel.etcd.spi.Http2;
 import dev.pinwheel.etcd.spi.Transport;
 import dev.pinwheel.etcd.tck.fixture.Fixture;
 import dev.pinwheel.etcd.tck.fixture.RecordingListener;
-import dev.pinwheel.etcd.tck.fixture.Timeouts;
 import dev.pinwheel.etcd.tck.server.Http2Peer;
 import dev.pinwheel.etcd.tck.server.RawServer;
 import dev.pinwheel.etcd.tck.server.Script;
@@ -20,7 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class LastResponsesTest {
     private static final int CALLS = 50;
 
-    private final Fixture fixture = new Fixture(new JettyTransportFactory(), Timeouts.DEFAULT);
+    private final Fixture fixture = Given.fixture();
 
     @AfterEach
     void close() {

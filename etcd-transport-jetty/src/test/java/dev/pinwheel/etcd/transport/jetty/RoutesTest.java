@@ -8,7 +8,6 @@ import dev.pinwheel.etcd.spi.Route;
 import dev.pinwheel.etcd.spi.Transport;
 import dev.pinwheel.etcd.spi.TransportConfig;
 import dev.pinwheel.etcd.tck.fixture.Fixture;
-import dev.pinwheel.etcd.tck.fixture.Timeouts;
 import dev.pinwheel.etcd.tck.server.Http2Peer;
 import dev.pinwheel.etcd.tck.server.RawServer;
 import dev.pinwheel.etcd.tck.server.Scripts;
@@ -27,7 +26,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Rules T9.2 and T9.3, as far as the certification cannot see them. */
 class RoutesTest {
-    private final Fixture fixture = new Fixture(new JettyTransportFactory(), Timeouts.DEFAULT);
+    private final Fixture fixture = Given.fixture();
 
     @AfterEach
     void close() {
@@ -46,10 +45,7 @@ class RoutesTest {
                             }
                         }));
         CompletableFuture<HttpClient> client = new CompletableFuture<>();
-        TransportConfig config = TransportConfig.builder()
-                .http2(mode)
-                .connectTimeout(Timeouts.DEFAULT.longTimeout())
-                .build();
+        TransportConfig config = Given.config().http2(mode).build();
         Transport transport = fixture.closing(
                 new JettyTransportFactory().customize(client::complete).create(config));
         for (int generation = 0; generation < 10; generation++) {
@@ -69,9 +65,7 @@ class RoutesTest {
         Transport transport = fixture.closing(new JettyTransportFactory()
                 .customize(client -> client.setSocketAddressResolver((host, port, context, found) ->
                         found.succeeded(List.of(new InetSocketAddress(InetAddress.getLoopbackAddress(), port)))))
-                .create(TransportConfig.builder()
-                        .connectTimeout(Timeouts.DEFAULT.longTimeout())
-                        .build()));
+                .create(Given.config().build()));
         Route elsewhere = new Route(Optional.of(InetAddress.getByName("127.0.0.2")), 0);
         URI uri = URI.create("http://etcd.invalid:" + server.uri("/").getPort() + "/");
         fixture.execute(

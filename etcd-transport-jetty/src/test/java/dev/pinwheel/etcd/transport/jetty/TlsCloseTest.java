@@ -8,7 +8,6 @@ import dev.pinwheel.etcd.spi.Transport;
 import dev.pinwheel.etcd.spi.TransportException.Kind;
 import dev.pinwheel.etcd.tck.fixture.Fixture;
 import dev.pinwheel.etcd.tck.fixture.RecordingListener;
-import dev.pinwheel.etcd.tck.fixture.Timeouts;
 import dev.pinwheel.etcd.tck.server.RawServer;
 import org.junit.jupiter.api.Test;
 
@@ -21,7 +20,7 @@ class TlsCloseTest {
 
     @Test
     void resetAfterWholeResponse_isComplete() throws Exception {
-        try (Fixture fixture = new Fixture(new JettyTransportFactory(), Timeouts.DEFAULT)) {
+        try (Fixture fixture = Given.fixture()) {
             Transport transport = fixture.transport(
                     options -> options.tls(fixture.certificates().client()));
             for (int i = 0; i < ROUNDS; i++) {
@@ -32,7 +31,7 @@ class TlsCloseTest {
 
     @Test
     void resetWithinResponse_isConnectionLost() throws Exception {
-        try (Fixture fixture = new Fixture(new JettyTransportFactory(), Timeouts.DEFAULT)) {
+        try (Fixture fixture = Given.fixture()) {
             Transport transport = fixture.transport(
                     options -> options.tls(fixture.certificates().client()));
             String cut = ok("xy").substring(0, ok("xy").length() - 1);

@@ -8,7 +8,6 @@ import dev.pinwheel.etcd.spi.HttpRequest;
 import dev.pinwheel.etcd.spi.Transport;
 import dev.pinwheel.etcd.tck.fixture.Fixture;
 import dev.pinwheel.etcd.tck.fixture.RecordingListener;
-import dev.pinwheel.etcd.tck.fixture.Timeouts;
 import dev.pinwheel.etcd.tck.server.Http2Peer;
 import dev.pinwheel.etcd.tck.server.RawServer;
 import java.util.List;
@@ -23,7 +22,7 @@ import org.junit.jupiter.api.Test;
 class WindowTest {
     private static final int BODY_LIMIT = 50_000_000;
 
-    private final Fixture fixture = new Fixture(new JettyTransportFactory(), Timeouts.DEFAULT);
+    private final Fixture fixture = Given.fixture();
     private final Transport transport =
             fixture.transport(options -> options.http2(Http2.PRIOR_KNOWLEDGE).bodyLimit(BODY_LIMIT));
     private final List<String> seen = new CopyOnWriteArrayList<>();
