@@ -29,7 +29,7 @@ final class Connection {
     private static final long PAUSE_NANOS = 1_000_000;
 
     /** The pause doubles up to this while callers keep reading: each look takes CPU time from them. */
-    private static final long LONGEST_PAUSE_NANOS = 8 * PAUSE_NANOS;
+    private static final long MAX_PAUSE_NANOS = 8 * PAUSE_NANOS;
 
     private final URI server;
     private final Route route;
@@ -39,14 +39,14 @@ final class Connection {
     private final Output output;
     private final SocketReader socket = new SocketReader();
     private final SocketWriter writer;
-    private final News news = new News();
-    private final Responses responses;
+    private final CallerWakeups wakeups = new CallerWakeups();
+    private final FrameDispatcher dispatcher;
     private final FrameReader frames;
-    final ReadingTurn turn;
+    final ReadPermit readPermit;
     private volatile @Nullable IOException goAway;
     private volatile boolean isLeaving;
     private final AtomicReference<@Nullable Failure> ended = new AtomicReference<>();
-    private final AtomicInteger batches = new AtomicInteger(); // How many batches of frames had news for a listener.
+    private final AtomicInteger batches = new AtomicInteger(); // Counts batches of frames with updates for a listener.
 
     Connection(URI server, Route route, TransportConfig config, ConnectionPool pool) {
         this.server = server;
@@ -55,15 +55,15 @@ final class Connection {
         this.pool = pool;
         output = new Output(Connector.isTls(server), config.bodyLimit(), streams);
         writer = new SocketWriter(output, socket);
-        responses = new Responses(streams, this, output, news);
-        frames = new FrameReader(responses);
-        turn = new ReadingTurn(streams);
+        dispatcher = new FrameDispatcher(streams, this, output, wakeups);
+        frames = new FrameReader(dispatcher);
+        readPermit = new ReadPermit(streams);
     }
 
     /** Starts to connect. Throws an exception or an {@link OutOfMemoryError} if there is no thread for it. */
     void start() {
         Thread thread = requireNonNull(config.threads().newThread(this::run), "the factory gave no thread");
-        turn.start(thread);
+        readPermit.start(thread);
         thread.start();
     }
 
@@ -71,7 +71,7 @@ final class Connection {
     boolean open(Stream stream) {
         boolean isOpen = output.open(stream, this);
         if (isOpen) {
-            turn.opened(stream);
+            readPermit.opened(stream);
         }
         return isOpen;
     }
@@ -132,7 +132,7 @@ final class Connection {
         if (!output.remove(stream, end)) {
             return false;
         }
-        turn.ended(stream);
+        readPermit.ended(stream);
         pool.released();
         return true;
     }
@@ -165,7 +165,7 @@ final class Connection {
             long left = timeout - (System.nanoTime() - started) / 1_000_000;
             if (timeout > 0 && left <= 0) {
                 throw new SocketTimeoutException(
-                        responses.hasSettings()
+                        dispatcher.hasSettings()
                                 ? "the server allows no requests: its MAX_CONCURRENT_STREAMS is 0"
                                 : "no HTTP/2 settings within " + timeout + " ms");
             }
@@ -202,41 +202,41 @@ final class Connection {
             seen = batches.get();
             if (isReading) {
                 long untilIdle = streams.isEmpty() && idleTimeout > 0 ? Math.max(1, idleTimeout - idle) : 0;
-                boolean hasNews = read(output.holdsPong() ? Pongs.HOLD_MILLIS : untilIdle);
-                if (hasNews && !turn.needsOwnThread()) {
+                boolean hasUpdates = read(output.holdsPingAck() ? PingAcks.HOLD_MILLIS : untilIdle);
+                if (hasUpdates && !readPermit.needsOwnThread()) {
                     isReading = false;
                     pause = PAUSE_NANOS;
-                    turn.giveBack();
+                    readPermit.release();
                 }
             } else {
-                isReading = (isQuiet || turn.needsOwnThread()) && turn.take();
+                isReading = (isQuiet || readPermit.needsOwnThread()) && readPermit.tryAcquire();
                 LockSupport.parkNanos(this, isReading ? 0 : pause);
-                pause = isQuiet ? PAUSE_NANOS : Math.min(2 * pause, LONGEST_PAUSE_NANOS);
+                pause = isQuiet ? PAUSE_NANOS : Math.min(2 * pause, MAX_PAUSE_NANOS);
                 writer.flushAsReader(false); // Answers to pings, which callers leave to the next request.
             }
         }
     }
 
-    /** Waits for frames, and reports what they say. Returns whether a listener has news. */
+    /** Waits for frames, and reports what they say. Returns whether they had updates for a listener. */
     boolean read(long millis) {
-        boolean hasNews;
+        boolean hasUpdates;
         try {
-            socket.read(news.isHolding() ? News.HOLD_MILLIS : millis, frames, writer);
-            hasNews = news.report();
+            socket.read(wakeups.isHolding() ? CallerWakeups.HOLD_MILLIS : millis, frames, writer);
+            hasUpdates = wakeups.report();
         } catch (Throwable broken) { // Also a lack of memory: the rest cannot be read.
             try {
-                news.reportAll();
+                wakeups.reportAll();
             } finally {
                 fail(broken);
             }
             return true;
         }
-        if (hasNews) {
+        if (hasUpdates) {
             batches.incrementAndGet();
         }
         pool.released(); // The server's settings may allow more streams now.
-        writer.flushAsReader(!turn.isOwnThread());
-        return hasNews;
+        writer.flushAsReader(!readPermit.isOwnThread());
+        return hasUpdates;
     }
 
     /** Lets the thread that reads return at once. */
@@ -277,7 +277,7 @@ final class Connection {
         output.close();
         socket.closeSocket();
         wakeUp();
-        turn.wakeOwnThread(); // It closes the selector, and only then the system closes the socket.
+        readPermit.wakeOwnThread(); // It closes the selector, and only then the system closes the socket.
         streams.values().forEach(stream -> fail(stream, failure));
         pool.ended(this, failure);
     }

@@ -8,11 +8,11 @@ import java.util.Arrays;
 /** Frames that wait to be sent. Grows as needed. Not thread-safe. */
 final class FrameBuffer {
     /** The length of the answer to a ping. */
-    static final int PONG_LENGTH = Frames.HEAD + Long.BYTES;
+    static final int PING_ACK_LENGTH = Frames.HEAD + Long.BYTES;
 
     private static final int SMALL = 8 * 1024;
     private static final int LARGE = 256 * 1024;
-    private static final int LONGEST_NUMBER = 6;
+    private static final int MAX_NUMBER_LENGTH = 6;
 
     private byte[] bytes = new byte[SMALL];
     private int count;
@@ -87,7 +87,7 @@ final class FrameBuffer {
     }
 
     /** Adds the answer to a ping. */
-    void pong(long payload) {
+    void pingAck(long payload) {
         int frame = begin(Frames.PING, Frames.ACK, 0);
         reserve(Long.BYTES);
         putInt((int) (payload >> Integer.SIZE));
@@ -115,14 +115,14 @@ final class FrameBuffer {
      * @param firstBits the other bits of that byte
      */
     void number(int firstBits, int bits, int number) {
-        reserve(LONGEST_NUMBER);
-        int largest = (1 << bits) - 1;
-        if (number < largest) {
+        reserve(MAX_NUMBER_LENGTH);
+        int maxPrefix = (1 << bits) - 1;
+        if (number < maxPrefix) {
             put(firstBits | number);
             return;
         }
-        put(firstBits | largest);
-        int rest = number - largest;
+        put(firstBits | maxPrefix);
+        int rest = number - maxPrefix;
         for (; rest > 0x7f; rest >>>= 7) {
             put((rest & 0x7f) | 0x80);
         }

@@ -28,11 +28,11 @@ final class HeaderDecoder {
     record Block(int status, Headers headers) {}
 
     private final HeaderTable table = new HeaderTable();
-    private final RepeatedBlocks repeated = new RepeatedBlocks();
+    private final HeaderBlockCache repeated = new HeaderBlockCache();
 
     /** Decodes a block, which is all that the buffer has. */
     Block decode(ByteBuffer in) throws Http2Exception {
-        long key = RepeatedBlocks.key(in);
+        long key = HeaderBlockCache.key(in);
         Block known = repeated.get(key);
         if (known != null) {
             in.position(in.limit());
@@ -114,9 +114,9 @@ final class HeaderDecoder {
 
     /** Reads a number that starts in the last bits of a byte (section 5.1). */
     private static int number(int first, int bits, ByteBuffer in) throws Http2Exception {
-        int largest = (1 << bits) - 1;
-        int value = first & largest;
-        if (value < largest) {
+        int maxPrefix = (1 << bits) - 1;
+        int value = first & maxPrefix;
+        if (value < maxPrefix) {
             return value;
         }
         int next;

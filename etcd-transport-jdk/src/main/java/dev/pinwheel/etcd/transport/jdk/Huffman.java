@@ -6,8 +6,8 @@ import java.nio.ByteBuffer;
 
 /** Decodes the compressed texts of header fields (RFC 7541, section 5.2). */
 final class Huffman {
-    private static final int SHORTEST = 5;
-    private static final int LONGEST = 30;
+    private static final int MIN_CODE_LENGTH = 5;
+    private static final int MAX_CODE_LENGTH = 30;
 
     /**
      * The length of each character's code: A for 5 bits, B for 6, and so on. The codes follow from the lengths: sorted
@@ -18,15 +18,15 @@ final class Huffman {
             + "PRPPRRRSRSSSSSTSTTRSTSSSSQRSRSSTRQPRRSSQSRRTQRSSQQRQSRSSPRRRSRRS"
             + "VVPORSRUVVVWWVTUOQVWWVWTQQVVXWWWPTPQRQQSRRUUTTVSVWVVWWWWWXWWWWWV";
 
-    private static final String[] CHARACTERS = new String[LONGEST + 1]; // By the length of their codes.
-    private static final int[] FIRST_CODES = new int[LONGEST + 1];
+    private static final String[] CHARACTERS = new String[MAX_CODE_LENGTH + 1]; // By the length of their codes.
+    private static final int[] FIRST_CODES = new int[MAX_CODE_LENGTH + 1];
 
     static {
         int code = 0;
-        for (int length = 0; length <= LONGEST; length++) {
+        for (int length = 0; length <= MAX_CODE_LENGTH; length++) {
             StringBuilder characters = new StringBuilder();
             for (int c = 0; c < LENGTHS.length(); c++) {
-                if (LENGTHS.charAt(c) - 'A' + SHORTEST == length) {
+                if (LENGTHS.charAt(c) - 'A' + MIN_CODE_LENGTH == length) {
                     characters.append((char) c);
                 }
             }
@@ -39,7 +39,7 @@ final class Huffman {
     private Huffman() {}
 
     static String decode(ByteBuffer compressed, int bytes) throws Http2Exception {
-        byte[] text = new byte[bytes * Byte.SIZE / SHORTEST];
+        byte[] text = new byte[bytes * Byte.SIZE / MIN_CODE_LENGTH];
         int count = 0;
         int code = 0;
         int length = 0;
@@ -53,7 +53,7 @@ final class Huffman {
                     text[count++] = (byte) CHARACTERS[length].charAt(index);
                     code = 0;
                     length = 0;
-                } else if (length == LONGEST) {
+                } else if (length == MAX_CODE_LENGTH) {
                     throw new Http2Exception("a compressed header contains the end of the text");
                 }
             }

@@ -27,7 +27,7 @@ final class Output {
     private final HeaderEncoder headers;
     private final ResponseWindows windows;
     private final RequestBodies bodies = new RequestBodies();
-    private final Pongs pongs = new Pongs();
+    private final PingAcks pingAcks = new PingAcks();
     private FrameBuffer pending = new FrameBuffer();
     private FrameBuffer leaving = new FrameBuffer();
     private boolean isWriting;
@@ -147,12 +147,12 @@ final class Output {
 
     synchronized void answerPing(long payload) throws Http2Exception {
         countAnswer();
-        pongs.answer(payload, System.nanoTime(), pending);
+        pingAcks.answer(payload, System.nanoTime(), pending);
     }
 
     /** Returns whether the answer to a ping is held back, until a later call of {@link #beginWriting}. */
-    synchronized boolean holdsPong() {
-        return pongs.isHolding();
+    synchronized boolean holdsPingAck() {
+        return pingAcks.isHolding();
     }
 
     private void countAnswer() throws Http2Exception {
@@ -219,11 +219,11 @@ final class Output {
     }
 
     /** Makes the caller the writer, unless there is one or nothing to write. It must call {@link #take} then. */
-    synchronized boolean beginWriting(boolean pongsMayWait, Wire to) {
-        if (pongs.isHolding()) {
-            pongs.releaseIfDue(System.nanoTime(), bodies.isBlocked(), pending);
+    synchronized boolean beginWriting(boolean pingAcksMayWait, Wire to) {
+        if (pingAcks.isHolding()) {
+            pingAcks.releaseIfDue(System.nanoTime(), bodies.isBlocked(), pending);
         }
-        int mayWait = pongsMayWait ? pongs.waitingBytes() : 0;
+        int mayWait = pingAcksMayWait ? pingAcks.waitingBytes() : 0;
         if (isWriting || (pending.size() <= mayWait && !to.needsWrite())) {
             return false;
         }
@@ -242,7 +242,7 @@ final class Output {
         pending = leaving;
         leaving = full;
         answers = 0;
-        pongs.taken();
+        pingAcks.taken();
         bodies.refill(pending);
         return full.content();
     }

@@ -55,11 +55,11 @@ final class SocketWriter {
     /**
      * Sends the frames that wait, unless another thread does it.
      *
-     * @param pongsMayWait whether to send nothing if the frames are only answers to pings
+     * @param pingAcksMayWait whether to send nothing if the frames are only answers to pings
      */
-    void flushAsReader(boolean pongsMayWait) {
+    void flushAsReader(boolean pingAcksMayWait) {
         Wire to = wire;
-        if (to != null && output.beginWriting(pongsMayWait, to)) {
+        if (to != null && output.beginWriting(pingAcksMayWait, to)) {
             writePending(to);
         }
     }

@@ -38,8 +38,8 @@ final class Stream implements SerialExchange.Stack {
     /** Guarded by the connection's {@link Output}. */
     final RequestBody body = new RequestBody();
 
-    /** Whether the stream is among the {@link News}. Only for the thread that reads. */
-    boolean hasNews;
+    /** Whether the stream waits in {@link CallerWakeups}. Only for the thread that reads. */
+    boolean needsReport;
 
     // Guarded by this.
     private @Nullable ResponseHead head;

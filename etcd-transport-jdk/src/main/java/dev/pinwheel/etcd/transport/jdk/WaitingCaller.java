@@ -41,9 +41,9 @@ final class WaitingCaller implements ExchangeThread.Waiting {
             return false;
         }
         if (reading == null) {
-            return connection.turn.take();
+            return connection.readPermit.tryAcquire();
         }
-        if (connection.turn.needsOwnThread()) {
+        if (connection.readPermit.needsOwnThread()) {
             stopReading();
             return false;
         }
@@ -66,7 +66,7 @@ final class WaitingCaller implements ExchangeThread.Waiting {
         if (reading != null) {
             stopReading();
         } else if (stream != null && stream.connection() != null) {
-            stream.connection().turn.wakeNext();
+            stream.connection().readPermit.wakeNext();
         }
     }
 
@@ -74,7 +74,7 @@ final class WaitingCaller implements ExchangeThread.Waiting {
         Connection connection = reading;
         reading = null;
         if (connection != null) {
-            connection.turn.giveBack();
+            connection.readPermit.release();
         }
     }
 }

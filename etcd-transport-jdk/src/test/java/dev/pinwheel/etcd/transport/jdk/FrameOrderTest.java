@@ -23,13 +23,14 @@ class FrameOrderTest {
         Route route = HttpRequest.builder("POST", server).build().route();
         TransportConfig config = Scripted.config().build();
         ConnectionPool pool = new ConnectionPool(server, route, config, discarded -> {});
-        Responses responses = new Responses(streams, new Connection(server, route, config, pool), output, new News());
-        responses.setting(Frames.MAX_CONCURRENT_STREAMS, 0);
-        responses.settingsEnd();
+        FrameDispatcher dispatcher =
+                new FrameDispatcher(streams, new Connection(server, route, config, pool), output, new CallerWakeups());
+        dispatcher.setting(Frames.MAX_CONCURRENT_STREAMS, 0);
+        dispatcher.settingsEnd();
 
-        responses.setting(Frames.MAX_CONCURRENT_STREAMS, 1);
+        dispatcher.setting(Frames.MAX_CONCURRENT_STREAMS, 1);
         assertThat(output.allowsStreams()).isFalse();
-        responses.settingsEnd();
+        dispatcher.settingsEnd();
         assertThat(output.allowsStreams()).isTrue();
     }
 

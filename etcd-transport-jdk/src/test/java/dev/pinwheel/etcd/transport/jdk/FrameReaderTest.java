@@ -147,7 +147,7 @@ class FrameReaderTest {
 
     @ParameterizedTest
     @CsvSource({"0, 30947", "16384, 17"})
-    void endlessHeaders_areRefused_evenIfEmpty(int size, int most) throws Http2Exception {
+    void endlessHeaders_areRefused_evenIfEmpty(int size, int maxFrames) throws Http2Exception {
         FrameReader reader = new FrameReader(new Recorder());
         reader.read(ByteBuffer.wrap(bytes("000001 01 00 00000001 88")));
         byte[] more = new byte[Frames.HEAD + size];
@@ -157,7 +157,7 @@ class FrameReaderTest {
                 .putInt(1);
         assertThatExceptionOfType(Http2Exception.class)
                 .isThrownBy(() -> {
-                    for (int i = 0; i < most; i++) {
+                    for (int i = 0; i < maxFrames; i++) {
                         reader.read(ByteBuffer.wrap(more));
                     }
                 })

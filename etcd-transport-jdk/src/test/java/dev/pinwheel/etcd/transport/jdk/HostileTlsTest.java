@@ -67,7 +67,7 @@ class HostileTlsTest {
         byte[] settings = {0, 0, 0, 4, 0, 0, 0, 0, 0};
         byte[] ping = {0, 0, 8, 6, 0, 0, 0, 0, 0, 1, 2, 3, 4, 5, 6, 7, 8};
         byte[] response = {0, 0, 1, 1, 5, 0, 0, 0, 1, (byte) 0x88};
-        Timeouts patient = new Timeouts(10); // On a busy machine, each round trip waits for a core.
+        Timeouts longTimeouts = new Timeouts(10); // On a busy machine, each round trip waits for a core.
         RawScript renewing = connection -> {
             connection.write(settings);
             for (int i = 0; i < 2_000; i++) {
@@ -81,7 +81,7 @@ class HostileTlsTest {
         try (RawServer server =
                         RawServer.tls(certificates.server().agreeingTo("h2").version("TLSv1.3"), renewing);
                 Transport transport = transport(certificates.client(), LONG)) {
-            RecordingListener listener = RecordingListener.demanding(Long.MAX_VALUE, patient);
+            RecordingListener listener = RecordingListener.demanding(Long.MAX_VALUE, longTimeouts);
             transport.execute(HttpRequest.builder("POST", server.uri("/")).build(), listener);
             listener.awaitBody("");
         }

@@ -33,17 +33,17 @@ class WaitingCallerTest {
     void wokenBeforeItStopsReading_doesNotWait() {
         assertTimeoutPreemptively(Duration.ofSeconds(30), () -> {
             Connection connection = new Connection(SERVER, Route.DEFAULT, config, pool); // Never started.
-            connection.turn.giveBack();
+            connection.readPermit.release();
             WaitingCaller caller = new WaitingCaller();
             Stream own = stream(caller, true);
             own.startOn(connection, ResponseWindows.SMALL);
             caller.waitFor(own);
             caller.wake(Thread.currentThread());
-            caller.await(); // Takes the turn, and returns because it was woken.
+            caller.await(); // Takes the permit, and returns because it was woken.
             LockSupport.parkNanos(1); // Forgets that wake-up.
 
             caller.wake(Thread.currentThread());
-            connection.turn.opened(stream(caller, false)); // Now the connection's own thread must read.
+            connection.readPermit.opened(stream(caller, false)); // Now the connection's own thread must read.
             caller.await();
         });
     }

@@ -15,11 +15,11 @@ import java.util.List;
 
 /** A server that takes calls of all kinds, then sends any frames and bytes, and hangs up. */
 final class BrokenConversation {
-    private static final int MOST_BYTES = 4 * 1024 * 1024;
+    private static final int MAX_BYTES = 4 * 1024 * 1024;
     private static final int NO_FRAME = 11;
 
     /** A head, a head that changes the table, trailers that use it, a head of status 100, and numbers. */
-    private static final List<String> USUAL_PAYLOADS = List.of(
+    private static final List<String> COMMON_PAYLOADS = List.of(
             "88", "884001610131", "be", "0803313030", "00000007", "7fffffff", "0000000300000000", "00040fffffff");
 
     private final Client client;
@@ -30,7 +30,7 @@ final class BrokenConversation {
         this.client = client;
         this.server = server;
         ByteArrayOutputStream all = new ByteArrayOutputStream();
-        while (choices.hasMore() && all.size() < MOST_BYTES) {
+        while (choices.hasMore() && all.size() < MAX_BYTES) {
             byte[] next = next(choices);
             for (int i = choices.below(32) == 31 ? 80 : 1; i > 0; i--) {
                 all.writeBytes(next);
@@ -49,7 +49,7 @@ final class BrokenConversation {
         byte[] payload = switch (choices.below(4)) {
             case 0 -> choices.bytes(choices.below(64));
             case 1 -> Arrays.copyOf(choices.bytes(8), choices.of(4, 6, 8, Frame.MAX_PAYLOAD));
-            default -> HexFormat.of().parseHex(choices.of(USUAL_PAYLOADS));
+            default -> HexFormat.of().parseHex(choices.of(COMMON_PAYLOADS));
         };
         return new Frame(type, flags, stream, payload).encoded();
     }
@@ -84,16 +84,16 @@ final class BrokenConversation {
     }
 
     /** Call this after the client is closed. */
-    void judge() {
+    void verify() {
         int lastStream = lastStreamOfGoAway();
         for (ServerStream stream : server.model.streams.values()) {
             Call call = stream.call;
-            stream.judgeProof(lastStream);
+            stream.verifyProof(lastStream);
             if (call.failure != null) {
                 assertThat(call.failure.kind()).isIn(Kind.PROTOCOL, Kind.CONNECTION_LOST, Kind.UNPROCESSED);
             }
             if (call.request.hasOpenBody()) { // Its listener has asked for nothing until the connection had ended.
-                assertThat(call.responseBytes).isLessThanOrEqualTo(Client.MOST_HELD);
+                assertThat(call.responseBytes).isLessThanOrEqualTo(Client.MAX_HELD);
             }
         }
     }

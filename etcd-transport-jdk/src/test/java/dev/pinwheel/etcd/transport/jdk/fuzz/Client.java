@@ -23,7 +23,7 @@ final class Client implements AutoCloseable {
     private static final int BODY_LIMIT = 100_000;
 
     /** What the transport may hold of one response. */
-    static final int MOST_HELD = BODY_LIMIT + 1024 * 1024;
+    static final int MAX_HELD = BODY_LIMIT + 1024 * 1024;
 
     final List<Call> calls = new ArrayList<>();
     private final URI server;

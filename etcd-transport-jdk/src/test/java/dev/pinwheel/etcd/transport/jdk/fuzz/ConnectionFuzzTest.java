@@ -95,7 +95,7 @@ class ConnectionFuzzTest {
                 conversation.run();
             }
         }
-        conversation.judge();
+        conversation.verify();
     }
 
     private static void broken(ServerSocket listening, byte[] input) throws IOException {
@@ -107,6 +107,6 @@ class ConnectionFuzzTest {
                 conversation.run();
             }
         }
-        conversation.judge();
+        conversation.verify();
     }
 }

@@ -16,8 +16,8 @@ import java.util.Optional;
 
 /** Calls, cancellations, and a server that keeps all rules, in the order that the choices give. */
 final class LegalConversation {
-    private static final int MOST_STEPS = 200;
-    private static final int MOST_CALLS = 24;
+    private static final int MAX_STEPS = 200;
+    private static final int MAX_CALLS = 24;
     private static final int LARGE_WINDOW = 1 << 24;
 
     private final Choices choices;
@@ -45,7 +45,7 @@ final class LegalConversation {
         server.begin(settings(choices.of(100, 1, 2)));
         try {
             server.catchUp();
-            for (int i = 0; i < MOST_STEPS && choices.hasMore() && !isHungUp; i++) {
+            for (int i = 0; i < MAX_STEPS && choices.hasMore() && !isHungUp; i++) {
                 step();
             }
             takeEverything();
@@ -62,7 +62,7 @@ final class LegalConversation {
         Exchange exchange = call.started.join();
         switch (choices.below(20)) {
             case 0, 1, 2 -> {
-                if (client.calls.size() < MOST_CALLS) {
+                if (client.calls.size() < MAX_CALLS) {
                     startCall(client, choices);
                 }
             }
@@ -184,7 +184,7 @@ final class LegalConversation {
     }
 
     /** Compares what each listener was told with what the server has done. Call this after the client is closed. */
-    void judge() {
+    void verify() {
         for (Call call : client.calls) {
             Optional<ServerStream> found = model.streams.values().stream()
                     .filter(stream -> stream.call == call)
@@ -202,7 +202,7 @@ final class LegalConversation {
                     .as("a reason for %s", call)
                     .isTrue();
             assertThat(failure.kind()).as("%s", call).isNotEqualTo(TransportException.Kind.PROTOCOL);
-            found.ifPresent(stream -> stream.judgeProof(model.lastStream));
+            found.ifPresent(stream -> stream.verifyProof(model.lastStream));
         }
     }
 }

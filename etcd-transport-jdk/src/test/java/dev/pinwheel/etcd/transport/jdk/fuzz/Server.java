@@ -61,7 +61,7 @@ final class Server implements Closeable {
     /** Reads until the client has handled all that the server has sent. */
     void catchUp() throws IOException {
         ping();
-        while (model.pongs < model.pings) {
+        while (model.pingAcks < model.pings) {
             Frame frame = read();
             model.received(frame);
             if (frame.type() == Frame.SETTINGS && !frame.hasFlag(Frame.ACK)) {

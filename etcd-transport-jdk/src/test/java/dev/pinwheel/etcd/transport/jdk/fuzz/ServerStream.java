@@ -40,7 +40,7 @@ final class ServerStream {
     }
 
     /** Checks that a failure does not claim "not processed" if the server may have acted. */
-    void judgeProof(int lastStreamOfGoAway) {
+    void verifyProof(int lastStreamOfGoAway) {
         boolean mayHaveActed = id <= lastStreamOfGoAway && (isRequestEnded || call.request.hasOpenBody());
         if (mayHaveActed && call.failure != null && call.failure.provesUnprocessed()) {
             throw new AssertionError("the server may have processed " + call);

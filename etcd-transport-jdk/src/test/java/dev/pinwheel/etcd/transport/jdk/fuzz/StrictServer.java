@@ -38,7 +38,7 @@ final class StrictServer {
     long responseWindow = DEFAULT_WINDOW;
 
     long pings;
-    long pongs;
+    long pingAcks;
     int lastStream = Integer.MAX_VALUE;
     private long goAwayKnownAtPing = Long.MAX_VALUE;
 
@@ -106,8 +106,8 @@ final class StrictServer {
         switch (type) {
             case Frame.SETTINGS -> settings(frame);
             case Frame.PING -> {
-                require(frame.flags() == Frame.ACK && frame.stream() == 0 && pongs < pings, "a pong answers a ping");
-                require(ByteBuffer.wrap(frame.payload()).getLong() == pongs++, "pongs come in order");
+                require(frame.flags() == Frame.ACK && frame.stream() == 0 && pingAcks < pings, "an ack answers a ping");
+                require(ByteBuffer.wrap(frame.payload()).getLong() == pingAcks++, "acks of pings come in order");
             }
             case Frame.HEADERS, Frame.CONTINUATION -> headers(frame);
             case Frame.DATA -> data(frame, usable(frame));
@@ -127,7 +127,7 @@ final class StrictServer {
     private ServerStream usable(Frame frame) {
         ServerStream stream = stream(frame);
         require(!stream.isResetByClient, "no frame of type " + frame.type() + " follows a reset");
-        require(pongs < stream.endKnownAtPing, "no frame of type " + frame.type() + " follows the end of a stream");
+        require(pingAcks < stream.endKnownAtPing, "no frame of type " + frame.type() + " follows the end of a stream");
         return stream;
     }
 
@@ -177,7 +177,7 @@ final class StrictServer {
     private void open(Frame start, Call call) {
         int id = start.stream();
         require(id % 2 == 1 && (streams.isEmpty() || id > streams.lastKey()), "stream ids are odd, and grow");
-        require(pongs < goAwayKnownAtPing, "no stream follows a GOAWAY");
+        require(pingAcks < goAwayKnownAtPing, "no stream follows a GOAWAY");
         require(streams.values().stream().filter(ServerStream::isOpen).count() < maxStreams, "MAX_CONCURRENT_STREAMS");
         require(streams.values().stream().noneMatch(other -> other.call == call), "a request is sent once");
         ServerStream stream = new ServerStream(id, call);
@@ -222,7 +222,7 @@ final class StrictServer {
         } else {
             ServerStream stream = usable(frame);
             stream.responseWindow += frame.number();
-            require(stream.responseWindow <= Client.MOST_HELD, "a window bounds the memory of its response");
+            require(stream.responseWindow <= Client.MAX_HELD, "a window bounds the memory of its response");
         }
     }
 }

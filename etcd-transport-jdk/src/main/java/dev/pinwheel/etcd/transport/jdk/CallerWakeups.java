@@ -5,12 +5,12 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The streams whose listeners have not heard of all that has arrived. Only for the thread that reads.
+ * Decides when to tell each stream's listener what has arrived. Only for the thread that reads.
  *
  * <p>Over TLS, etcd sends the head, the body and the trailers of a response one by one. To wake a caller for each costs
  * more than the rest of its call. So a caller that sleeps until its whole response is there hears of the parts later.
  */
-final class News {
+final class CallerWakeups {
     /** How long a part waits for the rest. The caller needs it only to tell a slow response from none. */
     static final long HOLD_MILLIS = 10;
 
@@ -19,8 +19,8 @@ final class News {
     private boolean isHolding;
 
     void add(Stream stream) {
-        if (!stream.hasNews) {
-            stream.hasNews = true;
+        if (!stream.needsReport) {
+            stream.needsReport = true;
             streams.add(stream);
         }
     }
@@ -30,7 +30,7 @@ final class News {
         return isHolding;
     }
 
-    /** Tells the listeners what they need now. Returns whether there was any news. */
+    /** Tells the listeners what they need now. Returns whether any stream had something to report. */
     boolean report() {
         return report(!isHolding || System.nanoTime() - heldSince < TimeUnit.MILLISECONDS.toNanos(HOLD_MILLIS));
     }
@@ -47,7 +47,7 @@ final class News {
             if (mayHold && stream.sleepsUntilRest()) {
                 streams.set(held++, stream);
             } else {
-                stream.hasNews = false;
+                stream.needsReport = false;
                 stream.report();
             }
         }

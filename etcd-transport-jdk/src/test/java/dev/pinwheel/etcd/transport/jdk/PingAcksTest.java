@@ -16,19 +16,19 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-class PongsTest {
+class PingAcksTest {
     /** What etcd sends after a request. */
     private static final byte[] PAYLOAD = {2, 4, 16, 16, 9, 14, 7, 7};
 
     private static final long MEASURING = ByteBuffer.wrap(PAYLOAD).getLong();
     private static final long HOLD = Duration.ofMillis(10).toNanos();
 
-    private final Pongs pongs = new Pongs();
+    private final PingAcks pingAcks = new PingAcks();
     private final FrameBuffer out = new FrameBuffer();
 
     private List<Long> answers() {
         List<Long> payloads = new ArrayList<>();
-        for (int start = 0; start < out.size(); start += FrameBuffer.PONG_LENGTH) {
+        for (int start = 0; start < out.size(); start += FrameBuffer.PING_ACK_LENGTH) {
             payloads.add(out.content().getLong(start + Frames.HEAD));
         }
         return payloads;
@@ -36,25 +36,25 @@ class PongsTest {
 
     @Test
     void measuringPing_isAnsweredOnce_whenItsTimeIsUp() {
-        pongs.answer(MEASURING, 5, out);
-        pongs.releaseIfDue(4 + HOLD, false, out);
+        pingAcks.answer(MEASURING, 5, out);
+        pingAcks.releaseIfDue(4 + HOLD, false, out);
         assertThat(answers()).isEmpty();
-        pongs.releaseIfDue(5 + HOLD, false, out);
-        pongs.releaseIfDue(6 + HOLD, false, out);
+        pingAcks.releaseIfDue(5 + HOLD, false, out);
+        pingAcks.releaseIfDue(6 + HOLD, false, out);
         assertThat(answers()).containsExactly(MEASURING);
     }
 
     @Test
     void requestThatWaitsForWindow_releasesTheAnswer() {
-        pongs.answer(MEASURING, 0, out);
-        pongs.releaseIfDue(0, true, out);
+        pingAcks.answer(MEASURING, 0, out);
+        pingAcks.releaseIfDue(0, true, out);
         assertThat(answers()).containsExactly(MEASURING);
     }
 
     @Test
     void otherPing_isAnsweredAtOnce_andInOrder() {
-        pongs.answer(MEASURING, 0, out);
-        pongs.answer(7, 0, out);
+        pingAcks.answer(MEASURING, 0, out);
+        pingAcks.answer(7, 0, out);
         assertThat(answers()).containsExactly(MEASURING, 7L);
     }
 

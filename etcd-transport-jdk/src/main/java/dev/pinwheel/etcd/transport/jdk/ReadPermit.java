@@ -7,10 +7,10 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which thread reads a connection. Callers that wait for their responses take turns. The connection's own
- * thread reads if there are other streams, or none. Thread-safe.
+ * The permit to read a connection. Callers that wait for their responses pass it on. The connection's own thread reads
+ * if there are other streams, or none. Thread-safe.
  */
-final class ReadingTurn {
+final class ReadPermit {
     private final Map<Integer, Stream> streams;
     private final AtomicBoolean isTaken = new AtomicBoolean(true); // By the own thread, which makes the connection.
     private final AtomicInteger unattended = new AtomicInteger(); // Streams without a caller that can read.
@@ -20,11 +20,11 @@ final class ReadingTurn {
     /** Its response comes last, so that its caller can read longest. */
     private volatile @Nullable Stream newest;
 
-    ReadingTurn(Map<Integer, Stream> streams) {
+    ReadPermit(Map<Integer, Stream> streams) {
         this.streams = streams;
     }
 
-    /** Sets the connection's own thread, which has the first turn. */
+    /** Sets the connection's own thread, which has the permit first. */
     void start(Thread thread) {
         ownThread = thread;
     }
@@ -61,12 +61,12 @@ final class ReadingTurn {
         return unattended.get() > 0;
     }
 
-    /** Lets the current thread read if no other does. It must call {@link #giveBack} later. */
-    boolean take() {
+    /** Lets the current thread read if no other does. It must call {@link #release} later. */
+    boolean tryAcquire() {
         return !isTaken.get() && isTaken.compareAndSet(false, true);
     }
 
-    void giveBack() {
+    void release() {
         isTaken.set(false);
         wakeNext();
     }

@@ -8,11 +8,11 @@ import org.jspecify.annotations.Nullable;
  * Remembers the last header blocks that consist of indexes alone. Most responses of a server have the same two, so they
  * need not be decoded again. Not thread-safe.
  */
-final class RepeatedBlocks {
-    private static final int MOST = 8;
+final class HeaderBlockCache {
+    private static final int MAX_BLOCKS = 8;
 
-    private final long[] keys = new long[MOST];
-    private final @Nullable Block[] blocks = new @Nullable Block[MOST];
+    private final long[] keys = new long[MAX_BLOCKS];
+    private final @Nullable Block[] blocks = new @Nullable Block[MAX_BLOCKS];
     private int count;
 
     /** Returns the bytes of a block as a number, or 0 if it is too long or has more than indexes. */
@@ -42,7 +42,7 @@ final class RepeatedBlocks {
     }
 
     void put(long key, Block block) {
-        if (key != 0 && count < MOST) {
+        if (key != 0 && count < MAX_BLOCKS) {
             keys[count] = key;
             blocks[count++] = block;
         }

@@ -9,7 +9,7 @@ import java.util.concurrent.TimeUnit;
  * costs it a write, and wakes the client for nothing. So this one answer is held back for a moment. The server sizes
  * its windows by the result, so the answer leaves at once if a request waits for a window.
  */
-final class Pongs {
+final class PingAcks {
     /** How long the answer to a measuring ping is held back. */
     static final long HOLD_MILLIS = 10;
 
@@ -50,12 +50,12 @@ final class Pongs {
 
     private void add(long payload, FrameBuffer out) {
         waiting++;
-        out.pong(payload);
+        out.pingAck(payload);
     }
 
     /** Returns the size of the answers that were added since {@link #taken}. */
     int waitingBytes() {
-        return waiting * FrameBuffer.PONG_LENGTH;
+        return waiting * FrameBuffer.PING_ACK_LENGTH;
     }
 
     /** The writer has taken the frames. */

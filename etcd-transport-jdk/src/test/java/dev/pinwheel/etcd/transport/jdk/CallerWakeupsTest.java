@@ -17,18 +17,18 @@ import java.util.concurrent.Executors;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-class NewsTest {
+class CallerWakeupsTest {
     private static final URI SERVER = URI.create("http://localhost");
 
-    private final News news = new News();
+    private final CallerWakeups wakeups = new CallerWakeups();
     private final Thread sleeping = new Thread(() -> {});
-    private final List<Runnable> wakeUps = new ArrayList<>();
+    private final List<Runnable> tasks = new ArrayList<>();
 
     private Stream stream(RecordingListener listener, @Nullable Thread caller) {
         return new Stream(
                 HttpRequest.builder("POST", SERVER).build(),
                 new OpenExchanges().start(listener).orElseThrow(),
-                wakeUps::add,
+                tasks::add,
                 caller,
                 new ConnectionPool(SERVER, Route.DEFAULT, Scripted.config().build(), empty -> {}));
     }
@@ -36,24 +36,24 @@ class NewsTest {
     @Test
     void responseInParts_wakesItsCallerOnce() {
         Stream stream = stream(RecordingListener.unlimited(), sleeping);
-        news.add(stream);
-        news.report();
-        assertThat(wakeUps).isEmpty();
+        wakeups.add(stream);
+        wakeups.report();
+        assertThat(tasks).isEmpty();
 
         stream.complete();
-        news.add(stream);
-        news.report();
-        assertThat(wakeUps).hasSize(1);
-        assertThat(news.isHolding()).isFalse();
+        wakeups.add(stream);
+        wakeups.report();
+        assertThat(tasks).hasSize(1);
+        assertThat(wakeups.isHolding()).isFalse();
     }
 
     @Test
     void otherListeners_hearOfEachPartAtOnce() {
-        news.add(stream(RecordingListener.withoutDemand(), sleeping));
-        news.add(stream(RecordingListener.unlimited(), Thread.currentThread()));
-        news.add(stream(RecordingListener.unlimited(), null));
-        news.report();
-        assertThat(wakeUps).hasSize(3);
+        wakeups.add(stream(RecordingListener.withoutDemand(), sleeping));
+        wakeups.add(stream(RecordingListener.unlimited(), Thread.currentThread()));
+        wakeups.add(stream(RecordingListener.unlimited(), null));
+        wakeups.report();
+        assertThat(tasks).hasSize(3);
     }
 
     /** One of the two callers sleeps, whichever thread reads. */

@@ -10,23 +10,23 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Takes the frames of a connection, and passes them on to its streams. Only for the thread that reads. */
-final class Responses implements FrameReader.Handler {
+final class FrameDispatcher implements FrameReader.Handler {
     private static final int WIDEN_AFTER = ResponseWindows.CONNECTION / 2;
 
     private final Map<Integer, Stream> streams;
     private final Connection connection;
     private final Output output;
-    private final News news;
+    private final CallerWakeups wakeups;
     private final HeaderDecoder decoder = new HeaderDecoder();
     private final List<Output.Setting> settings = new ArrayList<>(); // Of the current frame.
     private int received; // Since the window of the connection was last widened.
     private boolean hasSettings;
 
-    Responses(Map<Integer, Stream> streams, Connection connection, Output output, News news) {
+    FrameDispatcher(Map<Integer, Stream> streams, Connection connection, Output output, CallerWakeups wakeups) {
         this.streams = streams;
         this.connection = connection;
         this.output = output;
-        this.news = news;
+        this.wakeups = wakeups;
     }
 
     /** Returns whether the server has answered in HTTP/2. */
@@ -63,7 +63,7 @@ final class Responses implements FrameReader.Handler {
             stream.complete();
             connection.complete(stream);
         }
-        news.add(stream);
+        wakeups.add(stream);
     }
 
     @Override
