@@ -25,7 +25,7 @@ public record WatchPosition(ApiVersion api, String clusterId, long revision) {
 
     private static final Pattern TEXT = Pattern.compile(BLANK + "(?:(v[23]):)?([0-9a-f]{0,16})@([0-9]{1,18})" + BLANK);
 
-    private static final long LARGEST = 999_999_999_999_999_999L;
+    private static final long MAX_REVISION = 999_999_999_999_999_999L;
 
     /** The version of an etcd API. */
     public enum ApiVersion {
@@ -47,7 +47,7 @@ public record WatchPosition(ApiVersion api, String clusterId, long revision) {
             throw new IllegalArgumentException("clusterId is \"" + clusterId
                     + "\"; give up to 16 digits in lower-case hexadecimal, or \"\" for any cluster");
         }
-        if (revision < 0 || revision > LARGEST) {
+        if (revision < 0 || revision > MAX_REVISION) {
             throw new IllegalArgumentException("revision is " + revision + "; give that of a response or an event");
         }
     }

@@ -13,14 +13,14 @@ import org.jspecify.annotations.Nullable;
  */
 public final class CertificateRequests {
     /** Bounds the memory if redirects lead to ever more servers. */
-    private static final int MOST = 1000;
+    private static final int MAX_SERVERS = 1000;
 
     private final Map<String, Optional<X509Certificate>> shown = new ConcurrentHashMap<>();
 
     CertificateRequests() {}
 
     void add(@Nullable String host, int port, Optional<X509Certificate> certificate) {
-        if (host != null && shown.size() < MOST) {
+        if (host != null && shown.size() < MAX_SERVERS) {
             shown.put(key(host, port), certificate);
         }
     }

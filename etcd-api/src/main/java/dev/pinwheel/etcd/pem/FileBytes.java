@@ -11,7 +11,7 @@ import java.nio.file.attribute.BasicFileAttributes;
 
 /** Reads whole files with certificates or keys, which are small. */
 final class FileBytes {
-    private static final int LONGEST = 16 * 1024 * 1024;
+    private static final int MAX_BYTES = 16 * 1024 * 1024;
 
     private FileBytes() {}
 
@@ -25,8 +25,8 @@ final class FileBytes {
             throw new IllegalArgumentException(file + " is a directory; give the path of a file in it");
         }
         try (InputStream content = Files.newInputStream(file)) {
-            byte[] bytes = content.readNBytes(LONGEST + 1);
-            if (bytes.length > LONGEST) {
+            byte[] bytes = content.readNBytes(MAX_BYTES + 1);
+            if (bytes.length > MAX_BYTES) {
                 throw new IllegalArgumentException(file + " is longer than 16 MiB, so it is no file for TLS");
             }
             return ByteBuffer.wrap(bytes);

@@ -8,7 +8,7 @@ import java.util.OptionalLong;
 /** Checks the values that several options share. */
 final class Condition {
     /** etcd stores expiry in nanoseconds with 64 bits, so a key that should expire after the year 2262 never does. */
-    private static final Duration LONGEST_TTL = Duration.ofDays(200 * 365);
+    private static final Duration MAX_TTL = Duration.ofDays(200 * 365);
 
     private Condition() {}
 
@@ -33,7 +33,7 @@ final class Condition {
             throw new IllegalArgumentException(
                     "ttl is " + ttl + "; give a time above zero, or leave it out for a key that does not expire");
         }
-        if (ttl.compareTo(LONGEST_TTL) > 0) {
+        if (ttl.compareTo(MAX_TTL) > 0) {
             throw new IllegalArgumentException(
                     "ttl is " + ttl
                             + ", which etcd cannot keep; give 200 years at the most, or leave it out for a key that does not expire");

@@ -117,8 +117,8 @@ final class AsyncConnector implements AsyncClientConnectionOperator {
         // Lets HttpCore close a socket whose exchange ended before the server accepted the connection.
         Timeout limit = Timeout.ofMilliseconds(Timeouts.millis(connectTimeout));
         ConnectAttempts.Opener opener = (address, connected, ready) -> nativeOperator.connect(
-                (endpoint, remote, local, most, about, opened) ->
-                        initiator.connect(endpoint, remote, local, most, about, withOwnHandler(connected, opened)),
+                (endpoint, remote, local, maxWait, about, opened) ->
+                        initiator.connect(endpoint, remote, local, maxWait, about, withOwnHandler(connected, opened)),
                 new HttpHost(host.getSchemeName(), address, host.getHostName(), host.getPort()),
                 localAddress,
                 limit,

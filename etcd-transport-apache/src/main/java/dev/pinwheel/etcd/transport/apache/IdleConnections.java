@@ -9,8 +9,8 @@ import org.apache.hc.core5.util.TimeValue;
 
 /** Closes idle connections (T7.4). HttpClient's own evictor would not use the user's thread factory (T7.5). */
 final class IdleConnections {
-    private static final long SHORTEST_ROUND_MILLIS = 20;
-    private static final long LONGEST_ROUND_MILLIS = 1_000;
+    private static final long MIN_INTERVAL_MILLIS = 20;
+    private static final long MAX_INTERVAL_MILLIS = 1_000;
 
     private IdleConnections() {}
 
@@ -20,7 +20,7 @@ final class IdleConnections {
             return;
         }
         TimeValue limit = TimeValue.ofMilliseconds(Timeouts.millis(idle));
-        long round = Math.max(SHORTEST_ROUND_MILLIS, Math.min(LONGEST_ROUND_MILLIS, limit.toMilliseconds() / 4));
-        timer.scheduleWithFixedDelay(() -> closeIdle.accept(limit), round, round, TimeUnit.MILLISECONDS);
+        long interval = Math.max(MIN_INTERVAL_MILLIS, Math.min(MAX_INTERVAL_MILLIS, limit.toMilliseconds() / 4));
+        timer.scheduleWithFixedDelay(() -> closeIdle.accept(limit), interval, interval, TimeUnit.MILLISECONDS);
     }
 }

@@ -41,7 +41,7 @@ class BackPressureTest {
 
     private static final int IN_FLIGHT = 64 * 1024;
 
-    private static final int HELD_AT_MOST = 128 * 1024;
+    private static final int MAX_HELD = 128 * 1024;
 
     private final AtomicLong written = new AtomicLong();
 
@@ -87,7 +87,7 @@ class BackPressureTest {
             RecordingListener listener = execute(transport, get(uri), RecordingListener.withoutDemand());
             listener.awaitHead();
             awaitStandstill();
-            assertThat(written.get()).isLessThan(HELD_AT_MOST + IN_FLIGHT + KERNEL_FACTOR * kernelBuffer);
+            assertThat(written.get()).isLessThan(MAX_HELD + IN_FLIGHT + KERNEL_FACTOR * kernelBuffer);
 
             for (int i = 1; i <= 100; i++) {
                 int chunks = i;
@@ -96,7 +96,7 @@ class BackPressureTest {
             }
             awaitStandstill();
             assertThat(written.get() - onTheWire(listener, framing))
-                    .isLessThan(HELD_AT_MOST + IN_FLIGHT + KERNEL_FACTOR * kernelBuffer);
+                    .isLessThan(MAX_HELD + IN_FLIGHT + KERNEL_FACTOR * kernelBuffer);
             assertThat(listener.body()).matches("x+");
         }
     }

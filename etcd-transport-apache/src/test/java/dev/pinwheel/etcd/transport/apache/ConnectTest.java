@@ -45,11 +45,11 @@ class ConnectTest {
     private static final class HangingResolver implements DnsResolver {
         private final Semaphore asked = new Semaphore(0);
         private final CountDownLatch goOn = new CountDownLatch(1);
-        private final AtomicReference<Thread> asker = new AtomicReference<>();
+        private final AtomicReference<Thread> lookupThread = new AtomicReference<>();
 
         @Override
         public InetAddress[] resolve(String host) throws UnknownHostException {
-            asker.set(Thread.currentThread());
+            lookupThread.set(Thread.currentThread());
             asked.release();
             try {
                 goOn.await();
@@ -97,7 +97,7 @@ class ConnectTest {
                 Given.transport(new ApacheTransportFactory().resolver(resolver), options -> options)) {
             RecordingListener listener = execute(transport, get(URI.create("http://hangs.test/")));
             Timeouts.DEFAULT.await(resolver.asked, "the resolver is asked");
-            assertThat(resolver.asker.get()).isNotSameAs(Thread.currentThread());
+            assertThat(resolver.lookupThread.get()).isNotSameAs(Thread.currentThread());
             assertThat(listener.isEnded()).isFalse();
             listener.cancel();
             assertThat(listener.endsWithin(limit)).isTrue();

@@ -12,7 +12,7 @@ import org.eclipse.jetty.client.Destination;
 final class LifoConnectionPool extends AbstractConnectionPool {
 
     /** Creates a pool with at most this many connections. */
-    LifoConnectionPool(Destination destination, int most) {
-        super(destination, () -> new LifoPool<>(most), 1);
+    LifoConnectionPool(Destination destination, int maxSize) {
+        super(destination, () -> new LifoPool<>(maxSize), 1);
     }
 }

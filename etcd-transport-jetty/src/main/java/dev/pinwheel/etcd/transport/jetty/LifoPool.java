@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param <P> the type of the pooled objects, each with one user at a time
  */
 final class LifoPool<P> implements Pool<P> {
-    private final int most;
+    private final int maxSize;
 
     // The lock guards the fields below and those of the slots. No foreign code runs while it is held.
     private final ReentrantLock lock = new ReentrantLock();
@@ -26,8 +26,8 @@ final class LifoPool<P> implements Pool<P> {
     private boolean isTerminated;
 
     /** Creates a pool with at most this many entries. */
-    LifoPool(int most) {
-        this.most = most;
+    LifoPool(int maxSize) {
+        this.maxSize = maxSize;
     }
 
     private enum State {
@@ -40,7 +40,7 @@ final class LifoPool<P> implements Pool<P> {
     @Override
     public @Nullable Entry<P> reserve() {
         return locked(() -> {
-            if (isTerminated || all.size() >= most) {
+            if (isTerminated || all.size() >= maxSize) {
                 return null;
             }
             Slot slot = new Slot();
@@ -83,7 +83,7 @@ final class LifoPool<P> implements Pool<P> {
 
     @Override
     public int getMaxSize() {
-        return most;
+        return maxSize;
     }
 
     @Override

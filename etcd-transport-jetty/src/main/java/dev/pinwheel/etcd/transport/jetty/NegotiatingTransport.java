@@ -62,10 +62,10 @@ final class NegotiatingTransport extends AbstractConnectorHttpClientTransport {
         http2 = new ClientConnectionFactoryOverHTTP2(http2(connector));
         installBean(http2);
         setConnectionPoolFactory(destination -> {
-            int most = destination.getHttpClient().getMaxConnectionsPerDestination();
+            int maxSize = destination.getHttpClient().getMaxConnectionsPerDestination();
             return protocols(destination.getOrigin()).contains(HTTP_2)
-                    ? new SharedConnectionPool(destination, most, exchangesPerAttempt(destination.getOrigin()))
-                    : new LifoConnectionPool(destination, most);
+                    ? new SharedConnectionPool(destination, maxSize, exchangesPerAttempt(destination.getOrigin()))
+                    : new LifoConnectionPool(destination, maxSize);
         });
     }
 

@@ -17,11 +17,11 @@ final class SharedConnectionPool extends MultiplexConnectionPool {
     /**
      * Creates a pool.
      *
-     * @param most how many connections it may have
+     * @param maxSize how many connections it may have
      * @param exchangesPerAttempt how many exchanges may wait for one connection that is being opened
      */
-    SharedConnectionPool(Destination destination, int most, int exchangesPerAttempt) {
-        super(destination, most, exchangesPerAttempt);
+    SharedConnectionPool(Destination destination, int maxSize, int exchangesPerAttempt) {
+        super(destination, maxSize, exchangesPerAttempt);
         setMaxUsage(MAX_EXCHANGES);
     }
 

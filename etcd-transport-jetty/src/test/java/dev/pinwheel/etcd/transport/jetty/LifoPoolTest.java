@@ -38,7 +38,7 @@ class LifoPoolTest {
     }
 
     @Test
-    void thereAreNoMoreThanTheMost_untilOneIsRemoved() {
+    void fullPool_reservesNoSlot_untilOneIsRemoved() {
         Entry<String> first = reserved();
         reserved();
         reserved();

@@ -23,7 +23,7 @@ import okhttp3.Response;
  */
 final class HeadInterceptor implements Interceptor {
     private static final int NOT_ACTED_UPON = 200;
-    private static final int MOST_DIGITS = 18;
+    private static final int MAX_DIGITS = 18;
 
     private final boolean needsHttp2;
 
@@ -107,7 +107,7 @@ final class HeadInterceptor implements Interceptor {
 
     static boolean isLength(String text) {
         return !text.isEmpty()
-                && text.length() <= MOST_DIGITS
+                && text.length() <= MAX_DIGITS
                 && text.chars().allMatch(character -> character >= '0' && character <= '9');
     }
 

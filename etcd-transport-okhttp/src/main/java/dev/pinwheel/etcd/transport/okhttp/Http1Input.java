@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
  * <p>Not safe for use by many threads.
  */
 final class Http1Input extends FilterInputStream {
-    private static final int LONGEST_LINE = 100; // A longer one says nothing about the length of the response.
+    private static final int MAX_LINE_LENGTH = 100; // A longer one says nothing about the length of the response.
     private static final int STATUS_AT = "HTTP/1.1 ".length();
     private static final int STATUS_END = STATUS_AT + 3;
     private static final long UNKNOWN = -1;
@@ -33,7 +33,7 @@ final class Http1Input extends FilterInputStream {
         NO_RESPONSE
     }
 
-    private final StringBuilder line = new StringBuilder(LONGEST_LINE);
+    private final StringBuilder line = new StringBuilder(MAX_LINE_LENGTH);
     private Part part = Part.NO_RESPONSE;
     private boolean headOnly;
     private String status = "";
@@ -108,7 +108,7 @@ final class Http1Input extends FilterInputStream {
             }
             part = afterLine();
             line.setLength(0);
-        } else if (line.length() < LONGEST_LINE) {
+        } else if (line.length() < MAX_LINE_LENGTH) {
             line.append(next);
         }
     }

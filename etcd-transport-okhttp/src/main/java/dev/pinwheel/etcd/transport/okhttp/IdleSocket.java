@@ -11,7 +11,7 @@ import javax.net.ssl.SSLSocket;
 
 /** Looks at the socket of an idle HTTP/1.1 connection: a request must not be sent if the server has ended it. */
 final class IdleSocket {
-    private static final int SHORTEST_MILLIS = 1;
+    private static final int MIN_TIMEOUT_MILLIS = 1;
 
     private IdleSocket() {}
 
@@ -55,7 +55,7 @@ final class IdleSocket {
 
     private static boolean isSilentShortly(Socket socket) throws IOException {
         int before = socket.getSoTimeout();
-        socket.setSoTimeout(SHORTEST_MILLIS);
+        socket.setSoTimeout(MIN_TIMEOUT_MILLIS);
         try {
             socket.getInputStream().read();
             return false;

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 final class NativeRequest {
     private static final byte[] EMPTY = {};
     private static final Set<String> WITH_BODY = Set.of("POST", "PUT", "PATCH", "PROPPATCH", "QUERY", "REPORT");
-    private static final Set<String> USUAL =
+    private static final Set<String> COMMON_METHODS =
             Set.of("GET", "PUT", "POST", "DELETE"); // These need no match with TOKEN, which is slow.
     private static final Pattern TOKEN = Pattern.compile("[!#$%&'*+.^_`|~0-9A-Za-z-]+");
 
@@ -26,7 +26,8 @@ final class NativeRequest {
      * @throws IllegalArgumentException if OkHttp cannot send it, or would send another one
      */
     static Request of(HttpRequest wanted, NativeUrls urls, ExchangeProgress progress, Executor writers) {
-        if (!USUAL.contains(wanted.method()) && !TOKEN.matcher(wanted.method()).matches()) {
+        if (!COMMON_METHODS.contains(wanted.method())
+                && !TOKEN.matcher(wanted.method()).matches()) {
             throw new IllegalArgumentException("method is \"" + wanted.method() + "\"; give an HTTP token such as GET");
         }
         Request.Builder builder = new Request.Builder()

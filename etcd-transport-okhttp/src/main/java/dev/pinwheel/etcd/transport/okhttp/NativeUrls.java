@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * URIs, and a conversion would take a tenth of a call's CPU time. Thread-safe.
  */
 final class NativeUrls {
-    private static final int MOST_KEPT = 1_000;
+    private static final int MAX_CACHED = 1_000;
 
     private final boolean keepsResults;
     private final Map<String, HttpUrl> kept = new ConcurrentHashMap<>(); // By text: equal URIs can differ in it.
@@ -34,7 +34,7 @@ final class NativeUrls {
         HttpUrl url = kept.get(text);
         if (url == null) {
             url = convert(uri);
-            if (kept.size() < MOST_KEPT) {
+            if (kept.size() < MAX_CACHED) {
                 kept.put(text, url);
             }
         }

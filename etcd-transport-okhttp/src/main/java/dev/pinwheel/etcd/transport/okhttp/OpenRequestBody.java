@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * while the server accepts no more bytes. Needs that thread only while there are parts to write. Thread-safe.
  */
 final class OpenRequestBody extends RequestBody {
-    private static final int MOST_AT_ONCE =
+    private static final int MAX_WRITE_BYTES =
             8_192; // OkHttp would wait for the server with more bytes, before it flushes.
 
     @SuppressWarnings("ArrayRecordComponent") // Parts are never compared.
@@ -76,8 +76,8 @@ final class OpenRequestBody extends RequestBody {
     private static void write(Part part, BufferedSink to) {
         try {
             byte[] data = part.data();
-            for (int from = 0; from < data.length && to.isOpen(); from += MOST_AT_ONCE) {
-                to.write(data, from, Math.min(MOST_AT_ONCE, data.length - from));
+            for (int from = 0; from < data.length && to.isOpen(); from += MAX_WRITE_BYTES) {
+                to.write(data, from, Math.min(MAX_WRITE_BYTES, data.length - from));
                 to.flush();
             }
             if (part.isLast()) {
