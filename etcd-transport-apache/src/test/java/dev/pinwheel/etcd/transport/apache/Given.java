@@ -14,8 +14,9 @@ final class Given {
 
     private Given() {}
 
+    /** The connect timeout is longer than any wait, so it cannot hide a cancellation that has no effect. */
     static TransportConfig.Builder config() {
-        return TransportConfig.builder().connectTimeout(LONG_TIMEOUT);
+        return TransportConfig.builder().connectTimeout(LONG_TIMEOUT.multipliedBy(2));
     }
 
     static Transport transport() {

@@ -92,7 +92,7 @@ class JettyTransportTest {
 
     @Test
     void slowLookup_doesNotBlockExecute_andCanBeCancelled() throws Exception {
-        cancelLookup(Timeouts.DEFAULT.longTimeout());
+        cancelLookup(Given.LONG_TIMEOUT);
     }
 
     @Test

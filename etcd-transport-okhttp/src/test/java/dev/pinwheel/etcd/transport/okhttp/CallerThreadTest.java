@@ -158,7 +158,7 @@ class CallerThreadTest {
 
     @Test
     void interruptionOfAHandshakeForHttp2_isCancelled() throws Exception {
-        interruptHandshake(Timeouts.DEFAULT.longTimeout());
+        interruptHandshake(Given.LONG_TIMEOUT);
     }
 
     @Test
@@ -179,8 +179,9 @@ class CallerThreadTest {
     }
 
     private Transport http2() {
-        return fixture.transport(options ->
-                options.http2(Http2.PRIOR_KNOWLEDGE).tls(fixture.certificates().client()));
+        return fixture.transport(options -> options.http2(Http2.PRIOR_KNOWLEDGE)
+                .tls(fixture.certificates().client())
+                .connectTimeout(Given.LONG_TIMEOUT.multipliedBy(2)));
     }
 
     /** The flag tells the listener that the caller, and not someone else, has ended the exchange. */

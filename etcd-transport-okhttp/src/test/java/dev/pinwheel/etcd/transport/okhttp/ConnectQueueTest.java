@@ -8,7 +8,6 @@ import dev.pinwheel.etcd.spi.Transport;
 import dev.pinwheel.etcd.spi.TransportException.Kind;
 import dev.pinwheel.etcd.tck.fixture.Fixture;
 import dev.pinwheel.etcd.tck.fixture.RecordingListener;
-import dev.pinwheel.etcd.tck.fixture.Timeouts;
 import dev.pinwheel.etcd.tck.server.Http2Peer;
 import dev.pinwheel.etcd.tck.server.RawServer;
 import java.net.URI;
@@ -29,8 +28,9 @@ class ConnectQueueTest {
     }
 
     private Transport transport() {
-        return fixture.transport(options ->
-                options.http2(Http2.PRIOR_KNOWLEDGE).tls(fixture.certificates().client()));
+        return fixture.transport(options -> options.http2(Http2.PRIOR_KNOWLEDGE)
+                .tls(fixture.certificates().client())
+                .connectTimeout(Given.LONG_TIMEOUT.multipliedBy(2)));
     }
 
     @Test
@@ -68,7 +68,7 @@ class ConnectQueueTest {
         cancelled.cancel();
         assertThat(cancelled.awaitFailure(Kind.CANCELLED).requestNotSent()).isTrue();
         connecting.cancel();
-        Timeouts.DEFAULT.await(server.accepted(), "the next exchange connects"); // Before any connect timeout.
+        fixture.timeouts().await(server.accepted(), "the next exchange connects"); // Before any connect timeout.
         assertThat(waiting.endsWithin(Duration.ZERO)).isFalse();
     }
 }
