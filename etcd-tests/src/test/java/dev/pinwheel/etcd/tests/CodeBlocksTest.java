@@ -3,14 +3,16 @@ package dev.pinwheel.etcd.tests;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pinwheel.etcd.testing.Project;
+import java.io.File;
 import java.io.IOException;
 import java.io.StringWriter;
-import java.io.UncheckedIOException;
-import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -18,6 +20,7 @@ import java.util.stream.Stream;
 import javax.tools.JavaCompiler;
 import javax.tools.StandardJavaFileManager;
 import javax.tools.ToolProvider;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
@@ -33,6 +36,26 @@ class CodeBlocksTest {
     private static final StandardJavaFileManager FILES = COMPILER.getStandardFileManager(null, null, null);
     private static final Pattern BLOCK = Pattern.compile("```java\n(.*?)```", Pattern.DOTALL);
     private static final Pattern LAST_COLUMN = Pattern.compile("`([^`]+)` \\|\n");
+
+    /** How many Java blocks each page has, so that none loses an example unnoticed. Other pages have none. */
+    private static final Map<String, Integer> BLOCKS = Map.ofEntries(
+            Map.entry("README.md", 1),
+            Map.entry("docs/migration/from-jetcd.md", 1),
+            Map.entry("docs/migration/v2-to-v3.md", 1),
+            Map.entry("docs/migration/v2.md", 2),
+            Map.entry("docs/production/administration.md", 2),
+            Map.entry("docs/production/operations.md", 1),
+            Map.entry("docs/production/tls.md", 2),
+            Map.entry("docs/programming/exactly-once.md", 2),
+            Map.entry("docs/programming/keys-and-values.md", 2),
+            Map.entry("docs/programming/leases-and-locks.md", 2),
+            Map.entry("docs/programming/recipes.md", 5),
+            Map.entry("docs/programming/watches.md", 3),
+            Map.entry("docs/start/embedded.md", 3),
+            Map.entry("docs/start/reactive.md", 1),
+            Map.entry("docs/start/spring-boot.md", 4),
+            Map.entry("docs/start/spring-cloud.md", 1),
+            Map.entry("docs/transports/tck.md", 1));
 
     /** What the blocks are about, with the variables that they use. */
     private enum Subject {
@@ -91,7 +114,19 @@ class CodeBlocksTest {
                     + members + "\n";
         }
 
+        static Subject of(Path page) {
+            return switch (page.getFileName().toString()) {
+                case "v2.md" -> V2;
+                case "embedded.md" -> EMBEDDED;
+                case "tck.md" -> TRANSPORT;
+                default -> V3;
+            };
+        }
+
         String program(String block) {
+            if (block.startsWith("import ")) {
+                return block.replace("public class", "class");
+            }
             boolean hasMembers = block.startsWith("@") || block.startsWith("class ");
             return head + (hasMembers ? block : "void run() throws Exception {\n" + block + "}\n") + "}\n";
         }
@@ -100,34 +135,29 @@ class CodeBlocksTest {
     @TempDir
     private Path dir;
 
-    static Stream<Path> pages() throws IOException {
-        try (Stream<Path> docs = Files.walk(Project.file("docs"))) {
-            return Stream.concat(
-                    Stream.of(Project.file("README.md")),
-                    docs.filter(page -> page.toString().endsWith(".md"))
-                            .filter(page -> !SPRING_PAGES.contains(page))
-                            .sorted())
-                    .toList()
-                    .stream();
+    @Test
+    void everyPage_hasItsExamples() throws IOException {
+        Map<String, Integer> found = new HashMap<>();
+        for (Path page : PagesTest.pages()) {
+            String name = Project.ROOT.relativize(page).toString().replace(File.separatorChar, '/');
+            blocks(page).forEach(block -> found.merge(name, 1, Integer::sum));
         }
+
+        assertThat(found).containsExactlyInAnyOrderEntriesOf(BLOCKS);
+    }
+
+    static Stream<Path> pagesWithoutSpring() {
+        return BLOCKS.keySet().stream().sorted().map(Project::file).filter(page -> !SPRING_PAGES.contains(page));
     }
 
     @ParameterizedTest
-    @MethodSource("pages")
+    @MethodSource("pagesWithoutSpring")
     void everyBlock_compiles(Path page) throws IOException {
-        Matcher blocks = BLOCK.matcher(Files.readString(page));
-        for (String block : blocks.results().map(result -> result.group(1)).toList()) {
-            if (block.contains("jetcd") || block.contains("ByteSequence")) {
-                continue; // Its test belongs to the embedded cluster.
-            }
-            Stream<String> programs = block.startsWith("import ")
-                    ? Stream.of(block.replace("public class", "class"))
-                    : Arrays.stream(Subject.values()).map(subject -> subject.program(block));
-            StringWriter errors = new StringWriter();
-            assertThat(programs.anyMatch(program -> compiles(program, errors)))
-                    .as("%s%n%s", block, errors)
-                    .isTrue();
-        }
+        assertCompiles(blocks(page).stream()
+                // The test of these belongs to the embedded cluster.
+                .filter(block -> !block.contains("jetcd") && !block.contains("ByteSequence"))
+                .map(Subject.of(page)::program)
+                .toList());
     }
 
     /** These blocks need Spring, so bin/consumers compiles and runs them. */
@@ -135,15 +165,16 @@ class CodeBlocksTest {
     @FieldSource("SPRING_PAGES")
     void everyBlockForSpringBoot_isCodeThatRuns(Path page) throws IOException {
         StringBuilder sources = new StringBuilder();
-        for (String folder : List.of("../etcd-examples/spring-boot/src", "../consumers/spring-boot")) {
-            try (Stream<Path> files = Files.walk(Path.of(folder))) {
+        for (Path folder : List.of(
+                Project.module("etcd-examples").resolve("spring-boot/src"), Project.file("consumers/spring-boot"))) {
+            try (Stream<Path> files = Files.walk(folder)) {
                 for (Path file : files.filter(Files::isRegularFile).toList()) {
                     sources.append(Files.readString(file));
                 }
             }
         }
 
-        assertThat(BLOCK.matcher(Files.readString(page)).results().map(block -> block.group(1)))
+        assertThat(blocks(page))
                 .isNotEmpty()
                 .allSatisfy(block -> assertThat(sources).containsIgnoringWhitespaces(block));
     }
@@ -154,26 +185,32 @@ class CodeBlocksTest {
         Matcher calls = LAST_COLUMN.matcher(Files.readString(Project.file("docs/migration/" + page)));
         String statements = calls.results().map(call -> call.group(1) + ";\n").collect(Collectors.joining());
 
-        StringWriter errors = new StringWriter();
         assertThat(statements).contains("kv.put(");
-        assertThat(compiles(Subject.V3.program("Kv kv = etcd.kv();\n" + statements), errors))
-                .as("%s", errors)
-                .isTrue();
+        assertCompiles(List.of(Subject.V3.program("Kv kv = etcd.kv();\n" + statements)));
     }
 
-    private boolean compiles(String program, Writer errors) {
-        try {
-            Path source = Files.writeString(dir.resolve("Block.java"), program);
-            return COMPILER.getTask(
-                            errors,
-                            FILES,
-                            null,
-                            List.of("-proc:none", "-nowarn", "-d", dir.toString()),
-                            null,
-                            FILES.getJavaFileObjects(source))
-                    .call();
-        } catch (IOException failure) {
-            throw new UncheckedIOException(failure);
+    private static List<String> blocks(Path page) throws IOException {
+        return BLOCK.matcher(Files.readString(page))
+                .results()
+                .map(block -> block.group(1))
+                .toList();
+    }
+
+    /** Compiles the programs together, each in a package of its own. */
+    private void assertCompiles(List<String> programs) throws IOException {
+        assertThat(programs).isNotEmpty();
+        List<Path> sources = new ArrayList<>();
+        for (String program : programs) {
+            String name = "block" + sources.size();
+            sources.add(Files.writeString(dir.resolve(name + ".java"), "package " + name + ";" + program));
         }
+        StringWriter errors = new StringWriter();
+        List<String> options = List.of("-proc:none", "-nowarn", "-d", dir.toString());
+
+        boolean isCompiled = COMPILER.getTask(
+                        errors, FILES, null, options, null, FILES.getJavaFileObjectsFromPaths(sources))
+                .call();
+
+        assertThat(isCompiled).as("%s", errors).isTrue();
     }
 }
