@@ -21,7 +21,6 @@ import java.io.UncheckedIOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.regex.Pattern;
 import javax.net.ssl.SSLContext;
@@ -128,7 +127,7 @@ class AddressMistakesTest {
 
     @Test
     void wrongPort_andDisabledV2Api_areExplained() throws Exception {
-        try (RealEtcd etcd = RealEtcd.startVersion(EtcdVersions.V3, 1)) {
+        try (RealEtcd etcd = RealEtcd.startVersion(EtcdVersions.V2, 1)) {
             URI endpoint = etcd.members().get(0).endpoint();
             assertExplained(
                     client -> client.endpoints(withScheme("https", endpoint)).tls(trusting), "https on a plain port");
@@ -179,7 +178,7 @@ class AddressMistakesTest {
     private static void assertExplained(Mistake mistake, String... titles) throws Exception {
         assertExplainedByV2(mistake, titles);
         for (String transport : V3Clients.TRANSPORTS) {
-            EtcdClient.Builder builder = EtcdClient.builder().transport(transport);
+            EtcdClient.Builder builder = Timeouts.steady(EtcdClient.builder()).transport(transport);
             mistake.make(builder);
             try (EtcdClient client = builder.build()) {
                 EtcdException failure = catchThrowableOfType(
@@ -197,8 +196,7 @@ class AddressMistakesTest {
                 if (!Transports.EVERY_COMBINATION && (face == Face.BLOCKING) != transport.equals("jetty")) {
                     continue; // By default, one transport makes a blocking call and the others asynchronous ones.
                 }
-                EtcdV2Client.Builder builder =
-                        EtcdV2Client.builder().transport(transport).responseTimeout(Duration.ofSeconds(20));
+                EtcdV2Client.Builder builder = Transports.client().transport(transport);
                 mistake.make(builder);
                 try (EtcdV2Client client = builder.build()) {
                     EtcdException failure = catchThrowableOfType(
@@ -227,11 +225,12 @@ class AddressMistakesTest {
         return String.valueOf(failure.getMessage());
     }
 
-    /** Removes ports and dates, which differ each time, and what the API calls a get. */
+    /** Removes ports, dates and the installed version, which differ, and what the API calls a get. */
     private static String anonymous(String message) {
         return message.replace("GET /v2/keys/foo", "get \"foo\"")
                 .replaceAll("127\\.0\\.0\\.1:\\d+", "127.0.0.1")
-                .replaceAll("\\d{4}-\\d\\d-\\d\\dT[\\d:]+Z", "DATE");
+                .replaceAll("\\d{4}-\\d\\d-\\d\\dT[\\d:]+Z", "DATE")
+                .replaceAll("this etcd 3[.\\d]+", "this etcd");
     }
 
     private static String withScheme(String scheme, URI endpoint) {

@@ -1,8 +1,8 @@
 package dev.pinwheel.etcd.tests;
 
+import static dev.pinwheel.etcd.tests.Timeouts.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import dev.pinwheel.etcd.Bytes;
 import dev.pinwheel.etcd.RefusedException;
@@ -22,21 +22,20 @@ import dev.pinwheel.etcd.v3.kv.KeyRange;
 import dev.pinwheel.etcd.v3.kv.KeyValue;
 import java.io.IOException;
 import java.net.URI;
-import java.time.Duration;
 import java.util.List;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Users, members and maintenance with the v3 API, on a real etcd. */
 @Tag("real-etcd")
 class AdministrationTest {
     static final String VERSION = V3Clients.VERSION;
 
-    /** Changes are not repeated, so a slow machine must not end the wait for them. */
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
-
     @Test
+    @Execution(ExecutionMode.CONCURRENT)
     void user_readsOnlyTheRangesOfItsRoles() {
         try (RealEtcd cluster = RealEtcd.startVersion(VERSION, 1);
                 EtcdClient open = client(cluster.endpoints()).build();
@@ -87,7 +86,8 @@ class AdministrationTest {
 
     private static void removeUsers(Auth auth) {
         assertThat(auth.roles().get("root").permissions())
-                .allMatch(permission -> permission.keys().equals(KeyRange.all()));
+                .extracting(Auth.Permission::keys)
+                .isEqualTo(VERSION.equals("3.4") ? List.of() : List.of(KeyRange.all()));
         auth.roles().revoke("reader", KeyRange.key("mine"));
         assertThat(auth.roles().get("reader").permissions()).hasSize(1);
         auth.users().revoke("ann", "reader");
@@ -99,8 +99,9 @@ class AdministrationTest {
     }
 
     @Test
+    @Execution(ExecutionMode.CONCURRENT)
     void learner_isPromotedAndRemoved() throws IOException {
-        try (RealEtcd cluster = RealEtcd.startVersion(VERSION, 1);
+        try (RealEtcd cluster = RealEtcd.startVersion(VERSION, 1, Timeouts.STABLE_LEADER);
                 EtcdClient etcd = client(cluster.endpoints()).build()) {
             Members members = etcd.members();
             Member first = members.leader();
@@ -112,13 +113,11 @@ class AdministrationTest {
             assertThat(added.hasStarted()).isFalse();
             assertRefused(() -> members.promote(added.id()), Reason.OTHER, "try again when it has caught up");
 
-            URI learner = cluster.join(peer).endpoint();
-            await().atMost(Duration.ofSeconds(30))
-                    .ignoreExceptionsInstanceOf(RefusedException.class)
-                    .until(() -> {
-                        members.promote(added.id());
-                        return true;
-                    });
+            URI learner = cluster.join(peer, Timeouts.STABLE_LEADER).endpoint();
+            await().ignoreExceptionsInstanceOf(RefusedException.class).until(() -> {
+                members.promote(added.id());
+                return true;
+            });
             assertThat(etcd.maintenance().status(learner).memberId()).isEqualTo(added.id());
 
             members.moveLeader(added.id());
@@ -134,8 +133,10 @@ class AdministrationTest {
     }
 
     @Test // F10
+    @Execution(ExecutionMode.CONCURRENT)
+    @Tag("slow")
     void operationOnOneMember_getsCredentialsOnlyInItsCluster() {
-        try (RealEtcd cluster = RealEtcd.startVersion(VERSION, 2);
+        try (RealEtcd cluster = RealEtcd.startVersion(VERSION, 2, Timeouts.STABLE_LEADER);
                 RealEtcd other = RealEtcd.startVersion(VERSION, 1);
                 EtcdClient open = client(cluster.endpoints()).build();
                 EtcdClient root = client(cluster.endpoints()[0])
@@ -156,8 +157,9 @@ class AdministrationTest {
     }
 
     @Test
+    @Execution(ExecutionMode.CONCURRENT)
     void membersWithTheSameData_haveTheSameHash() {
-        try (RealEtcd cluster = RealEtcd.startVersion(VERSION, 3);
+        try (RealEtcd cluster = RealEtcd.startVersion(VERSION, 3, Timeouts.STABLE_LEADER);
                 EtcdClient etcd = client(cluster.endpoints()).build()) {
             Maintenance maintenance = etcd.maintenance();
             List<URI> members =
@@ -180,6 +182,7 @@ class AdministrationTest {
     }
 
     @Test
+    @Execution(ExecutionMode.CONCURRENT)
     void fullDatabase_isUsableAfterCompactionAndDisarm() {
         try (RealEtcd cluster = RealEtcd.startVersion(VERSION, 1, "--quota-backend-bytes=" + (8 << 20));
                 EtcdClient etcd = client(cluster.endpoints()).build()) {
@@ -217,10 +220,8 @@ class AdministrationTest {
 
     /** Waits until every member has applied a write, which returns when one of them has. */
     static void awaitRevision(EtcdClient etcd, RealEtcd cluster, long revision) {
-        await().atMost(Duration.ofSeconds(60))
-                .until(() -> cluster.members().stream()
-                        .allMatch(member ->
-                                etcd.maintenance().status(member.endpoint()).revision() == revision));
+        await().until(() -> cluster.members().stream()
+                .allMatch(member -> etcd.maintenance().status(member.endpoint()).revision() == revision));
     }
 
     private static void assertRefused(ThrowingCallable call, Reason reason, String part) {
@@ -232,9 +233,6 @@ class AdministrationTest {
     }
 
     static EtcdClient.Builder client(String... endpoints) {
-        return V3Clients.builder()
-                .endpoints(endpoints)
-                .responseTimeout(PATIENCE)
-                .deadline(PATIENCE);
+        return Timeouts.steady(V3Clients.builder()).endpoints(endpoints);
     }
 }

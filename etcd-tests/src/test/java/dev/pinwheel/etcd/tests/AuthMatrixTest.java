@@ -22,6 +22,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -49,6 +50,11 @@ class AuthMatrixTest {
         this.auth = running.face().auth(etcd);
         this.users = auth.users();
         this.roles = auth.roles();
+    }
+
+    @BeforeParameterizedClassInvocation
+    static void startCluster(Setup.Running running) {
+        running.start();
     }
 
     @AfterEach

@@ -10,6 +10,7 @@ import dev.pinwheel.etcd.embedded.EmbeddedEtcd;
 import dev.pinwheel.etcd.embedded.tls.CertificateAuthority;
 import dev.pinwheel.etcd.embedded.tls.CertificateSpec;
 import dev.pinwheel.etcd.embedded.tls.Identity;
+import dev.pinwheel.etcd.testing.Programs;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -244,7 +245,7 @@ class CertificateFilesTest {
     }
 
     private String openssl(String... arguments) throws Exception {
-        List<String> command = new ArrayList<>(List.of("openssl"));
+        List<String> command = new ArrayList<>(List.of(Programs.require("openssl")));
         command.addAll(List.of(arguments));
         Process process = new ProcessBuilder(command)
                 .directory(dir.toFile())

@@ -1,10 +1,10 @@
 package dev.pinwheel.etcd.tests;
 
+import static dev.pinwheel.etcd.tests.Timeouts.await;
 import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
 import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import dev.pinwheel.etcd.RefusedException;
 import dev.pinwheel.etcd.Tls;
@@ -24,7 +24,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -41,6 +41,7 @@ class ChangedCertificatesTest {
     private static final Identity ANN = AUTHORITY.issue(CertificateSpec.client("ann"));
     private static final Identity BOB = AUTHORITY.issue(CertificateSpec.client("bob"));
 
+    @AutoClose
     private static TlsEtcd cluster;
 
     @TempDir
@@ -63,18 +64,15 @@ class ChangedCertificatesTest {
         }
     }
 
-    @AfterAll
-    static void stop() {
-        cluster.close();
-    }
-
     @ParameterizedTest
     @FieldSource(V3Clients.EACH_TRANSPORT)
     void newConnections_showTheNewCertificate(String transport) throws IOException {
         PemFiles files = PemFiles.write(dir, AUTHORITY, ANN);
         Tls tls = tls(files);
-        try (EtcdClient etcd = client(transport, tls)) {
+        try (EtcdClient etcd = client(transport, tls);
+                EtcdClient idling = closingIdleConnections(transport, tls)) {
             assertThat(userSeenBy(etcd)).isEqualTo("ann");
+            assertThat(userSeenBy(idling)).isEqualTo("ann");
 
             replace(files.certificate(), BOB.certificatePem());
             replace(files.privateKey(), BOB.privateKeyPem());
@@ -82,10 +80,9 @@ class ChangedCertificatesTest {
             try (EtcdClient other = client(transport, tls)) {
                 assertThat(userSeenBy(other)).as("by another client").isEqualTo("bob");
             }
-            await("after the idle connection was closed")
+            await().alias("after the idle connection was closed")
                     .pollInterval(Duration.ofMillis(500))
-                    .atMost(Duration.ofSeconds(20))
-                    .until(() -> userSeenBy(etcd).equals("bob"));
+                    .until(() -> userSeenBy(idling).equals("bob"));
         }
     }
 
@@ -110,15 +107,14 @@ class ChangedCertificatesTest {
     @FieldSource(V3Clients.EACH_TRANSPORT)
     void certificateThatExpires_isNamedByARunningClient(String transport) throws IOException {
         PemFiles files = PemFiles.write(dir, AUTHORITY, ANN);
-        try (EtcdClient etcd = client(transport, tls(files))) {
+        try (EtcdClient etcd = closingIdleConnections(transport, tls(files))) {
             assertThat(userSeenBy(etcd)).isEqualTo("ann");
 
             Identity expired = AUTHORITY.issue(CertificateSpec.client("ann").expired());
             replace(files.certificate(), expired.certificatePem());
             replace(files.privateKey(), expired.privateKeyPem());
-            await("after the idle connection was closed")
+            await().alias("after the idle connection was closed")
                     .pollInterval(Duration.ofMillis(500))
-                    .atMost(Duration.ofSeconds(20))
                     .untilAsserted(() -> assertThatThrownBy(() -> etcd.kv().get("ann"))
                             .hasMessageContaining("this client's certificate CN=ann expired at"));
         }
@@ -128,7 +124,7 @@ class ChangedCertificatesTest {
     void transportThatKnowsOnlyTheSpi_usesTheNewFiles() throws IOException {
         PemFiles files = PemFiles.write(dir, AUTHORITY, ANN);
         Tls tls = tls(files);
-        EtcdV2Client.Builder client = EtcdV2Client.builder()
+        EtcdV2Client.Builder client = Transports.client()
                 .transport(new ExampleTransportFactory())
                 .endpoints(cluster.endpoint().toString())
                 .tls(tls);
@@ -166,11 +162,19 @@ class ChangedCertificatesTest {
     }
 
     private static EtcdClient client(String transport, Tls tls) {
-        return EtcdClient.builder()
-                .transport(transport)
-                .endpoints(cluster.endpoint().toString())
-                .tls(tls)
+        return builder(transport, tls).build();
+    }
+
+    private static EtcdClient closingIdleConnections(String transport, Tls tls) {
+        return builder(transport, tls)
                 .transportOptions(options -> options.connectionIdleTimeout(Duration.ofMillis(200)))
                 .build();
+    }
+
+    private static EtcdClient.Builder builder(String transport, Tls tls) {
+        return Timeouts.steady(EtcdClient.builder())
+                .transport(transport)
+                .endpoints(cluster.endpoint().toString())
+                .tls(tls);
     }
 }

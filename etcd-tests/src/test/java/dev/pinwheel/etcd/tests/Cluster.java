@@ -20,7 +20,11 @@ interface Cluster extends AutoCloseable {
         }
 
         Cluster start(int members) {
-            return this == REAL ? new Real(RealEtcd.startWithV2(members)) : new Embedded(members);
+            if (this == EMBEDDED) {
+                return new Embedded(members);
+            }
+            return new Real(
+                    members == 1 ? RealEtcd.startWithV2(1) : RealEtcd.startWithV2(members, Timeouts.STABLE_LEADER));
         }
     }
 

@@ -4,12 +4,14 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
+import dev.pinwheel.etcd.testing.Programs;
 import dev.pinwheel.etcd.testing.Project;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -30,7 +32,7 @@ class CommandsTest {
     @ParameterizedTest
     @MethodSource("commands")
     void help_isPrinted(Path command) throws Exception {
-        Run run = run(command.toString(), "--help");
+        Run run = runCommand(command, "--help");
 
         assertThat(run.output()).contains(command.getFileName().toString());
         assertThat(run.status()).isZero();
@@ -54,7 +56,9 @@ class CommandsTest {
                 "consumers maven-netty | there is no application maven-netty"
             })
     void mistake_isNamed(String command, String reason) throws Exception {
-        Run run = run((BIN + "/" + command).split(" ", -1));
+        String[] words = command.split(" ", -1);
+
+        Run run = runCommand(BIN.resolve(words[0]), Arrays.copyOfRange(words, 1, words.length));
 
         assertThat(run.output()).startsWith(reason);
         assertThat(run.status()).isBetween(1, 2);
@@ -62,12 +66,27 @@ class CommandsTest {
 
     @Test
     void pathWithUmlaut_works_withoutUtf8(@TempDir Path dir) throws Exception {
-        Path command = command(dir.resolve("übung"), "java \"$root/Hello.java\"");
-        Files.writeString(
-                command.resolveSibling("Hello.java"),
-                "class Hello { public static void main(String[] a) { System.out.println(\"hello\"); } }");
+        // The shell makes the path, because this JVM may have no UTF-8 either.
+        Path command = command(dir, """
+                link=$root/$(printf '\\303\\274bung')
+                ln -s "$PWD/target/test-classes" "$link"
+                "$1" -cp "$link" "$2"
+                rm "$link"
+                """);
+        String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
 
-        assertThat(run("env", "LC_ALL=C", command.toString()).output()).isEqualTo("hello\n");
+        assertThat(run("env", "LC_ALL=C", command.toString(), java, Hello.class.getName())
+                        .output())
+                .endsWith("hello\n");
+    }
+
+    /** The program in the folder with the umlaut. */
+    static final class Hello {
+        private Hello() {}
+
+        public static void main(String... none) {
+            System.out.println("hello");
+        }
     }
 
     @Test
@@ -95,10 +114,19 @@ class CommandsTest {
 
     private record Run(int status, String output) {}
 
+    private static Run runCommand(Path command, String... arguments) throws IOException, InterruptedException {
+        if (Files.readString(command).startsWith("#!/usr/bin/env python3")) {
+            Programs.require("python3");
+        }
+        return run(Stream.concat(Stream.of(command.toString()), Stream.of(arguments))
+                .toArray(String[]::new));
+    }
+
     private static Run run(String... command) throws IOException, InterruptedException {
-        Process process = new ProcessBuilder(Arrays.asList(command))
-                .redirectErrorStream(true)
-                .start();
+        Programs.require("bash");
+        ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
+        builder.environment().putAll(Map.of("PINWHEEL_INSTALL", "no", "PINWHEEL_BUILD", "no"));
+        Process process = builder.start();
         String output = new String(process.getInputStream().readAllBytes(), UTF_8);
         return new Run(process.waitFor(), output);
     }

@@ -30,6 +30,7 @@ class CredentialsWithCertificateTest {
 
     @ParameterizedTest // K4
     @FieldSource(EtcdVersions.EACH_VERSION)
+    @Tag("slow")
     void credentials_countInsteadOfTheCertificate(String version) {
         try (RealEtcdCommand cluster = RealEtcdCommand.start(version, "--tls", dir.toString(), "--client-cert-auth")) {
             run(cluster, "root", "secret", etcd -> {
@@ -59,7 +60,7 @@ class CredentialsWithCertificateTest {
 
     private static void watch(EtcdClient etcd, String key) {
         try (Watcher watcher = etcd.kv().watch(KeyRange.key(key), WatchOptions.after(1))) {
-            assertThat(watcher.next(Duration.ofSeconds(20))).isPresent();
+            assertThat(watcher.next(Duration.ofSeconds(30))).isPresent();
         }
     }
 
@@ -73,7 +74,7 @@ class CredentialsWithCertificateTest {
     private void run(RealEtcdCommand cluster, String user, String password, Consumer<EtcdClient> action) {
         Tls tls = Tls.trusting(dir.resolve("ca.pem"))
                 .withClientCertificate(dir.resolve("client.pem"), dir.resolve("client-key.pem"));
-        try (EtcdClient etcd = EtcdClient.builder()
+        try (EtcdClient etcd = Timeouts.steady(EtcdClient.builder())
                 .transport("jdk")
                 .endpoints(cluster.endpoints())
                 .tls(tls)

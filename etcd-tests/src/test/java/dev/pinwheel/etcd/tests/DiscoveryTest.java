@@ -95,7 +95,18 @@ class DiscoveryTest {
     }
 
     @Test
+    void silentNameServer_isNamed() throws SocketException { // C7
+        // The first of two lookups fails, and it has half of the time.
+        assertThat(timeUntilSilenceFails()).isGreaterThan(Duration.ofMillis(250));
+    }
+
+    @Test
+    @Tag("real-time")
     void silentNameServer_failsAfterTimeout() throws SocketException { // C7
+        assertThat(timeUntilSilenceFails()).isLessThan(Duration.ofSeconds(2));
+    }
+
+    private static Duration timeUntilSilenceFails() throws SocketException {
         try (DatagramSocket silent = new DatagramSocket(0, InetAddress.getLoopbackAddress())) {
             SrvDiscovery discovery = SrvDiscovery.under("example.test")
                     .withNameServer((InetSocketAddress) silent.getLocalSocketAddress())
@@ -105,7 +116,7 @@ class DiscoveryTest {
             assertThatThrownBy(() -> endpoints(discovery))
                     .isInstanceOf(DiscoveryException.class)
                     .hasMessageContaining("_etcd-client-ssl._tcp.example.test cannot be looked up");
-            assertThat(Duration.between(before, Instant.now())).isLessThan(Duration.ofSeconds(20));
+            return Duration.between(before, Instant.now());
         }
     }
 

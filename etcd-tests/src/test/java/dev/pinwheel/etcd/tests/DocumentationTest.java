@@ -14,21 +14,22 @@ class DocumentationTest {
 
     @ParameterizedTest
     @CsvSource({
-        "../docs/production/administration.md, administration.md, AdministrationExample",
-        "../docs/programming/exactly-once.md, exactly-once.md, ExactlyOnceExample",
-        "../docs/programming/keys-and-values.md, keys-and-values.md, KeysAndValuesExample",
-        "../docs/programming/keys-and-values.md, keys-and-values.md, JoinedCallsExample",
-        "../docs/programming/leases-and-locks.md, leases-and-locks.md, LocksExample",
-        "../docs/production/tls.md, tls.md, TlsExample",
-        "../docs/migration/v2.md, v2.md, V2Example",
-        "../docs/migration/v2.md, watches.md, WatchesExample",
-        "../docs/programming/watches.md, watches.md, WatchesV3Example"
+        "docs/production/administration.md, administration.md, AdministrationExample",
+        "docs/programming/exactly-once.md, exactly-once.md, ExactlyOnceExample",
+        "docs/programming/keys-and-values.md, keys-and-values.md, KeysAndValuesExample",
+        "docs/programming/keys-and-values.md, keys-and-values.md, JoinedCallsExample",
+        "docs/programming/leases-and-locks.md, leases-and-locks.md, LocksExample",
+        "docs/production/tls.md, tls.md, TlsExample",
+        "docs/migration/v2.md, v2.md, V2Example",
+        "docs/migration/v2.md, watches.md, WatchesExample",
+        "docs/programming/watches.md, watches.md, WatchesV3Example"
     })
-    void document_containsExampleThatRuns(Path document, String marker, String example) throws IOException {
+    void document_containsExampleThatRuns(String document, String marker, String example) throws IOException {
         assertContains(
-                document,
+                Project.file(document),
                 marker,
-                Path.of("../etcd-examples/src/main/java/dev/pinwheel/etcd/examples", example + ".java"));
+                Project.module("etcd-examples")
+                        .resolve("src/main/java/dev/pinwheel/etcd/examples/" + example + ".java"));
     }
 
     @Test

@@ -1,9 +1,9 @@
 package dev.pinwheel.etcd.tests;
 
+import static dev.pinwheel.etcd.tests.Timeouts.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
-import static org.awaitility.Awaitility.await;
 
 import dev.pinwheel.etcd.ClientListener;
 import dev.pinwheel.etcd.ClusterException;
@@ -25,14 +25,18 @@ import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /** Failover on three embedded members that stop, pause and restart. */
-@Timeout(60)
+@Isolated("one test lists the threads of all clients")
 class EmbeddedClusterTest {
-    private final EmbeddedEtcd cluster = EmbeddedEtcd.start(3);
-    private final EtcdV2Client etcd = client(Duration.ofMillis(500));
+    private final Set<Thread> earlierThreads = Thread.getAllStackTraces().keySet();
+    private final EmbeddedEtcd cluster =
+            EmbeddedEtcd.builder().members(3).followerLag(Duration.ZERO).start();
+    private final EtcdV2Client etcd =
+            Transports.client().endpoints(cluster.endpoints()).build();
 
     @AfterEach
     void close() {
@@ -53,7 +57,7 @@ class EmbeddedClusterTest {
     @Test
     void restartedMember_receivesNoCallsWhileNextOneWorks() { // F5
         etcd.keys().set("/foo", "bar");
-        EmbeddedMember killed = pinned();
+        EmbeddedMember killed = pinned(etcd);
         killed.kill();
 
         URI second = etcd.keys().get("/foo").endpoint();
@@ -94,7 +98,7 @@ class EmbeddedClusterTest {
 
     @Test
     void write_afterRefusedConnection_triesNextMember() { // F5
-        EmbeddedMember killed = pinned();
+        EmbeddedMember killed = pinned(etcd);
         killed.kill();
 
         assertThat(etcd.keys().createInOrder("/queue", "job").endpoint()).isNotEqualTo(killed.uri());
@@ -102,35 +106,42 @@ class EmbeddedClusterTest {
     }
 
     @Test
+    @Tag("real-time")
     void pausedMember_isLeftAfterResponseTimeout() { // F11
-        etcd.keys().set("/foo", "bar");
-        EmbeddedMember paused = pinned();
-        paused.pause();
+        try (EtcdV2Client client = client(Duration.ofMillis(500))) {
+            client.keys().set("/foo", "bar");
+            EmbeddedMember paused = pinned(client);
+            paused.pause();
 
-        Instant before = Instant.now();
-        assertThat(etcd.keys().get("/foo").node().value()).isEqualTo("bar");
+            Instant before = Instant.now();
+            assertThat(client.keys().get("/foo").node().value()).isEqualTo("bar");
 
-        assertThat(Duration.between(before, Instant.now())).isBetween(Duration.ofMillis(400), Duration.ofSeconds(20));
-        assertThat(etcd.endpoints().get(0)).isNotEqualTo(paused.uri());
-        assertThat(etcd.endpoints().get(2)).as("F14: asked last").isEqualTo(paused.uri());
+            assertThat(Duration.between(before, Instant.now()))
+                    .isBetween(Duration.ofMillis(400), Duration.ofMillis(1_500));
+            assertThat(client.endpoints().get(0)).isNotEqualTo(paused.uri());
+            assertThat(client.endpoints().get(2)).as("F14: asked last").isEqualTo(paused.uri());
+        }
     }
 
     @Test
+    @Tag("real-time")
     void createInOrder_onPausedMember_isNotRepeated() { // F6
-        EmbeddedMember paused = pinned();
-        paused.pause();
+        try (EtcdV2Client client = client(Duration.ofMillis(500))) {
+            EmbeddedMember paused = pinned(client);
+            paused.pause();
 
-        ClusterException stopped =
-                catchThrowableOfType(ClusterException.class, () -> etcd.keys().createInOrder("/queue", "job"));
+            ClusterException stopped = catchThrowableOfType(
+                    ClusterException.class, () -> client.keys().createInOrder("/queue", "job"));
 
-        assertThat(stopped.outcome()).isEqualTo(Outcome.UNKNOWN);
-        assertThat(stopped.failures()).hasSize(1).allMatch(EndpointFailure.Interrupted.class::isInstance);
-        paused.resume();
-        await().ignoreExceptions()
-                .untilAsserted(() -> assertThat(queue())
-                        .as("the resumed member reads the request and applies it")
-                        .hasSize(1));
-        etcd.keys().createInOrder("/queue", "another job");
+            assertThat(stopped.outcome()).isEqualTo(Outcome.UNKNOWN);
+            assertThat(stopped.failures()).hasSize(1).allMatch(EndpointFailure.Interrupted.class::isInstance);
+            paused.resume();
+            await().ignoreExceptions()
+                    .untilAsserted(() -> assertThat(queue())
+                            .as("the resumed member reads the request and applies it")
+                            .hasSize(1));
+            client.keys().createInOrder("/queue", "another job");
+        }
         assertThat(queue()).extracting(Node::value).containsExactly("job", "another job");
     }
 
@@ -151,6 +162,7 @@ class EmbeddedClusterTest {
     }
 
     @Test
+    @Tag("real-time")
     void deadlineBelowResponseTimeout_stillLeavesPausedMember() { // F12
         try (EtcdV2Client client = client(Duration.ofSeconds(30))) {
             EtcdV2Client withDeadline = client.withDeadline(Duration.ofMillis(300));
@@ -166,6 +178,7 @@ class EmbeddedClusterTest {
     }
 
     @Test
+    @Tag("real-time")
     void deadline_onPausedMember_leavesTimeForOthers() { // F15
         try (EtcdV2Client client = client(Duration.ofSeconds(30))) {
             client.keys().set("/foo", "bar");
@@ -181,7 +194,7 @@ class EmbeddedClusterTest {
     void reads_whileMembersRestartInTurn_succeed() {
         etcd.keys().set("/foo", "bar");
         for (int round = 0; round < 6; round++) {
-            EmbeddedMember killed = pinned();
+            EmbeddedMember killed = pinned(etcd);
             killed.kill();
             assertThat(etcd.keys().get("/foo").node().value())
                     .as("round %d", round)
@@ -192,19 +205,17 @@ class EmbeddedClusterTest {
 
     @Test
     void oneClient_servesManyThreads() {
-        try (EtcdV2Client client = client(Duration.ofSeconds(30))) {
-            List<Thread> threads = new ArrayList<>();
-            for (int i = 0; i < 16; i++) {
-                String name = "worker " + i;
-                threads.add(new Thread(() -> {
-                    for (int job = 0; job < 25; job++) {
-                        client.keys().createInOrder("/queue", name);
-                    }
-                }));
-            }
-            threads.forEach(Thread::start);
-            threads.forEach(thread -> join(thread));
+        List<Thread> threads = new ArrayList<>();
+        for (int i = 0; i < 16; i++) {
+            String name = "worker " + i;
+            threads.add(new Thread(() -> {
+                for (int job = 0; job < 25; job++) {
+                    etcd.keys().createInOrder("/queue", name);
+                }
+            }));
         }
+        threads.forEach(Thread::start);
+        threads.forEach(thread -> join(thread));
 
         assertThat(queue().stream().collect(Collectors.groupingBy(Node::value, Collectors.counting())))
                 .hasSize(16)
@@ -218,28 +229,28 @@ class EmbeddedClusterTest {
 
         etcd.close();
 
-        await().atMost(Duration.ofSeconds(10))
-                .untilAsserted(() -> assertThat(clientThreads()).isEmpty());
+        await().untilAsserted(() -> assertThat(clientThreads()).isEmpty());
     }
 
-    private static Set<String> clientThreads() {
+    private Set<String> clientThreads() {
         return Thread.getAllStackTraces().keySet().stream()
+                .filter(thread -> !earlierThreads.contains(thread))
                 .map(Thread::getName)
                 .filter(name -> name.startsWith("etcd-"))
                 .collect(Collectors.toSet());
     }
 
     /** Returns the member that receives the calls, after another one has become leader: its loss needs no election. */
-    private EmbeddedMember pinned() {
-        EmbeddedMember pinned = cluster.member(etcd.endpoints().get(0));
+    private EmbeddedMember pinned(EtcdV2Client client) {
+        EmbeddedMember pinned = cluster.member(client.endpoints().get(0));
         if (pinned.isLeader()) {
-            cluster.member(etcd.endpoints().get(1)).becomeLeader();
+            cluster.member(client.endpoints().get(1)).becomeLeader();
         }
         return pinned;
     }
 
     private EtcdV2Client client(Duration responseTimeout) {
-        return Transports.client()
+        return Transports.clientWithDefaultTimes()
                 .endpoints(cluster.endpoints())
                 .responseTimeout(responseTimeout)
                 .build();

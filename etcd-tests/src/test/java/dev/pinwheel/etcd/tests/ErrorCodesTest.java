@@ -19,14 +19,13 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Every error code of the v2 keys API: which request causes it, and how the client reports it. */
-@Timeout(60)
 class ErrorCodesTest {
     private static final Set<ErrorCode> SERVER_FAILURES =
             EnumSet.of(ErrorCode.RAFT_INTERNAL, ErrorCode.DURING_LEADER_ELECTION, ErrorCode.CLIENT_INTERNAL);
@@ -58,8 +57,7 @@ class ErrorCodesTest {
             new RefusedCall(ErrorCode.INVALID_FIELD, 400, "GET", "/file?recursive=maybe", ""),
             new RefusedCall(ErrorCode.INVALID_FORM, 400, "PUT", "/file", "value=%zz"),
             new RefusedCall(ErrorCode.REFRESH_VALUE, 400, "PUT", "/file", "value=x&ttl=5&refresh=true"),
-            new RefusedCall(ErrorCode.REFRESH_TTL_REQUIRED, 400, "PUT", "/file", "refresh=true"),
-            new RefusedCall(ErrorCode.EVENT_INDEX_CLEARED, 400, "GET", "/file?wait=true&waitIndex=1", ""));
+            new RefusedCall(ErrorCode.REFRESH_TTL_REQUIRED, 400, "PUT", "/file", "refresh=true"));
 
     @ParameterizedTest
     @MethodSource("dev.pinwheel.etcd.tests.Cluster$Kind#all")
@@ -69,15 +67,32 @@ class ErrorCodesTest {
                         Transports.client().endpoints(cluster.endpoints()).build()) {
             etcd.keys().set("/file", "x");
             etcd.keys().set("/dir/child", "x");
-            IntStream.range(0, 1_001).forEach(i -> etcd.keys().set("/busy", "" + i));
 
-            assertThat(REFUSED_CALLS).allSatisfy(refused -> {
-                RawResponse response = etcd.call(refused.request());
-                assertThat(response.status()).isEqualTo(refused.status());
-                assertThat(response.text())
-                        .contains("\"errorCode\":" + refused.code().number() + ",");
-            });
+            assertThat(REFUSED_CALLS).allSatisfy(refused -> assertRefused(etcd, refused));
         }
+    }
+
+    @ParameterizedTest
+    @MethodSource("dev.pinwheel.etcd.tests.Cluster$Kind#all")
+    @Tag("slow")
+    void serverWithFullHistory_sendsEventIndexCleared(Cluster.Kind kind) { // E4
+        try (Cluster cluster = kind.start(1);
+                EtcdV2Client etcd =
+                        Transports.client().endpoints(cluster.endpoints()).build()) {
+            etcd.keys().set("/file", "x");
+            IntStream.range(0, 1_002).forEach(i -> etcd.keys().set("/busy", "" + i));
+
+            assertRefused(
+                    etcd,
+                    new RefusedCall(ErrorCode.EVENT_INDEX_CLEARED, 400, "GET", "/file?wait=true&waitIndex=1", ""));
+        }
+    }
+
+    private static void assertRefused(EtcdV2Client etcd, RefusedCall refused) {
+        RawResponse response = etcd.call(refused.request());
+
+        assertThat(response.status()).isEqualTo(refused.status());
+        assertThat(response.text()).contains("\"errorCode\":" + refused.code().number() + ",");
     }
 
     @ParameterizedTest

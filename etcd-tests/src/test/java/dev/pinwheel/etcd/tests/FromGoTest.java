@@ -37,6 +37,7 @@ class FromGoTest {
     @Test
     void eachNameInPinwheel_exists() throws IOException {
         assertThat(rows().flatMap(row -> row.ours().stream()).distinct())
+                .isNotEmpty()
                 .allSatisfy(name -> assertThat(exists(name)).as(name).isTrue());
     }
 

@@ -69,8 +69,10 @@ class HostsTest {
 
     private static String write(String transport, EmbeddedEtcd etcd, EtcdClient.Builder builder) {
         String endpoint = "my_etcd:" + etcd.endpoints().get(0).getPort();
-        try (EtcdClient client =
-                builder.transport(transport).endpoints(endpoint).build()) {
+        try (EtcdClient client = Timeouts.steady(builder)
+                .transport(transport)
+                .endpoints(endpoint)
+                .build()) {
             client.kv().put("transport", transport);
             return client.endpoints().toString().replaceAll(":\\d+", ":PORT");
         } catch (EtcdException failed) {
@@ -98,7 +100,7 @@ class HostsTest {
 
     private static EndpointHealth health(String transport, String endpoint) {
         try (EtcdV2Client client =
-                EtcdV2Client.builder().transport(transport).endpoints(endpoint).build()) {
+                Transports.client().transport(transport).endpoints(endpoint).build()) {
             return client.health().endpoints().get(0);
         }
     }

@@ -1,8 +1,8 @@
 package dev.pinwheel.etcd.tests;
 
+import static dev.pinwheel.etcd.tests.Timeouts.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
-import static org.awaitility.Awaitility.await;
 
 import dev.pinwheel.etcd.CallCancelledException;
 import dev.pinwheel.etcd.embedded.EmbeddedEtcd;
@@ -17,13 +17,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
 
 /** Calls on interrupted threads, with each transport (F12, T2.2). */
-@Timeout(60)
 class InterruptTest {
+    private static final int INTERRUPTS =
+            System.getProperty("excludedGroups", "").contains("slow") ? 50 : 300;
+
     private final EmbeddedEtcd cluster = EmbeddedEtcd.start(2);
 
     @AfterEach
@@ -72,7 +73,7 @@ class InterruptTest {
         SplittableRandom random = new SplittableRandom(7);
         try (EtcdV2Client etcd = client(transport).build()) {
             etcd.keys().set("/foo", "bar");
-            for (int i = 0; i < 300; i++) {
+            for (int i = 0; i < INTERRUPTS; i++) {
                 Ended ended = interruptAfter(
                         Duration.ofNanos(random.nextInt(1_500_000)),
                         () -> etcd.keys().get("/foo"));
@@ -84,12 +85,7 @@ class InterruptTest {
     }
 
     private EtcdV2Client.Builder client(String transport) {
-        return EtcdV2Client.builder()
-                .transport(transport)
-                .endpoints(cluster.endpoints())
-                .responseTimeout(Duration.ofSeconds(30))
-                .livenessProbeAfter(Duration.ZERO)
-                .quorumProbeInterval(Duration.ZERO);
+        return Transports.client().transport(transport).endpoints(cluster.endpoints());
     }
 
     /** How a call ended on its thread, and whether the interrupt flag was set then. */

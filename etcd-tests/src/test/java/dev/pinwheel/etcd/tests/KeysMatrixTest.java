@@ -22,8 +22,10 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -43,6 +45,11 @@ class KeysMatrixTest {
         this.running = running;
         this.etcd = running.client().build();
         this.keys = running.face().keys(etcd);
+    }
+
+    @BeforeParameterizedClassInvocation
+    static void startCluster(Setup.Running running) {
+        running.start();
     }
 
     @AfterEach
@@ -185,18 +192,31 @@ class KeysMatrixTest {
                         .node()
                         .expiration())
                 .isPresent();
-        assertThat(keys.refresh("/t", Duration.ofHours(1)).node().ttl()).contains(Duration.ofHours(1));
+        assertThat(keys.refresh("/t", Duration.ofHours(1)).node().ttl().orElseThrow())
+                .isBetween(Duration.ofMinutes(6), Duration.ofHours(1));
         assertThat(keys.get("/t").node().value()).isEqualTo("x");
 
         assertThat(keys.removeTtl("/t").node().ttl()).isEmpty();
 
         assertThat(keys.get("/t").node().value()).isEqualTo("x");
+        assertThat(keys.createInOrder("/q", "x", CreateInOrderOptions.ttl(Duration.ofHours(1)))
+                        .node()
+                        .ttl())
+                .isPresent();
+        assertThat(keys.set("/silent", "x", SetOptions.noValueOnSuccess()).nodeIfSent())
+                .isEmpty();
+    }
+
+    @Test
+    @Tag("real-time") // A response has the seconds that are left.
+    void timeToLive_isRoundedUpToSeconds() {
+        keys.set("/t", "x");
+
+        assertThat(keys.refresh("/t", Duration.ofHours(1)).node().ttl()).contains(Duration.ofHours(1));
         assertThat(keys.createInOrder("/q", "x", CreateInOrderOptions.ttl(Duration.ofMillis(1)))
                         .node()
                         .ttl())
                 .contains(Duration.ofSeconds(1));
-        assertThat(keys.set("/silent", "x", SetOptions.noValueOnSuccess()).nodeIfSent())
-                .isEmpty();
     }
 
     @Test

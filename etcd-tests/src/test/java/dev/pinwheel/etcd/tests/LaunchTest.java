@@ -43,6 +43,7 @@ class LaunchTest {
             "apiguardian",
             "byte-buddy",
             "etcd-tck",
+            "etcd-test-support",
             "slf4j-simple");
 
     @TempDir
@@ -60,6 +61,7 @@ class LaunchTest {
     /** The class files were compiled against that version, and come first on the path. */
     @ParameterizedTest
     @ValueSource(strings = {"v2", "v3"})
+    @Tag("real-time")
     void quickstartOfReleasedVersion_runs(String api) {
         String path = "src/test/resources/released/programs.jar" + File.pathSeparator + pathWithOnly("jetty");
 
@@ -135,6 +137,7 @@ class LaunchTest {
     }
 
     @Test
+    @Tag("real-time")
     void exampleOfV2Api_runsRepeatedly() {
         try (EmbeddedEtcd cluster = EmbeddedEtcd.start(3)) {
             String[] endpoints = cluster.endpoints().stream().map(URI::toString).toArray(String[]::new);

@@ -1,23 +1,27 @@
 package dev.pinwheel.etcd.tests;
 
+import static dev.pinwheel.etcd.tests.Timeouts.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
-import static org.awaitility.Awaitility.await;
 
 import dev.pinwheel.etcd.ClusterException;
 import dev.pinwheel.etcd.Outcome;
+import dev.pinwheel.etcd.embedded.EmbeddedEtcd;
+import dev.pinwheel.etcd.embedded.EmbeddedMember;
 import dev.pinwheel.etcd.v2.EtcdV2Client;
 import dev.pinwheel.etcd.v2.members.Member;
 import dev.pinwheel.etcd.v2.members.MembersApi;
 import dev.pinwheel.etcd.v2.members.MembersException;
 import java.net.URI;
-import java.time.Duration;
 import java.util.List;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -26,7 +30,11 @@ import org.junit.jupiter.params.provider.MethodSource;
 @MethodSource("dev.pinwheel.etcd.tests.Setup#ofThree")
 @Timeout(120)
 class MembersMatrixTest {
-    private static final String UNUSED = "http://127.0.0.1:1";
+    /** Its members are killed and keep their ports, so nothing answers at their URLs. */
+    @AutoClose
+    private static final EmbeddedEtcd DEAD = EmbeddedEtcd.start(3);
+
+    private static final String UNUSED = DEAD.endpoints().get(0).toString();
 
     private final Setup.Running running;
     private final EtcdV2Client etcd;
@@ -38,8 +46,17 @@ class MembersMatrixTest {
         this.members = running.face().members(etcd);
         // etcd refuses every change until its members have been connected for 5 s.
         String taken = members.list().get(0).peerUrls().get(0).toString();
-        await().atMost(Duration.ofSeconds(60))
-                .until(() -> catchThrowable(() -> members.add(taken)) instanceof MembersException);
+        await().until(() -> catchThrowable(() -> members.add(taken)) instanceof MembersException);
+    }
+
+    @BeforeAll
+    static void killMembers() {
+        DEAD.members().forEach(EmbeddedMember::kill);
+    }
+
+    @BeforeParameterizedClassInvocation
+    static void startCluster(Setup.Running running) {
+        running.start();
     }
 
     @AfterEach
@@ -77,12 +94,12 @@ class MembersMatrixTest {
         assertThat(added.peerUrls()).containsExactly(URI.create(UNUSED));
         assertThat(members.list()).hasSize(4).contains(added);
 
-        members.update(added.id(), "http://127.0.0.1:2", "http://127.0.0.1:3");
+        List<URI> moved = DEAD.endpoints().subList(1, 3);
+        members.update(added.id(), moved.get(0).toString(), moved.get(1).toString());
         assertThat(members.list())
                 .filteredOn(member -> member.id().equals(added.id()))
                 .singleElement()
-                .satisfies(member -> assertThat(member.peerUrls())
-                        .containsExactly(URI.create("http://127.0.0.1:2"), URI.create("http://127.0.0.1:3")));
+                .satisfies(member -> assertThat(member.peerUrls()).containsExactlyInAnyOrderElementsOf(moved));
 
         members.remove(added.id());
         assertThat(members.list()).hasSize(3).doesNotContain(added);

@@ -1,15 +1,16 @@
 package dev.pinwheel.etcd.tests;
 
 import dev.pinwheel.etcd.testing.Ports;
+import dev.pinwheel.etcd.testing.Programs;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionTimeoutException;
+import org.awaitility.core.TerminalFailureException;
 
 /** A dnsmasq process on loopback that serves SRV records. */
 public record NameServer(Process process, InetSocketAddress address) implements AutoCloseable {
@@ -22,7 +23,7 @@ public record NameServer(Process process, InetSocketAddress address) implements 
             try {
                 server.awaitReady();
                 return server;
-            } catch (ConditionTimeoutException notReady) {
+            } catch (ConditionTimeoutException | TerminalFailureException notReady) {
                 // Another process may have taken the port before dnsmasq did.
                 server.close();
                 if (attempt == ATTEMPTS) {
@@ -47,12 +48,8 @@ public record NameServer(Process process, InetSocketAddress address) implements 
 
     private static NameServer launch(InetSocketAddress address, String... records) {
         try {
-            // On Debian, dnsmasq is in /usr/sbin, which is only on the PATH of root.
             List<String> command = new ArrayList<>(List.of(
-                    "sh",
-                    "-c",
-                    "PATH=$PATH:/usr/sbin exec dnsmasq \"$@\"",
-                    "dnsmasq",
+                    Programs.require("dnsmasq"),
                     "--no-daemon",
                     "--conf-file=/dev/null",
                     "--listen-address=127.0.0.1",
@@ -70,22 +67,19 @@ public record NameServer(Process process, InetSocketAddress address) implements 
                     .start();
             return new NameServer(process, address);
         } catch (IOException e) {
-            throw new IllegalStateException(
-                    "dnsmasq cannot be run; install it (on Debian: apt-get install dnsmasq-base), or leave these tests"
-                            + " out with -DexcludedGroups=real-dns",
-                    e);
+            throw new UncheckedIOException(e);
         }
     }
 
     private void awaitReady() {
-        Awaitility.await().atMost(Duration.ofSeconds(10)).ignoreExceptions().until(() -> {
-            if (!process.isAlive()) {
-                throw new ConditionTimeoutException("dnsmasq has ended; is it installed?");
-            }
-            try (Socket ready = new Socket(address.getAddress(), address.getPort())) {
-                return ready.isConnected();
-            }
-        });
+        Timeouts.await()
+                .failFast("dnsmasq has ended", () -> !process.isAlive())
+                .ignoreExceptions()
+                .until(() -> {
+                    try (Socket ready = new Socket(address.getAddress(), address.getPort())) {
+                        return ready.isConnected();
+                    }
+                });
     }
 
     @Override

@@ -1,9 +1,9 @@
 package dev.pinwheel.etcd.tests;
 
+import static dev.pinwheel.etcd.tests.Timeouts.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
-import static org.awaitility.Awaitility.await;
 
 import dev.pinwheel.etcd.ClusterException;
 import dev.pinwheel.etcd.DeadlineExceededException;
@@ -15,12 +15,10 @@ import dev.pinwheel.etcd.v2.EtcdV2Client;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The errors when another server listens on the port of etcd. */
-@Timeout(60)
 class NotEtcdTest {
 
     @ParameterizedTest
@@ -71,9 +69,7 @@ class NotEtcdTest {
     @Test
     void deadline_closesConnection() { // F12
         try (RawServer server = RawServer.plain(Scripts.silent());
-                // The probe that follows a call without a response would open another connection.
-                EtcdV2Client etcd =
-                        builder(server).livenessProbeAfter(Duration.ZERO).build()) {
+                EtcdV2Client etcd = client(server)) {
             EtcdV2Client hurried = etcd.withDeadline(Duration.ofMillis(300));
             AtomicInteger calls = new AtomicInteger();
 
@@ -100,11 +96,7 @@ class NotEtcdTest {
     }
 
     private static EtcdV2Client client(RawServer server) {
-        return builder(server).build();
-    }
-
-    private static EtcdV2Client.Builder builder(RawServer server) {
-        return Transports.client().endpoints(server.uri("").toString()).responseTimeout(Duration.ofSeconds(20));
+        return Transports.client().endpoints(server.uri("").toString()).build();
     }
 
     /** Starts a server that sends the same bytes after each request, and closes the connection. */

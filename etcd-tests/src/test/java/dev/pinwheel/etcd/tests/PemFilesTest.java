@@ -68,7 +68,8 @@ class PemFilesTest {
     void exampleOfTheDocumentation_usesFilesOfOpenSsl() {
         try (RealEtcdCommand cluster = RealEtcdCommand.start(
                         AdministrationTest.VERSION, "--tls", dir.toString(), "--client-cert-auth");
-                EtcdClient etcd = TlsExample.client(cluster.endpoints().get(0).toString(), dir)
+                EtcdClient etcd = Timeouts.steady(
+                                TlsExample.client(cluster.endpoints().get(0).toString(), dir))
                         .transport(V3Clients.TRANSPORT)
                         .build()) {
             etcd.kv().put("color", "blue");

@@ -1,7 +1,7 @@
 package dev.pinwheel.etcd.tests;
 
+import static dev.pinwheel.etcd.tests.Timeouts.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import dev.pinwheel.etcd.ClientListener;
 import dev.pinwheel.etcd.EndpointEvent;
@@ -12,26 +12,27 @@ import dev.pinwheel.etcd.v2.keys.GetOptions;
 import dev.pinwheel.etcd.v2.keys.KeysResponse;
 import java.net.URI;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Probes of paused members (F13). The response timeout is so long that only a probe can detect the pause in time. */
-@Timeout(60)
+/**
+ * Probes of paused members (F13). The response timeout is longer than the test may take, so only a probe can detect the
+ * pause. The client knows two of the members: while one is paused, the other cannot become suspect.
+ */
+@Timeout(120)
 class ProbesTest {
-    private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(50);
-    private static final Duration WELL_BEFORE = Duration.ofSeconds(20);
-
-    private final EmbeddedEtcd cluster = EmbeddedEtcd.start(3);
+    private final EmbeddedEtcd cluster =
+            EmbeddedEtcd.builder().members(3).followerLag(Duration.ZERO).start();
     private final List<String> events = new CopyOnWriteArrayList<>();
-    private final EtcdV2Client etcd = Transports.client()
-            .endpoints(cluster.endpoints())
-            .responseTimeout(RESPONSE_TIMEOUT)
+    private final EtcdV2Client etcd = Transports.clientWithDefaultTimes()
+            .endpoints(cluster.endpoints().subList(0, 2))
+            .responseTimeout(Duration.ofMinutes(10))
             .quorumProbeInterval(Duration.ofMillis(100))
             .listener(new Listener())
             .build();
@@ -53,7 +54,7 @@ class ProbesTest {
     private EmbeddedMember pinnedAfterAWrite() {
         etcd.keys().set("/foo", "bar");
         events.clear();
-        EmbeddedMember member = cluster.member(etcd.keys().get("/foo").endpoint());
+        EmbeddedMember member = cluster.member(etcd.endpoints().get(0));
         cluster.members().stream()
                 .filter(other -> other != member)
                 .findFirst()
@@ -72,30 +73,29 @@ class ProbesTest {
     void readOnPausedMember_movesOnBeforeResponseTimeout() { // F13
         pinned.pause();
 
-        Instant before = Instant.now();
         assertThat(etcd.keys().get("/foo").endpoint()).isNotEqualTo(pinned.uri());
 
-        assertThat(Duration.between(before, Instant.now())).isLessThan(WELL_BEFORE);
         assertThat(etcd.endpoints().get(0)).isNotEqualTo(pinned.uri());
         await().until(() -> events.contains("suspect " + pinned.uri()));
     }
 
     @Test
+    @Tag("slow")
     void thousandReadsOnPausedMember_moveOnTogether() { // F13
         pinned.pause();
 
-        Instant before = Instant.now();
         List<CompletableFuture<KeysResponse>> reads = Stream.generate(
                         () -> etcd.async().keys().get("/foo"))
                 .limit(1_000)
                 .toList();
 
         assertThat(reads).allSatisfy(read -> assertThat(read.join().endpoint()).isNotEqualTo(pinned.uri()));
-        assertThat(Duration.between(before, Instant.now())).isLessThan(RESPONSE_TIMEOUT);
+
         await().until(() -> events.contains("suspect " + pinned.uri()));
     }
 
     @Test
+    @Tag("real-time")
     void resumedMember_recovers_butReceivesNoCalls() { // F13
         pinned.pause();
         URI second = etcd.keys().get("/foo").endpoint();

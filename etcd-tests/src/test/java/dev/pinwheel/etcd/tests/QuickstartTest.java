@@ -3,10 +3,14 @@ package dev.pinwheel.etcd.tests;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pinwheel.etcd.embedded.EmbeddedEtcd;
+import dev.pinwheel.etcd.embedded.EmbeddedMember;
 import dev.pinwheel.etcd.examples.Quickstart;
 import dev.pinwheel.etcd.testing.RealEtcd;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -32,9 +36,15 @@ class QuickstartTest {
                 .contains("(2 of 2 tried, outcome NOT_APPLIED)")
                 .contains("# Killing the member that the client prefers: http://127.0.0.1:")
                 .contains("The next call was answered by another: hello again");
+        Matcher preferred = Pattern.compile(
+                        "(?s)the client prefers: (http://\\S+).*The client prefers (http://\\S+) now")
+                .matcher(out.toString(UTF_8));
+        assertThat(preferred.find()).isTrue();
+        assertThat(preferred.group(2)).isNotEqualTo(preferred.group(1));
     }
 
     @Test
+    @Tag("real-time") // The quickstart has the default response timeout, which fails a write of v2.
     void v2_showsFailoverOnEmbeddedMembers() {
         int code = run("--api", "v2", "--transport", "jetty");
 
@@ -53,6 +63,7 @@ class QuickstartTest {
     }
 
     @Test
+    @Tag("real-time")
     void verbose_showsClientEvents() {
         assertThat(run("--verbose", "--transport", "jetty")).isZero();
 
@@ -63,17 +74,19 @@ class QuickstartTest {
     }
 
     @Test
-    void failover_reachesOtherMember() {
-        run("--transport", "jetty");
+    void deadEndpoint_isExplained_andExitCodeIsNotZero() {
+        try (EmbeddedEtcd dead = EmbeddedEtcd.start(1)) {
+            dead.members().forEach(EmbeddedMember::kill);
 
-        String text = out.toString(UTF_8);
-        String killed = text.replaceAll("(?s).*the client prefers: (http://\\S+).*", "$1");
-        String answered = text.replaceAll("(?s).*The client prefers (http://\\S+) now.*", "$1");
-        assertThat(killed).startsWith("http://127.0.0.1:").isNotEqualTo(answered);
+            assertThat(run("--endpoints", dead.endpoints().get(0).toString(), "--transport", "jetty"))
+                    .isOne();
+            assertThat(err.toString(UTF_8)).contains("no endpoint answered").doesNotContain("\tat ");
+        }
     }
 
     @Test
     @Tag("real-etcd")
+    @Tag("real-time") // The quickstart has the default response timeout, which fails a write of v2.
     void onRealCluster_stopsNoMember() {
         try (RealEtcd etcd = RealEtcd.startWithV2(1)) {
             int code = run("--endpoints", String.join(",", etcd.endpoints()), "--api", "v2", "--transport", "jetty");
@@ -95,7 +108,6 @@ class QuickstartTest {
                 "--help | 2 | usage: bin/quickstart",
                 "--endpoints | 2 | option --endpoints has no value",
                 "--endpoints http//localhost:2379 | 1 | has no \"://\" after the scheme; put it before localhost:2379",
-                "--endpoints http://127.0.0.1:1 --transport jetty | 1 | no endpoint answered",
                 "--transport carrier-pigeon | 1 | no etcd transport named \"carrier-pigeon\"",
             })
     void wrongOption_isExplained_andExitCodeIsNotZero(String args, int code, String message) {

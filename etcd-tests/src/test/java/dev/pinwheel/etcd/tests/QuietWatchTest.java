@@ -13,20 +13,20 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
 
 /** A watch of a directory without changes, while other keys change more often than the history of a member holds. */
-@Timeout(360)
 class QuietWatchTest {
     private static final int HISTORY = 1_000;
 
     @ParameterizedTest
     @FieldSource("dev.pinwheel.etcd.tests.Transports#SELECTED")
     @Execution(ExecutionMode.CONCURRENT)
+    @Tag("real-time") // The client has to measure the rate of changes before the history is full.
     void quietWatch_followsHistory(String transport) throws InterruptedException { // W4
         ScheduledExecutorService writer = Executors.newSingleThreadScheduledExecutor();
         try (EmbeddedEtcd cluster = EmbeddedEtcd.start(1);
@@ -42,8 +42,8 @@ class QuietWatchTest {
             Future<?> writes =
                     writer.scheduleWithFixedDelay(() -> etcd.keys().set("/busy", "value"), 0, 2, TimeUnit.MILLISECONDS);
 
-            // On a busy machine each of the 1,500 writes can take 40 ms.
-            await().atMost(Duration.ofMinutes(5)).until(() -> {
+            // The position follows up to three polls behind, so this takes about 2,250 writes, one after the other.
+            await().atMost(Duration.ofSeconds(60)).until(() -> {
                 assertThat(writes).isNotDone();
                 assertThat(watcher.next(Duration.ZERO)).isEmpty();
                 return watcher.position().revision() > start + HISTORY * 3 / 2;

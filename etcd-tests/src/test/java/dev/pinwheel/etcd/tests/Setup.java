@@ -2,9 +2,9 @@ package dev.pinwheel.etcd.tests;
 
 import dev.pinwheel.etcd.Credentials;
 import dev.pinwheel.etcd.v2.EtcdV2Client;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /** A combination of server, transport and API (blocking or asynchronous) for tests that run with several. */
@@ -16,12 +16,12 @@ record Setup(Cluster.Kind servers, String transport, Face face) {
 
     /** Returns the setups, each with a cluster of one member. JUnit closes the cluster after the tests. */
     static Stream<Running> ofOne() {
-        return all().map(setup -> new Running(setup, setup.servers().start(1)));
+        return all().map(setup -> new Running(setup, 1));
     }
 
     /** Returns the setups, each with a cluster of three members. */
     static Stream<Running> ofThree() {
-        return all().map(setup -> new Running(setup, setup.servers().start(3)));
+        return all().map(setup -> new Running(setup, 3));
     }
 
     private static Stream<Setup> all() {
@@ -36,22 +36,35 @@ record Setup(Cluster.Kind servers, String transport, Face face) {
         return setups.stream().filter(setup -> Transports.EVERY_COMBINATION || SELECTED.contains(setup));
     }
 
-    /** A setup and its cluster. */
-    record Running(Setup setup, Cluster cluster) implements AutoCloseable {
+    /** A setup and its cluster. The test class starts it, because a source of arguments cannot skip one of them. */
+    static final class Running implements AutoCloseable {
+        private final Setup setup;
+        private final int members;
+        private Optional<Cluster> cluster = Optional.empty();
+
+        private Running(Setup setup, int members) {
+            this.setup = setup;
+            this.members = members;
+        }
+
+        void start() {
+            cluster = Optional.of(setup.servers().start(members));
+        }
+
+        Cluster.Kind servers() {
+            return setup.servers();
+        }
+
         Face face() {
             return setup.face();
         }
 
         String[] endpoints() {
-            return cluster.endpoints();
+            return cluster.orElseThrow().endpoints();
         }
 
         EtcdV2Client.Builder client() {
-            // etcd needs up to 7 s to report a lost quorum.
-            return EtcdV2Client.builder()
-                    .endpoints(cluster.endpoints())
-                    .transport(setup.transport())
-                    .responseTimeout(Duration.ofSeconds(20));
+            return Transports.client().endpoints(endpoints()).transport(setup.transport());
         }
 
         EtcdV2Client client(String userName, String password) {
@@ -60,7 +73,7 @@ record Setup(Cluster.Kind servers, String transport, Face face) {
 
         @Override
         public void close() {
-            cluster.close();
+            cluster.ifPresent(Cluster::close);
         }
 
         @Override

@@ -8,6 +8,7 @@ import dev.pinwheel.etcd.CallCancelledException;
 import dev.pinwheel.etcd.ClusterException;
 import dev.pinwheel.etcd.examples.AdministrationExample;
 import dev.pinwheel.etcd.testing.RealEtcd;
+import dev.pinwheel.etcd.tests.v3.V3Clients;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import dev.pinwheel.etcd.v3.admin.Maintenance.SnapshotProgress;
 import dev.pinwheel.etcd.v3.kv.KeyValue;
@@ -22,7 +23,7 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -37,6 +38,7 @@ class SnapshotTest {
     /** More than the buffers between a member and the client hold. */
     private static final int ENTRIES = 40;
 
+    @AutoClose
     private static RealEtcd cluster;
 
     @TempDir
@@ -44,7 +46,7 @@ class SnapshotTest {
 
     @BeforeAll
     static void start() {
-        cluster = RealEtcd.startVersion(VERSION, 3);
+        cluster = RealEtcd.startVersion(VERSION, 3, Timeouts.STABLE_LEADER);
         try (EtcdClient etcd = AdministrationTest.client(cluster.endpoints()).build()) {
             for (int i = 0; i < ENTRIES; i++) {
                 etcd.kv().put("large/" + i, Bytes.of(new byte[1 << 20]));
@@ -52,11 +54,6 @@ class SnapshotTest {
             long last = etcd.kv().put("color", "blue").header().revision();
             AdministrationTest.awaitRevision(etcd, cluster, last); // A snapshot has only what its member has applied.
         }
-    }
-
-    @AfterAll
-    static void stop() {
-        cluster.close();
     }
 
     @Test
@@ -93,7 +90,10 @@ class SnapshotTest {
             throws IOException {
         Path file = dir.resolve("etcd.db");
         Set<URI> senders = new LinkedHashSet<>();
-        try (EtcdClient etcd = AdministrationTest.client(cluster.endpoints()).build()) {
+        try (EtcdClient etcd = Timeouts.lengthen(EtcdClient.builder())
+                .transport(V3Clients.TRANSPORT)
+                .endpoints(cluster.endpoints())
+                .build()) {
             etcd.kv().get("color");
             etcd.maintenance().snapshot(file, progress -> {
                 if (senders.isEmpty()) {

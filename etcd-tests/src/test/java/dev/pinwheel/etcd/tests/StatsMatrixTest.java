@@ -1,11 +1,13 @@
 package dev.pinwheel.etcd.tests;
 
+import static dev.pinwheel.etcd.tests.Timeouts.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pinwheel.etcd.v2.EtcdV2Client;
 import dev.pinwheel.etcd.v2.RawRequest;
 import dev.pinwheel.etcd.v2.RawResponse;
 import dev.pinwheel.etcd.v2.Versions;
+import dev.pinwheel.etcd.v2.keys.Watcher;
 import dev.pinwheel.etcd.v2.members.Member;
 import dev.pinwheel.etcd.v2.stats.LeaderStats;
 import dev.pinwheel.etcd.v2.stats.SelfStats;
@@ -18,6 +20,7 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -26,6 +29,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 @MethodSource("dev.pinwheel.etcd.tests.Setup#ofThree")
 @Timeout(120)
 class StatsMatrixTest {
+    private static final Instant BEFORE_START = Instant.now().minusSeconds(1);
+
     private final Setup.Running running;
     private final EtcdV2Client etcd;
     private final StatsApi stats;
@@ -34,6 +39,11 @@ class StatsMatrixTest {
         this.running = running;
         this.etcd = running.client().build();
         this.stats = running.face().stats(etcd);
+    }
+
+    @BeforeParameterizedClassInvocation
+    static void startCluster(Setup.Running running) {
+        running.start();
     }
 
     @AfterEach
@@ -54,31 +64,47 @@ class StatsMatrixTest {
                         etcd.members().list().stream().map(Member::id).toList());
         assertThat(all).allSatisfy(self -> {
             assertThat(self.name()).isNotEmpty();
-            assertThat(self.startTime()).isBefore(Instant.now().plusSeconds(60));
+            assertThat(self.startTime()).isBetween(BEFORE_START, Instant.now());
             assertThat(self.leader().id()).isEqualTo(leader);
             assertThat(self.leader().uptime()).isPositive();
         });
         assertThat(all).filteredOn(self -> self.state().equals("StateLeader")).hasSize(1);
-        assertThat(all)
-                .contains(all.get(0))
-                .extracting(SelfStats::id)
-                .contains(stats.self().id());
+        assertThat(stats.self().id()).isEqualTo(all.get(0).id());
     }
 
     @Test
     void leader_isFoundFromEveryMember() {
         String leader = etcd.members().leader().id();
+        List<String> followers = etcd.members().list().stream()
+                .map(Member::id)
+                .filter(id -> !id.equals(leader))
+                .toList();
+
         for (URI endpoint : etcd.endpoints()) {
             try (EtcdV2Client one =
                     running.client().endpoints(others(endpoint)).random(() -> 0).build()) {
                 LeaderStats found = running.face().stats(one).leader();
                 assertThat(found.leader()).isEqualTo(leader);
-                assertThat(found.followers()).hasSize(2).doesNotContainKey(leader);
-                assertThat(found.followers().values())
-                        .allSatisfy(follower ->
-                                assertThat(follower.latency().average()).isLessThan(Duration.ofMinutes(1)));
+                assertThat(found.followers().keySet()).containsExactlyInAnyOrderElementsOf(followers);
             }
         }
+    }
+
+    @Test
+    void leader_measuresItsFollowers_onlyIfReal() {
+        boolean isReal = running.servers() == Cluster.Kind.REAL;
+
+        await().untilAsserted(() -> {
+            etcd.keys().set("/replicated", "x");
+            assertThat(stats.leader().followers().values()).hasSize(2).allSatisfy(follower -> {
+                assertThat(follower.success() > 0)
+                        .as("%s has successes", follower)
+                        .isEqualTo(isReal);
+                assertThat(!follower.latency().average().isZero())
+                        .as("%s has a latency", follower)
+                        .isEqualTo(isReal);
+            });
+        });
     }
 
     private List<URI> others(URI first) {
@@ -96,7 +122,18 @@ class StatsMatrixTest {
         etcd.keys().set("/foo", "bar");
 
         assertThat(stats.at(asked).store().sets().success()).isGreaterThan(before);
-        assertThat(stats.store().watchers()).isNotNegative();
+    }
+
+    @Test
+    void store_countsWatchers() {
+        assertThat(stats.store().watchers()).isZero();
+
+        try (Watcher watcher = etcd.keys().watcher("/watched")) {
+            await().untilAsserted(() -> {
+                assertThat(watcher.next(Duration.ZERO)).isEmpty();
+                assertThat(stats.store().watchers()).isPositive();
+            });
+        }
     }
 
     @Test

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Timeout;
 class SyncOnRealEtcdTest {
     private static final URI NONE_YET = URI.create("http://none:2379");
 
-    private final RealEtcd cluster = RealEtcd.startWithV2(3);
+    private final RealEtcd cluster = RealEtcd.startWithV2(3, Timeouts.STABLE_LEADER);
     private final List<URI> all =
             Arrays.stream(cluster.endpoints()).map(URI::create).toList();
     private final EtcdV2Client etcd = Transports.client()
@@ -48,6 +48,7 @@ class SyncOnRealEtcdTest {
     }
 
     @Test
+    @Tag("slow")
     void sync_afterLossOfLeader_prefersNextLeader() { // C2
         URI old = syncUntilOtherLeaderThan(NONE_YET).get(0);
         cluster.member(old).kill();

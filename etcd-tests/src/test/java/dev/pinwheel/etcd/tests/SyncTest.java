@@ -1,7 +1,7 @@
 package dev.pinwheel.etcd.tests;
 
+import static dev.pinwheel.etcd.tests.Timeouts.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import dev.pinwheel.etcd.AutoSync;
 import dev.pinwheel.etcd.EndpointHealth;
@@ -13,12 +13,11 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Synchronizes the endpoints with the members of an embedded cluster, some of which are down. */
-@Timeout(60)
 class SyncTest {
-    private final EmbeddedEtcd cluster = EmbeddedEtcd.start(3);
+    private final EmbeddedEtcd cluster =
+            EmbeddedEtcd.builder().members(3).followerLag(Duration.ZERO).start();
     private final List<URI> all =
             cluster.members().stream().map(EmbeddedMember::uri).toList();
     /** The member that the client knows first, and that the tests kill. Without it, the leader stays the same. */

@@ -6,7 +6,9 @@ import dev.pinwheel.etcd.embedded.tls.CertificateSpec;
 import dev.pinwheel.etcd.embedded.tls.Identity;
 import dev.pinwheel.etcd.embedded.tls.ServerTls;
 import dev.pinwheel.etcd.embedded.tls.ServerTls.ClientAuth;
+import dev.pinwheel.etcd.testing.EtcdVersions;
 import dev.pinwheel.etcd.testing.Ports;
+import dev.pinwheel.etcd.testing.Programs;
 import dev.pinwheel.etcd.testing.RealEtcd;
 import java.io.IOException;
 import java.net.URI;
@@ -46,6 +48,7 @@ record TlsEtcd(URI endpoint, Runnable stop) implements AutoCloseable {
 
     private static TlsEtcd startReal(
             CertificateAuthority authority, Identity server, ClientAuth clients, String... more) throws IOException {
+        Programs.require("etcd", EtcdVersions.V2); // A skipped test must leave no files.
         Path dir = Files.createTempDirectory("tls");
         URI endpoint = URI.create("https://127.0.0.1:" + Ports.free(1).get(0));
         List<String> options = new ArrayList<>(List.of(

@@ -16,8 +16,13 @@ final class Transports {
 
     private Transports() {}
 
-    /** Returns a builder with the transport in the system property {@code transport}; Jetty by default. */
+    /** Returns a builder for tests that are not about time: see {@link Timeouts#steady}. */
     static EtcdV2Client.Builder client() {
+        return Timeouts.steady(clientWithDefaultTimes());
+    }
+
+    /** Returns a builder with the transport in the system property {@code transport}; Jetty by default. */
+    static EtcdV2Client.Builder clientWithDefaultTimes() {
         return EtcdV2Client.builder().transport(System.getProperty("transport", "jetty"));
     }
 }

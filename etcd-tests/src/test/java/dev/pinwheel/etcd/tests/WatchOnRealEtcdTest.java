@@ -68,7 +68,10 @@ class WatchOnRealEtcdTest {
     @Tag("full")
     void watch_onFollowerAfterSnapshot_reportsGap(String transport) { // W3
         try (RealEtcd cluster = RealEtcd.startWithV2(3, "--snapshot-count=100");
-                EtcdV2Client writing = client(transport, 0, cluster.endpoints())) {
+                EtcdV2Client writing = Transports.client()
+                        .transport(transport)
+                        .endpoints(cluster.endpoints())
+                        .build()) {
             writing.sync();
             RealEtcd.Member follower = cluster.members().stream()
                     .filter(member -> !isLeader(writing, member))

@@ -70,6 +70,7 @@ class WatchUnderFaultsTest {
     /** The client has only a watch: no call tells it that the suspect has recovered. */
     @Test
     @Execution(ExecutionMode.CONCURRENT)
+    @Tag("real-time")
     void watch_afterLastHealthyMemberDies_usesSuspect() { // F14
         Set<URI> suspects = ConcurrentHashMap.newKeySet();
         ClientListener listener = new ClientListener() {
@@ -79,9 +80,10 @@ class WatchUnderFaultsTest {
             }
         };
         try (EmbeddedEtcd cluster = EmbeddedEtcd.start(3);
-                EtcdV2Client writing =
-                        Transports.client().endpoints(cluster.endpoints()).build();
-                EtcdV2Client watching = Transports.client()
+                EtcdV2Client writing = Transports.clientWithDefaultTimes()
+                        .endpoints(cluster.endpoints())
+                        .build();
+                EtcdV2Client watching = Transports.clientWithDefaultTimes()
                         .endpoints(cluster.endpoints().subList(0, 2))
                         .listener(listener)
                         .build()) {

@@ -1,6 +1,6 @@
 package dev.pinwheel.etcd.tests;
 
-import static org.awaitility.Awaitility.await;
+import static dev.pinwheel.etcd.tests.Timeouts.await;
 
 import dev.pinwheel.etcd.CallCancelledException;
 import dev.pinwheel.etcd.WatchPosition;

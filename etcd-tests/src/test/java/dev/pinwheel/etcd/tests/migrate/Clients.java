@@ -2,9 +2,9 @@ package dev.pinwheel.etcd.tests.migrate;
 
 import dev.pinwheel.etcd.ClientBuilder;
 import dev.pinwheel.etcd.testing.RealEtcd;
+import dev.pinwheel.etcd.tests.Timeouts;
 import dev.pinwheel.etcd.v2.EtcdV2Client;
 import dev.pinwheel.etcd.v3.EtcdClient;
-import java.time.Duration;
 
 /** Clients that wait long enough for a large tree on a busy machine. */
 final class Clients {
@@ -19,8 +19,6 @@ final class Clients {
     }
 
     static <B extends ClientBuilder<B, ?>> B patient(B builder) {
-        return builder.transport("apache")
-                .responseTimeout(Duration.ofSeconds(30))
-                .deadline(Duration.ofMinutes(1));
+        return Timeouts.lengthen(builder).transport("apache");
     }
 }

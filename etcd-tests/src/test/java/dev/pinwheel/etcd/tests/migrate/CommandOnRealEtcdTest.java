@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Timeout;
 class CommandOnRealEtcdTest {
 
     @Test
+    @Tag("slow")
     void checkUpgrade_findsAHiddenKeyWithTtl() {
         try (RealEtcd etcd = RealEtcd.startVersion("3.5", 1, "--enable-v2");
                 EtcdV2Client v2 = Clients.v2(etcd)) {
@@ -52,7 +53,7 @@ class CommandOnRealEtcdTest {
 
     @Test
     void fullV3_endsTheCopyWithAdvice() {
-        try (RealEtcd etcd = RealEtcd.startVersion("3.5", 1, "--enable-v2", "--quota-backend-bytes=500000");
+        try (RealEtcd etcd = RealEtcd.startWithV2(1, "--quota-backend-bytes=500000");
                 EtcdV2Client v2 = Clients.v2(etcd)) {
             v2.keys().set("/app/a", "v".repeat(600_000));
 

@@ -7,6 +7,7 @@ import dev.pinwheel.etcd.Tls;
 import dev.pinwheel.etcd.auth.PermissionType;
 import dev.pinwheel.etcd.migrate.MigrationPlan;
 import dev.pinwheel.etcd.migrate.V2Migration;
+import dev.pinwheel.etcd.testing.EtcdVersions;
 import dev.pinwheel.etcd.testing.RealEtcd;
 import dev.pinwheel.etcd.testing.RealEtcdCommand;
 import dev.pinwheel.etcd.v2.EtcdV2Client;
@@ -23,7 +24,6 @@ import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("real-etcd")
@@ -33,7 +33,7 @@ class MigrationOnRealEtcdTest {
 
     @Test
     void oddNamesArrive_andBinaryDataStaysInV2() {
-        try (RealEtcd etcd = RealEtcd.startVersion("3.4", 1, "--enable-v2");
+        try (RealEtcd etcd = RealEtcd.startWithV2(1);
                 EtcdV2Client v2 = Clients.v2(etcd);
                 EtcdClient v3 = Clients.v3(etcd)) {
             NAMES.forEach(name -> v2.keys().set("/my äpp+/before/" + name, name));
@@ -61,8 +61,7 @@ class MigrationOnRealEtcdTest {
 
     @Test
     void batchesFitTheLimits_andTooLargeAValueIsNamed() {
-        try (RealEtcd etcd = RealEtcd.startVersion(
-                        "3.4", 1, "--enable-v2", "--max-request-bytes=100000", "--max-txn-ops=8");
+        try (RealEtcd etcd = RealEtcd.startWithV2(1, "--max-request-bytes=100000", "--max-txn-ops=8");
                 EtcdV2Client v2 = Clients.v2(etcd);
                 EtcdClient v3 = Clients.v3(etcd)) {
             IntStream.range(0, 40).forEach(i -> v2.keys().set("/app/" + i, "v".repeat(i < 8 ? 90_000 : 1)));
@@ -81,12 +80,12 @@ class MigrationOnRealEtcdTest {
 
     @Test
     @Tag("slow")
-    @Timeout(480) // Four JVMs in a row, each with TLS, while other tests use the machine.
     void eachSide_hasItsOwnCertificatesAndUser(@TempDir Path dir) throws Exception {
         Path a = dir.resolve("a");
         Path b = dir.resolve("b");
-        try (RealEtcdCommand source = RealEtcdCommand.start("3.5", "--tls", a.toString(), "--client-cert-auth");
-                RealEtcdCommand target = RealEtcdCommand.start("3.6", "--tls", b.toString(), "--auth");
+        try (RealEtcdCommand source =
+                        RealEtcdCommand.start(EtcdVersions.V2, "--tls", a.toString(), "--client-cert-auth");
+                RealEtcdCommand target = RealEtcdCommand.start(EtcdVersions.V3, "--tls", b.toString(), "--auth");
                 EtcdV2Client v2 = Clients.patient(EtcdV2Client.builder())
                         .endpoints(source.endpoints())
                         .tls(tls(a))
@@ -112,15 +111,15 @@ class MigrationOnRealEtcdTest {
             options.addAll(side("--", source, a, "secret2"));
             options.addAll(side("--to-", target, b, "secret, but wrong"));
 
-            assertThat(Program.migrate(dir, options).expect(3))
+            assertThat(Program.migrateFewKeys(dir, options).expect(3))
                     .contains("--to-password-file")
                     .doesNotContain("secret");
             Files.writeString(b.resolve("password"), "secret3");
-            assertThat(Program.migrate(dir, options).stopWhenCaughtUp())
+            assertThat(Program.migrateFewKeys(dir, options).stopWhenCaughtUp())
                     .containsPattern("stopped after .*: 1 keys copied")
                     .doesNotContain("secret");
-            Program.migrate(dir, options, "--verify").expect(0);
-            Program.migrate(dir, options, "--delete-source").expect(0);
+            Program.migrateFewKeys(dir, options, "--verify").expect(0);
+            Program.migrateFewKeys(dir, options, "--delete-source").expect(0);
             assertThat(v3.kv().get("/team/app/a")).map(KeyValue::value).contains("secret value");
         }
     }

@@ -31,14 +31,25 @@ record Program(Process process, Path log) implements AutoCloseable {
 
     /** Starts the jar of {@code bin/migrate-v2}, which Maven builds in the phase package. */
     static Program migrate(Path dir, List<String> options, String... more) throws IOException {
+        return migrate(dir, List.of("-Xmx128m"), options, more);
+    }
+
+    /** Starts it without the optimizing compiler, which costs a short run more than it saves. */
+    static Program migrateFewKeys(Path dir, List<String> options, String... more) throws IOException {
+        return migrate(dir, List.of("-Xmx128m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"), options, more);
+    }
+
+    private static Program migrate(Path dir, List<String> ofJvm, List<String> options, String... more)
+            throws IOException {
         try (Stream<Path> files = Files.list(Project.module("etcd-migrate").resolve("target"))) {
             String jar = files.map(Path::toString)
                     .filter(file -> file.endsWith("-all.jar"))
                     .findFirst()
                     .orElseThrow(
                             () -> new IllegalStateException("etcd-migrate has no jar; run mvn verify, not mvn test"));
-            List<String> command =
-                    new ArrayList<>(List.of(System.getProperty("java.home") + "/bin/java", "-Xmx128m", "-jar", jar));
+            List<String> command = new ArrayList<>(List.of(System.getProperty("java.home") + "/bin/java"));
+            command.addAll(ofJvm);
+            command.addAll(List.of("-jar", jar));
             command.addAll(options);
             command.addAll(List.of(more));
             return start(dir, command);

@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ReleasedMigrationTest {
     private static final String PREFIX = "new app/";
 
-    private final RealEtcd etcd = RealEtcd.startVersion("3.5", 1, "--enable-v2");
+    private final RealEtcd etcd = RealEtcd.startWithV2(1);
     private final EtcdV2Client v2 = Clients.v2(etcd);
     private final EtcdClient v3 = Clients.v3(etcd);
     private final MigrationPlan plan = V2Migration.from(v2, "/app").to(v3).toPrefix(PREFIX);

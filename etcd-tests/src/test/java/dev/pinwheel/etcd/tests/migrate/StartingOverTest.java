@@ -2,6 +2,7 @@ package dev.pinwheel.etcd.tests.migrate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pinwheel.etcd.testing.EtcdVersions;
 import dev.pinwheel.etcd.testing.Programs;
 import dev.pinwheel.etcd.testing.Project;
 import dev.pinwheel.etcd.testing.RealEtcd;
@@ -26,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 class StartingOverTest {
     private static final String STATE = "pinwheel/migrate-v2/state:/app/";
 
-    private final RealEtcd etcd = RealEtcd.startVersion("3.5", 1);
+    private final RealEtcd etcd = RealEtcd.startVersion(EtcdVersions.V2, 1);
     private final EtcdClient v3 = Clients.v3(etcd);
 
     @TempDir
@@ -76,8 +77,9 @@ class StartingOverTest {
 
     private void run(List<String> commands) throws Exception {
         String script = "export ETCDCTL_ENDPOINTS=$1; etcdctl() { \"$0\" \"$@\"; }\n" + String.join("\n", commands);
-        String etcdctl = Programs.require("etcdctl", "3.5");
-        try (Program shell = Program.start(dir, List.of("bash", "-c", script, etcdctl, etcd.endpoints()[0]))) {
+        String etcdctl = Programs.require("etcdctl", EtcdVersions.V2);
+        try (Program shell =
+                Program.start(dir, List.of(Programs.require("bash"), "-c", script, etcdctl, etcd.endpoints()[0]))) {
             shell.process().waitFor();
         }
     }

@@ -39,12 +39,14 @@ record Application(EtcdClient client, Watcher watcher, Lease lease, Lock lock) {
     /** Waits for a condition whose calls may fail meanwhile. */
     static ConditionFactory eventually() {
         return await().atMost(TIMEOUT)
+                .pollDelay(Duration.ZERO)
                 .pollInSameThread()
                 .ignoreExceptionsMatching(e -> e instanceof ClusterException || e instanceof DeadlineExceededException);
     }
 
     /**
-     * Checks, right after a fault, that the streams recover without the help of calls, and then that calls work.
+     * Checks, right after a fault, that the streams recover without the help of calls, and then that calls work. The
+     * client must recover before its leases expire, so the test needs the tag {@code real-time}.
      *
      * @param direct a client of the same cluster that the fault does not affect
      */
@@ -68,7 +70,7 @@ record Application(EtcdClient client, Watcher watcher, Lease lease, Lock lock) {
     }
 
     /** Writes a new key, which has to be the next event of the watch, and returns it. */
-    private String assertWatchDelivers(EtcdClient writer) {
+    String assertWatchDelivers(EtcdClient writer) {
         String key = "watched/" + UUID.randomUUID();
         writer.withDeadline(TIMEOUT).kv().exactlyOnce().put(key, "");
         assertThat(watcher.next(TIMEOUT).map(event -> ((WatchEvent.Put) event).key()))

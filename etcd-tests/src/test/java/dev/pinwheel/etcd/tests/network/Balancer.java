@@ -4,6 +4,7 @@ import static dev.pinwheel.etcd.tests.network.Application.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pinwheel.etcd.testing.Ports;
+import dev.pinwheel.etcd.testing.Programs;
 import dev.pinwheel.etcd.testing.RealEtcd;
 import dev.pinwheel.etcd.tests.v3.V3Clients;
 import java.io.IOException;
@@ -59,9 +60,10 @@ record Balancer(Kind kind, Process process, URI endpoint) implements AutoCloseab
     static Balancer start(Kind kind, RealEtcd etcd, Path dir) throws IOException {
         String address = "127.0.0.1:" + Ports.free(1).get(0);
         Files.writeString(dir.resolve("config"), configuration(kind, address, etcd));
-        String program = kind == Kind.NGINX ? "nginx -e stderr -p \"$PWD\" -c config" : "haproxy -W -db -f config";
-        // On Debian, both are in /usr/sbin, which is only on the PATH of root.
-        Process process = new ProcessBuilder("sh", "-c", "PATH=$PATH:/usr/sbin exec " + program)
+        List<String> command = kind == Kind.NGINX
+                ? List.of(Programs.require("nginx"), "-e", "stderr", "-p", dir.toString(), "-c", "config")
+                : List.of(Programs.require("haproxy"), "-W", "-db", "-f", "config");
+        Process process = new ProcessBuilder(command)
                 .directory(dir.toFile())
                 .redirectErrorStream(true)
                 .redirectOutput(dir.resolve("log").toFile())
@@ -70,9 +72,7 @@ record Balancer(Kind kind, Process process, URI endpoint) implements AutoCloseab
         try {
             eventually().until(() -> !process.isAlive() || V3Clients.isHealthy(balancer.endpoint()));
             assertThat(process.isAlive())
-                    .as(
-                            "%s runs (on Debian: apt-get install haproxy nginx)%n%s",
-                            kind, Files.readString(dir.resolve("log")))
+                    .as("%s runs%n%s", kind, Files.readString(dir.resolve("log")))
                     .isTrue();
             return balancer;
         } catch (RuntimeException notReady) {
@@ -102,7 +102,7 @@ record Balancer(Kind kind, Process process, URI endpoint) implements AutoCloseab
         List<ProcessHandle> workers = process.children().toList();
         assertThat(workers).isNotEmpty();
         String signal = kind == Kind.NGINX ? "-HUP" : "-USR2";
-        assertThat(new ProcessBuilder("kill", signal, Long.toString(process.pid()))
+        assertThat(new ProcessBuilder("sh", "-c", "kill " + signal + " " + process.pid())
                         .start()
                         .waitFor())
                 .isZero();

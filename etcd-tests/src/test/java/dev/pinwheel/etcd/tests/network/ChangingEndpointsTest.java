@@ -8,6 +8,7 @@ import dev.pinwheel.etcd.embedded.EmbeddedEtcd;
 import dev.pinwheel.etcd.testing.Ports;
 import dev.pinwheel.etcd.testing.RealEtcd;
 import dev.pinwheel.etcd.tests.NameServer;
+import dev.pinwheel.etcd.tests.Timeouts;
 import dev.pinwheel.etcd.tests.v3.V3Clients;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import dev.pinwheel.etcd.v3.kv.KeyRange;
@@ -16,6 +17,7 @@ import dev.pinwheel.etcd.v3.watch.Watcher;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
+import java.util.function.BiConsumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
@@ -24,12 +26,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
 
 /** Streams and logins have the same view of the endpoints as calls (C3, C7, K4). */
-@Execution(ExecutionMode.CONCURRENT)
 class ChangingEndpointsTest {
 
     @ParameterizedTest // C3
     @Tag("real-etcd")
     @FieldSource(V3Clients.EACH_TRANSPORT)
+    @Tag("real-time")
+    @Execution(ExecutionMode.CONCURRENT)
     void syncedEndpointsFail_streamsUseThoseOfTheBuilder(String transport) {
         try (Relay advertised = Relay.to();
                 RealEtcd etcd = RealEtcd.startVersion(
@@ -48,10 +51,16 @@ class ChangingEndpointsTest {
 
     @ParameterizedTest
     @FieldSource(V3Clients.EACH_TRANSPORT)
+    @Execution(ExecutionMode.CONCURRENT)
     void watchFromBeforeSync_leavesHungMemberAsSuspect(String transport) {
         try (EmbeddedEtcd etcd = EmbeddedEtcd.start(3);
-                EtcdClient client = client(transport, etcd.endpoints().get(1).toString());
-                EtcdClient direct = client(transport, etcd.endpoints().get(0).toString());
+                EtcdClient client = Timeouts.lengthen(EtcdClient.builder())
+                        .transport(transport)
+                        .endpoints(etcd.endpoints().subList(1, 2))
+                        .build();
+                EtcdClient direct = Timeouts.steady(V3Clients.builder())
+                        .endpoints(etcd.endpoints().subList(0, 1))
+                        .build();
                 Watcher watcher = client.kv().watch(KeyRange.prefix("k"))) {
             etcd.members().get(0).becomeLeader();
             direct.kv().exactlyOnce().put("k", "before");
@@ -72,15 +81,30 @@ class ChangingEndpointsTest {
     @ParameterizedTest // C7
     @Tag("real-dns")
     @FieldSource(V3Clients.EACH_TRANSPORT)
+    @Tag("real-time")
+    @Execution(ExecutionMode.CONCURRENT)
     void allEndpointsFail_srvRecordsAreReadAgain(String transport) {
+        changeSrvRecord(EtcdClient.builder().transport(transport), Application::assertCarriesOn);
+    }
+
+    @Test // C7
+    @Tag("real-dns")
+    void allEndpointsFail_watchFollowsTheSrvRecords() {
+        changeSrvRecord(
+                Timeouts.lengthen(EtcdClient.builder()).transport(V3Clients.TRANSPORT),
+                Application::assertWatchDelivers);
+    }
+
+    /** Moves the only endpoint. The check gets the application, and a client that has not been affected. */
+    private static void changeSrvRecord(EtcdClient.Builder builder, BiConsumer<Application, EtcdClient> check) {
         try (EmbeddedEtcd etcd = EmbeddedEtcd.start(1);
                 Relay before = Relay.to(etcd.endpoints().get(0));
                 Relay after = Relay.to(etcd.endpoints().get(0));
                 NameServer names = NameServer.start(srvRecord(before));
-                EtcdClient direct = client(transport, etcd.endpoints().get(0).toString());
-                EtcdClient client = EtcdClient.builder()
-                        .transport(transport)
-                        .discover(SrvDiscovery.under("example.test")
+                EtcdClient direct = Timeouts.steady(V3Clients.builder())
+                        .endpoints(etcd.endpoints())
+                        .build();
+                EtcdClient client = builder.discover(SrvDiscovery.under("example.test")
                                 .withNameServer(names.address())
                                 .withTimeout(Application.TIMEOUT))
                         .build()) {
@@ -90,7 +114,7 @@ class ChangingEndpointsTest {
             try (changed) {
                 before.switchTo();
 
-                application.assertCarriesOn(direct);
+                check.accept(application, direct);
                 assertThat(client.endpoints()).containsExactly(URI.create("http://localhost:" + after.port()));
             }
         }
@@ -98,6 +122,8 @@ class ChangingEndpointsTest {
 
     @Test // K4
     @Tag("real-etcd")
+    @Tag("real-time")
+    @Execution(ExecutionMode.CONCURRENT)
     void statusOfLearner_afterTokenHasExpiredThere_logsInAtVoter() throws IOException {
         try (RealEtcd etcd = RealEtcd.startVersion(V3Clients.VERSION, 1, "--bcrypt-cost=4");
                 EtcdClient admin = client(V3Clients.TRANSPORT, etcd.endpoints());

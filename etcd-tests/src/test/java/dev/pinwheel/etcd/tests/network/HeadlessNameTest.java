@@ -35,6 +35,7 @@ class HeadlessNameTest {
     private static final CertificateAuthority AUTHORITY = CertificateAuthority.create();
 
     @Test
+    @Tag("real-time")
     void nameWithThreeAddresses_isAsGoodAsThreeEndpoints(@TempDir Path dir) throws Exception {
         Path output = dir.resolve("output");
         Process process = new ProcessBuilder(

@@ -8,6 +8,7 @@ import dev.pinwheel.etcd.GapReason;
 import dev.pinwheel.etcd.WatchGapException;
 import dev.pinwheel.etcd.embedded.EmbeddedEtcd;
 import dev.pinwheel.etcd.testing.RealEtcd;
+import dev.pinwheel.etcd.tests.Timeouts;
 import dev.pinwheel.etcd.tests.operations.ClientLog;
 import dev.pinwheel.etcd.tests.v3.V3Clients;
 import dev.pinwheel.etcd.v3.EtcdClient;
@@ -22,17 +23,15 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.parallel.Execution;
-import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
 
 /** Endpoints lead to another cluster (C10). That one is real, because all embedded clusters have the same id. */
 @Tag("real-etcd")
-@Execution(ExecutionMode.CONCURRENT)
 class OtherClusterTest {
-    private final EmbeddedEtcd ours = EmbeddedEtcd.start(3);
+
     private final RealEtcd other = RealEtcd.startVersion(V3Clients.VERSION, 1);
+    private final EmbeddedEtcd ours = EmbeddedEtcd.start(3);
     private final URI foreign = other.members().get(0).endpoint();
     private final List<Relay> relays = List.of(Relay.to(ours.endpoints().get(0)), Relay.to(), Relay.to());
     private final ClientLog log = new ClientLog();
@@ -61,8 +60,9 @@ class OtherClusterTest {
 
     @ParameterizedTest
     @FieldSource(V3Clients.EACH_TRANSPORT)
+    @Tag("real-time")
     void memberStartsAnew_watchAndLockStayWithTheirCluster(String transport) {
-        try (EtcdClient client = client(transport)) {
+        try (EtcdClient client = client(transport).build()) {
             Application application = startOnFirstMember(client);
 
             relays.get(0).switchTo(foreign);
@@ -79,7 +79,7 @@ class OtherClusterTest {
     @ParameterizedTest
     @FieldSource(V3Clients.EACH_TRANSPORT)
     void clusterIsReplaced_watchHasGapAndLockIsLost(String transport) {
-        try (EtcdClient client = client(transport)) {
+        try (EtcdClient client = Timeouts.lengthen(client(transport)).build()) {
             Application application = startOnFirstMember(client);
             Mirror mirror = client.kv().mirror(KeyRange.prefix("watched/"));
             // It outlasts the test, so only the change of the cluster can end it.
@@ -120,10 +120,9 @@ class OtherClusterTest {
         return client.kv().get(Get.key("k")).header().clusterId();
     }
 
-    private EtcdClient client(String transport) {
+    private EtcdClient.Builder client(String transport) {
         return EtcdClient.builder()
                 .transport(transport)
-                .endpoints(relays.stream().map(Relay::endpoint).toArray(String[]::new))
-                .build();
+                .endpoints(relays.stream().map(Relay::endpoint).toArray(String[]::new));
     }
 }

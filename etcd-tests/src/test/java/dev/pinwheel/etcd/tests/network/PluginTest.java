@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -59,7 +60,10 @@ class PluginTest {
 
         /** Writes a key, and returns the class loader of the client. */
         public static ClassLoader write(String endpoint, boolean seesSeveralTransports) {
-            EtcdClient.Builder builder = EtcdClient.builder().endpoints(endpoint);
+            EtcdClient.Builder builder = EtcdClient.builder()
+                    .endpoints(endpoint)
+                    .responseTimeout(Duration.ofMinutes(1))
+                    .deadline(Duration.ofMinutes(1));
             try (EtcdClient client = (seesSeveralTransports ? builder.transport("jdk") : builder).build()) {
                 client.kv().put("k", "v");
                 return client.getClass().getClassLoader();

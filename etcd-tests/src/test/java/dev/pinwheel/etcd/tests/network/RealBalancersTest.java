@@ -32,8 +32,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** A mixed workload through a real balancer, which reloads its configuration meanwhile. */
 @Tag("real-etcd")
-@Tag("slow") // So a plain bin/test needs neither HAProxy nor nginx.
-@Execution(ExecutionMode.CONCURRENT)
+@Tag("slow")
 class RealBalancersTest {
     private static final int WRITES_PER_PHASE = 300;
 
@@ -48,13 +47,16 @@ class RealBalancersTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("real-time")
+    @Execution(ExecutionMode.CONCURRENT)
     void reload_losesNothing(Balancer.Kind kind, @TempDir Path dir) throws Exception {
         // No election on a busy machine: this test is about the balancer.
         try (RealEtcd etcd = RealEtcd.startVersion(V3Clients.VERSION, 3, "--election-timeout=3000");
                 Balancer balancer = Balancer.start(kind, etcd, dir);
                 EtcdClient direct =
                         V3Clients.builder().endpoints(etcd.endpoints()).build();
-                EtcdClient client = V3Clients.builder()
+                EtcdClient client = EtcdClient.builder()
+                        .transport(V3Clients.TRANSPORT)
                         .endpoints(List.of(balancer.endpoint()))
                         .deadline(Application.TIMEOUT)
                         .build();

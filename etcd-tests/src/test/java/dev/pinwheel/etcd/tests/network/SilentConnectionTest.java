@@ -7,13 +7,13 @@ import java.net.URI;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
 
 /** The client has one endpoint, and its connections fall silent while new ones would work (F19). */
-@Execution(ExecutionMode.CONCURRENT)
 class SilentConnectionTest {
     private final EmbeddedEtcd etcd = EmbeddedEtcd.start(3);
     private final List<URI> members = etcd.endpoints();
@@ -35,6 +35,8 @@ class SilentConnectionTest {
 
     @ParameterizedTest
     @FieldSource(V3Clients.EACH_TRANSPORT)
+    @Tag("real-time")
+    @Execution(ExecutionMode.CONCURRENT)
     void connectionsForgotten_watchLeaseAndLockCarryOn(String transport) {
         try (EtcdClient client = client(transport)) {
             Application application = Application.start(client);
@@ -47,6 +49,8 @@ class SilentConnectionTest {
 
     @ParameterizedTest
     @FieldSource(V3Clients.EACH_TRANSPORT)
+    @Tag("real-time")
+    @Execution(ExecutionMode.CONCURRENT)
     void memberBehindBalancerHangs_watchLeaseAndLockCarryOn(String transport) {
         try (EtcdClient client = client(transport)) {
             Application application = Application.start(client);

@@ -1,9 +1,9 @@
 package dev.pinwheel.etcd.tests.operations;
 
+import static dev.pinwheel.etcd.tests.Timeouts.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import dev.pinwheel.etcd.CallCancelledException;
 import dev.pinwheel.etcd.CallObserver;
@@ -12,6 +12,7 @@ import dev.pinwheel.etcd.DeadlineExceededException;
 import dev.pinwheel.etcd.EtcdException;
 import dev.pinwheel.etcd.embedded.EmbeddedEtcd;
 import dev.pinwheel.etcd.embedded.EmbeddedMember;
+import dev.pinwheel.etcd.tests.Timeouts;
 import dev.pinwheel.etcd.v2.EtcdV2Client;
 import dev.pinwheel.etcd.v2.keys.SetOptions;
 import dev.pinwheel.etcd.v3.EtcdClient;
@@ -39,10 +40,12 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /** Rules O1 and O2. */
+@Isolated("one test reads the log of all clients")
 class CallObserverTest {
-    private static final Duration TTL = Duration.ofSeconds(30);
+    private static final Duration TTL = Duration.ofMinutes(5);
     private static final String SECRET = "s3cret";
 
     private final List<String> started = new CopyOnWriteArrayList<>();
@@ -132,7 +135,7 @@ class CallObserverTest {
                 () -> etcd.maintenance().status(etcd.endpoints().get(1)));
         etcd.auth().users().add("u", SECRET);
         assertObserved("Auth/UserAdd");
-        try (EtcdV2Client v2 = EtcdV2Client.builder()
+        try (EtcdV2Client v2 = Timeouts.steady(EtcdV2Client.builder())
                 .endpoints(cluster.endpoints())
                 .transport("okhttp")
                 .observer(observer)
@@ -219,7 +222,9 @@ class CallObserverTest {
     }
 
     private EtcdClient.Builder builder() {
-        return EtcdClient.builder().endpoints(cluster.endpoints()).transport("jdk");
+        return Timeouts.steady(EtcdClient.builder())
+                .endpoints(cluster.endpoints())
+                .transport("jdk");
     }
 
     private <T> T once(String operation, Supplier<T> call) {
@@ -241,7 +246,7 @@ class CallObserverTest {
 
     private Result takeResult() {
         assertThat(threads).containsExactly(Thread.currentThread());
-        assertThat(descriptions).noneMatch(text -> text.contains(SECRET));
+        assertThat(descriptions).isNotEmpty().noneMatch(text -> text.contains(SECRET));
         assertThat(ended).hasSize(1).hasSameSizeAs(started);
         started.clear();
         return ended.remove(0);

@@ -1,9 +1,9 @@
 package dev.pinwheel.etcd.tests.operations;
 
+import static dev.pinwheel.etcd.tests.Timeouts.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
-import static org.awaitility.Awaitility.await;
 
 import dev.pinwheel.etcd.ClientStats;
 import dev.pinwheel.etcd.ClusterClient;
@@ -14,6 +14,9 @@ import dev.pinwheel.etcd.WatchPosition;
 import dev.pinwheel.etcd.embedded.EmbeddedEtcd;
 import dev.pinwheel.etcd.embedded.EmbeddedMember;
 import dev.pinwheel.etcd.embedded.fault.Fault;
+import dev.pinwheel.etcd.tests.Timeouts;
+import dev.pinwheel.etcd.tests.simulation.world.World;
+import dev.pinwheel.etcd.tests.simulation.world.WorldOptions;
 import dev.pinwheel.etcd.v2.EtcdV2Client;
 import dev.pinwheel.etcd.v2.keys.OnGap;
 import dev.pinwheel.etcd.v3.EtcdClient;
@@ -31,10 +34,15 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /** Events, log lines and statistics: rules O3 and O4. */
+@Isolated("the tests read the log of all clients")
 class ClientStateTest {
     private static final Duration TTL = Duration.ofSeconds(4);
+
+    /** How long a cluster has to fail before that is an outage (O3). */
+    private static final Duration OUTAGE = Duration.ofSeconds(5);
 
     private final HeardEvents events = new HeardEvents();
 
@@ -47,32 +55,41 @@ class ClientStateTest {
     @Test
     void outageWithOneEndpoint_reportsEachChangeOnce() {
         HeardEvents second = new HeardEvents();
-        try (EtcdClient etcd = v3().endpoints(cluster.endpoints().subList(0, 1))
-                        .listener(second)
-                        .build();
-                var registration = etcd.leases().register(Put.of("web", "1"), TTL);
-                Lock lock = etcd.locks().withTtl(TTL).acquire("x");
-                Mirror mirror = etcd.kv().mirror(KeyRange.key("web"))) {
-            assertThat(etcd.clientStats())
-                    .extracting(
-                            ClientStats::isAvailable, ClientStats::leases, ClientStats::locksHeld, ClientStats::watches)
-                    .containsExactly(true, 2, 1, 1);
+        World.run(WorldOptions.of(1).withMembers(1), world -> {
+            EtcdClient etcd =
+                    world.client("client", builder -> builder.listener(events).listener(second));
+            try (var registration = etcd.leases().register(Put.of("web", "1"), TTL);
+                    Lock lock = etcd.locks().withTtl(TTL).acquire("x");
+                    Mirror mirror = etcd.kv().mirror(KeyRange.key("web"))) {
+                assertThat(etcd.clientStats())
+                        .extracting(
+                                ClientStats::isAvailable,
+                                ClientStats::leases,
+                                ClientStats::locksHeld,
+                                ClientStats::watches)
+                        .containsExactly(true, 2, 1, 1);
 
-            cluster.members().forEach(EmbeddedMember::kill);
-            for (HeardEvents each : List.of(events, second)) {
-                each.expect("unavailable", "leaseLost", "leaseLost", "lockLost x", "registrationLost web");
+                world.cluster().stop(0);
+                world.sleep(TTL.plus(OUTAGE));
+
+                for (HeardEvents each : List.of(events, second)) {
+                    each.assertHeard("unavailable", "leaseLost", "leaseLost", "lockLost x", "registrationLost web");
+                }
+                assertThat(lock.isHeld()).isFalse();
+                assertThat(etcd.clientStats())
+                        .extracting(ClientStats::isAvailable, ClientStats::leases, ClientStats::locksHeld)
+                        .containsExactly(false, 0, 0);
+                assertThat(etcd.clientStats().oldestWatch()).isGreaterThan(TTL);
+
+                world.cluster().start(0);
+                world.settle();
+                world.sleep(OUTAGE);
+
+                events.assertHeard("available", "registrationRestored web");
+                assertThat(etcd.clientStats().oldestWatch()).isZero();
+                mirror.await(registration.position());
             }
-            assertThat(lock.isHeld()).isFalse();
-            assertThat(etcd.clientStats())
-                    .extracting(ClientStats::isAvailable, ClientStats::leases, ClientStats::locksHeld)
-                    .containsExactly(false, 0, 0);
-            assertThat(etcd.clientStats().oldestWatch()).isGreaterThan(TTL);
-
-            cluster.members().forEach(EmbeddedMember::restart);
-            events.expect("available", "registrationRestored web");
-            await().until(() -> etcd.clientStats().oldestWatch().isZero());
-            mirror.await(registration.position());
-        }
+        });
         assertThat(String.join("\n", log.lines()))
                 .containsOnlyOnce("WARNING etcd is not available")
                 .containsOnlyOnce("WARNING lock \"x\" was lost")
@@ -101,6 +118,7 @@ class ClientStateTest {
 
     @Test
     @Tag("slow")
+    @Tag("real-time")
     void oneFailedCall_isNoOutage() {
         try (EtcdClient etcd = v3().endpoints(cluster.endpoints().subList(0, 1)).build()) {
             cluster.faults().next(1).inject(Fault.resetAfterApplying());
@@ -130,10 +148,11 @@ class ClientStateTest {
 
     @Test
     void closing_isNoLoss() {
-        EtcdClient etcd = v3().livenessProbeAfter(Duration.ZERO).build(); // A missed probe would be logged.
-        etcd.locks().acquire("x").close();
-        Lock lock = etcd.locks().acquire("x");
-        var registration = etcd.leases().register(Put.of("web", "1"), TTL);
+        EtcdClient etcd = Timeouts.steady(v3()).build();
+        var locks = etcd.locks().withTtl(Duration.ofMinutes(5));
+        locks.acquire("x").close();
+        Lock lock = locks.acquire("x");
+        var registration = etcd.leases().register(Put.of("web", "1"), Duration.ofMinutes(5));
         assertThat(etcd.clientStats().locksHeld()).isOne();
         etcd.close();
         registration.close();
@@ -145,8 +164,8 @@ class ClientStateTest {
 
     @Test
     void gap_isReportedWhetherTheWatchGoesOnOrNot() {
-        try (EtcdClient etcd = v3().livenessProbeAfter(Duration.ZERO).build(); // A missed probe would be logged.
-                EtcdV2Client v2 = v2().livenessProbeAfter(Duration.ZERO).build()) {
+        try (EtcdClient etcd = Timeouts.steady(v3()).build();
+                EtcdV2Client v2 = Timeouts.steady(v2()).build()) {
             etcd.kv().put("a", "1");
             etcd.maintenance().compact(etcd.kv().put("a", "2").position().revision());
             WatchOptions early = WatchOptions.after(1);
@@ -174,11 +193,11 @@ class ClientStateTest {
 
     @Test
     void slowConsumer_agesItsWatch() {
-        try (EtcdClient etcd = v3().build();
+        try (EtcdClient etcd = Timeouts.lengthen(v3()).build();
                 Watcher watcher = etcd.kv().watch(KeyRange.key("a"))) {
             checkAge(etcd, () -> etcd.kv().put("a", "1"), watcher::next);
         }
-        try (EtcdV2Client etcd = v2().build();
+        try (EtcdV2Client etcd = Timeouts.lengthen(v2()).build();
                 var watcher = etcd.keys().watcher("/a")) {
             checkAge(etcd, () -> etcd.keys().set("/a", "1"), watcher::next);
         }
@@ -196,7 +215,7 @@ class ClientStateTest {
 
     @Test
     void callsAboveTheLimit_countAsWaiting() {
-        try (EtcdClient etcd = v3().maxConcurrentCalls(2).build()) {
+        try (EtcdClient etcd = Timeouts.steady(v3()).maxConcurrentCalls(2).build()) {
             cluster.members().forEach(EmbeddedMember::pause);
             var reads =
                     Stream.generate(() -> etcd.async().kv().get("a")).limit(5).toList();

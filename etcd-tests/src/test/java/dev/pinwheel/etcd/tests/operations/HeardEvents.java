@@ -1,7 +1,7 @@
 package dev.pinwheel.etcd.tests.operations;
 
+import static dev.pinwheel.etcd.tests.Timeouts.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import dev.pinwheel.etcd.ClientListener;
 import dev.pinwheel.etcd.GapReason;
@@ -15,8 +15,12 @@ final class HeardEvents implements ClientListener {
 
     /** Waits for exactly these events since the last call. */
     void expect(String... expected) {
-        await().atMost(Duration.ofSeconds(40))
-                .untilAsserted(() -> assertThat(events).containsExactlyInAnyOrder(expected));
+        await().untilAsserted(() -> assertHeard(expected));
+    }
+
+    /** Checks that there have been exactly these events since the last call. */
+    void assertHeard(String... expected) {
+        assertThat(events).containsExactlyInAnyOrder(expected);
         List.of(expected).forEach(events::remove);
     }
 

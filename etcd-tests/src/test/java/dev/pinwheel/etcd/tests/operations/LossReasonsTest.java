@@ -8,6 +8,7 @@ import dev.pinwheel.etcd.LockLostException;
 import dev.pinwheel.etcd.RefusedException;
 import dev.pinwheel.etcd.embedded.EmbeddedEtcd;
 import dev.pinwheel.etcd.embedded.EmbeddedMember;
+import dev.pinwheel.etcd.tests.Timeouts;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import dev.pinwheel.etcd.v3.kv.Put;
 import dev.pinwheel.etcd.v3.lease.Lease;
@@ -18,6 +19,7 @@ import java.util.logging.Handler;
 import java.util.logging.LogRecord;
 import java.util.logging.Logger;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A thread that sees a loss also gets its reason, however slow the thread is that reports the loss. */
@@ -28,10 +30,13 @@ class LossReasonsTest {
     private final EmbeddedEtcd cluster = EmbeddedEtcd.start(1);
 
     @AutoClose
-    private final EtcdClient etcd =
-            EtcdClient.builder().endpoints(cluster.endpoints()).transport("jdk").build();
+    private final EtcdClient etcd = Timeouts.lengthen(EtcdClient.builder())
+            .endpoints(cluster.endpoints())
+            .transport("jdk")
+            .build();
 
     @Test
+    @Tag("real-time")
     void put_whileTheLossIsReported_saysWhyTheLeaseWasLost() {
         try (Lease lease = etcd.leases().grant(TTL);
                 BlockedLog log = new BlockedLog(lease.id())) {
@@ -46,6 +51,7 @@ class LossReasonsTest {
     }
 
     @Test
+    @Tag("real-time")
     void lock_whileTheLossIsReported_namesItsLease() {
         try (Lock lock = etcd.locks().withTtl(TTL).acquire("x");
                 BlockedLog log = new BlockedLog(etcd.leases().list().get(0))) {

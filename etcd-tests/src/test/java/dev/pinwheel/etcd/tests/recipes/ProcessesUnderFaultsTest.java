@@ -142,7 +142,7 @@ class ProcessesUnderFaultsTest {
     }
 
     private static void signal(Process process, String signal) throws Exception {
-        assertThat(new ProcessBuilder("kill", "-" + signal, Long.toString(process.pid()))
+        assertThat(new ProcessBuilder("sh", "-c", "kill -" + signal + " " + process.pid())
                         .start()
                         .waitFor())
                 .isZero();

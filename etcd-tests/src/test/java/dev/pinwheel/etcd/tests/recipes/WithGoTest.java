@@ -5,12 +5,13 @@ import static org.awaitility.Awaitility.await;
 
 import dev.pinwheel.etcd.recipes.EtcdReadWriteLock;
 import dev.pinwheel.etcd.recipes.Recipes;
+import dev.pinwheel.etcd.testing.Programs;
+import dev.pinwheel.etcd.testing.Project;
 import dev.pinwheel.etcd.testing.RealEtcd;
 import dev.pinwheel.etcd.tests.v3.V3Clients;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import dev.pinwheel.etcd.v3.kv.Get;
 import dev.pinwheel.etcd.v3.lock.Lock;
-import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -50,15 +51,17 @@ class WithGoTest {
     @BeforeAll
     @Timeout(value = 10, unit = TimeUnit.MINUTES)
     static void build() throws Exception {
+        cluster = RealEtcd.startVersion(V3Clients.VERSION, 1);
         String source =
                 Path.of("src/test/resources/go/rwmutex.go").toAbsolutePath().toString();
-        Process build = new ProcessBuilder("go", "build", "-o", PROGRAM.toString(), source)
-                .directory(new File("../etcd-benchmarks/peers/clientv3"))
+        Process build = new ProcessBuilder(Programs.require("go"), "build", "-o", PROGRAM.toString(), source)
+                .directory(Project.module("etcd-benchmarks")
+                        .resolve("peers/clientv3")
+                        .toFile())
                 .redirectErrorStream(true)
                 .start();
         String output = build.inputReader().lines().collect(Collectors.joining("\n"));
         assertThat(build.waitFor()).as(output).isZero();
-        cluster = RealEtcd.startVersion(V3Clients.VERSION, 1);
     }
 
     @ParameterizedTest

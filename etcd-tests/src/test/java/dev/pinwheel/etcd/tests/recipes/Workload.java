@@ -122,7 +122,8 @@ public final class Workload {
      * @param arguments whether writes are guarded, and the endpoints
      */
     public static void main(String... arguments) throws IOException {
-        EtcdClient etcd = V3Clients.builder()
+        EtcdClient etcd = EtcdClient.builder()
+                .transport(V3Clients.TRANSPORT)
                 .endpoints(Arrays.copyOfRange(arguments, 1, arguments.length))
                 .build();
         etcd.kv().get("warm-up");

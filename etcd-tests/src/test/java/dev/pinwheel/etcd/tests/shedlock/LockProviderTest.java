@@ -1,10 +1,10 @@
 package dev.pinwheel.etcd.tests.shedlock;
 
+import static dev.pinwheel.etcd.tests.Timeouts.await;
 import static java.time.Duration.ZERO;
 import static java.time.Duration.ofMinutes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import dev.pinwheel.etcd.CallObserver;
 import dev.pinwheel.etcd.embedded.EmbeddedEtcd;
