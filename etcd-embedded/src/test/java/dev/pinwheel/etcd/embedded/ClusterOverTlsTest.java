@@ -16,7 +16,6 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
-import java.time.Duration;
 import java.util.stream.Collectors;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLHandshakeException;
@@ -164,9 +163,7 @@ final class ClusterOverTlsTest {
             throws IOException, InterruptedException {
         return send(
                 context,
-                HttpRequest.newBuilder(uri.resolve(path))
-                        .timeout(Duration.ofSeconds(10))
-                        .build());
+                HttpRequest.newBuilder(uri.resolve(path)).timeout(Waits.LIMIT).build());
     }
 
     private static HttpResponse<String> send(SSLContext context, HttpRequest request)

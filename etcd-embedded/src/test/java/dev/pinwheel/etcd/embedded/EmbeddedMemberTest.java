@@ -1,9 +1,9 @@
 package dev.pinwheel.etcd.embedded;
 
+import static dev.pinwheel.etcd.embedded.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import dev.pinwheel.etcd.embedded.wire.server.RawClient;
 import java.net.ConnectException;
@@ -173,7 +173,8 @@ final class EmbeddedMemberTest {
 
         member.resume();
 
-        assertThat(write.get(10, TimeUnit.SECONDS).statusCode()).isEqualTo(201);
+        assertThat(write.get(Waits.LIMIT.toSeconds(), TimeUnit.SECONDS).statusCode())
+                .isEqualTo(201);
     }
 
     @Test
@@ -211,12 +212,12 @@ final class EmbeddedMemberTest {
         int before = Threads.ofClusters().size();
         member.pause();
         List<RawClient> waiting = new ArrayList<>();
-        for (int i = 0; i < 200; i++) {
+        for (int i = 0; i < 100; i++) { // The backlog of macOS holds 128.
             RawClient connection = new RawClient(member.uri());
             connection.put("/v2/keys/w" + i, "value=z");
             waiting.add(connection);
         }
-        assertThat(waiting.get(199).isSilentFor(A_WHILE_MILLIS)).isTrue();
+        assertThat(waiting.get(99).isSilentFor(A_WHILE_MILLIS)).isTrue();
         assertThat(Threads.ofClusters()).hasSizeLessThanOrEqualTo(before);
 
         member.resume();

@@ -1,11 +1,11 @@
 package dev.pinwheel.etcd.embedded;
 
+import static dev.pinwheel.etcd.embedded.Waits.await;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import dev.pinwheel.etcd.embedded.fault.Fault;
 import dev.pinwheel.etcd.embedded.fault.Fault.BodyFraming;
@@ -63,6 +63,7 @@ final class FaultsTest {
         Injection stall = faults.next(1).inject(Fault.stallBeforeHead());
         try (RawClient client = new RawClient(uri)) {
             client.put(KEY, "value=x");
+            await().until(() -> stall.hits() == 1);
             assertThat(client.isSilentFor(A_WHILE)).isTrue();
             stall.cancel();
             assertThat(client.rest()).isEqualTo("<reset>");
@@ -75,6 +76,7 @@ final class FaultsTest {
         faults.next(1).inject(Fault.stallAfterApplying());
         try (RawClient client = new RawClient(uri)) {
             client.put(KEY, "value=x");
+            await().until(() -> !etcd.journal().applied(Requests.any()).isEmpty());
             assertThat(client.isSilentFor(A_WHILE)).isTrue();
             assertThat(isWritten()).isTrue();
             faults.clear();
@@ -98,12 +100,13 @@ final class FaultsTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void stalledConnections_useNoThread_andEndWithMember(boolean byKill) throws Exception {
-        faults.always().inject(Fault.stallBeforeHead());
+        Injection stall = faults.always().inject(Fault.stallBeforeHead());
         int threads = Threads.ofClusters().size();
         try (RawClient one = new RawClient(uri);
                 RawClient other = new RawClient(uri)) {
             one.get(KEY);
             other.get(KEY);
+            await().until(() -> stall.hits() == 2);
             assertThat(one.isSilentFor(A_WHILE)).isTrue();
             assertThat(Threads.ofClusters()).hasSize(threads);
             if (byKill) {
@@ -235,9 +238,7 @@ final class FaultsTest {
     void resetOnConnect_countsConnections() throws Exception {
         Injection injection = faults.next(2).on(member).inject(Fault.resetOnConnect());
         for (int i = 0; i < 2; i++) {
-            try (RawClient client = new RawClient(uri)) {
-                assertThat(client.rest()).isEqualTo("<reset>");
-            }
+            assertThat(RawClient.connectAndRead(uri.getPort())).isEqualTo("<reset>");
         }
         assertThat(injection.hits()).isEqualTo(2);
         assertThat(new Http().get(uri, "/k").statusCode()).isEqualTo(404);

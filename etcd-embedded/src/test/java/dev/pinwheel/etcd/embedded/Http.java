@@ -22,7 +22,7 @@ import java.util.concurrent.TimeoutException;
 
 /** Sends requests to members with the JDK's client. */
 final class Http {
-    private static final Duration LONGEST = Duration.ofSeconds(10);
+    private static final Duration LONGEST = Waits.LIMIT;
 
     private final HttpClient client =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();

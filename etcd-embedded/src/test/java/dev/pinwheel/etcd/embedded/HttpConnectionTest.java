@@ -159,7 +159,7 @@ final class HttpConnectionTest {
         }
         List<String> indexes = new ArrayList<>();
         for (CompletableFuture<HttpResponse<String>> write : writes) {
-            indexes.add(write.get(10, TimeUnit.SECONDS)
+            indexes.add(write.get(Waits.LIMIT.toSeconds(), TimeUnit.SECONDS)
                     .headers()
                     .firstValue("X-Etcd-Index")
                     .orElseThrow());

@@ -1,8 +1,8 @@
 package dev.pinwheel.etcd.embedded;
 
+import static dev.pinwheel.etcd.embedded.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
-import static org.awaitility.Awaitility.await;
 
 import java.io.BufferedReader;
 import java.net.URI;
@@ -12,6 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -23,6 +24,8 @@ final class LagTest {
             .members(3)
             .followerLag(Duration.ZERO)
             .requestTimeout(Duration.ofMillis(500))
+            .electionTimeout(Duration.ofDays(1))
+            .clock(new SettableClock())
             .start();
     private final EmbeddedMember leader = etcd.members().get(0);
     private final EmbeddedMember laggard = etcd.members().get(1);
@@ -37,7 +40,7 @@ final class LagTest {
     void followerLag_isLong_plainReadElsewhereReturnsOldValue() throws Exception {
         try (EmbeddedEtcd slow = EmbeddedEtcd.builder()
                 .members(3)
-                .followerLag(Duration.ofSeconds(2))
+                .followerLag(Duration.ofDays(1))
                 .start()) {
             URI first = slow.endpoints().get(0);
             URI second = slow.endpoints().get(1);
@@ -47,7 +50,20 @@ final class LagTest {
             assertThat(http.get(third, "/k").statusCode()).as("follower").isEqualTo(404);
             assertThat(http.get(first, "/k").statusCode()).as("leader").isEqualTo(200);
             assertThat(http.get(second, "/k").statusCode()).as("own write").isEqualTo(200);
-            await().until(() -> http.get(third, "/k").statusCode() == 200);
+        }
+    }
+
+    @Test
+    void followerLag_isOver_plainReadElsewhereReturnsNewValue() throws Exception {
+        Duration lag = Duration.ofMillis(100);
+        try (EmbeddedEtcd slow =
+                EmbeddedEtcd.builder().members(3).followerLag(lag).start()) {
+            long start = System.nanoTime();
+            http.put(slow.endpoints().get(1), "/k", "value=new");
+
+            await().until(() -> http.get(slow.endpoints().get(2), "/k").statusCode() == 200);
+
+            assertThat(Duration.ofNanos(System.nanoTime() - start)).isGreaterThanOrEqualTo(lag);
         }
     }
 
@@ -77,6 +93,7 @@ final class LagTest {
     }
 
     @Test
+    @Tag("real-time") // A read has to follow a write within 2 ms.
     void followerLag_byDefault_someReadsReturnOldValue() throws Exception {
         try (EmbeddedEtcd cluster = EmbeddedEtcd.start(3)) {
             URI follower = cluster.endpoints().get(2);
@@ -118,7 +135,8 @@ final class LagTest {
 
     @Test
     void heldBackMember_respondsToWriteAfterCatchUp() throws Exception {
-        try (EmbeddedEtcd patient = EmbeddedEtcd.start(3)) {
+        try (EmbeddedEtcd patient =
+                EmbeddedEtcd.builder().members(3).requestTimeout(Waits.LIMIT).start()) {
             EmbeddedMember slow = patient.members().get(2);
             slow.holdBack();
             CompletableFuture<HttpResponse<String>> write = http.putLater(slow.uri(), "/k", "value=x");
@@ -128,7 +146,8 @@ final class LagTest {
 
             slow.catchUp();
 
-            assertThat(write.get(10, TimeUnit.SECONDS).statusCode()).isEqualTo(201);
+            assertThat(write.get(Waits.LIMIT.toSeconds(), TimeUnit.SECONDS).statusCode())
+                    .isEqualTo(201);
         }
     }
 
@@ -199,7 +218,8 @@ final class LagTest {
 
         laggard.catchUpFromSnapshot();
 
-        assertThat(write.get(10, TimeUnit.SECONDS).statusCode()).isEqualTo(500);
+        assertThat(write.get(Waits.LIMIT.toSeconds(), TimeUnit.SECONDS).statusCode())
+                .isEqualTo(500);
         assertThat(http.get(laggard.uri(), "/k").statusCode()).isEqualTo(200);
     }
 

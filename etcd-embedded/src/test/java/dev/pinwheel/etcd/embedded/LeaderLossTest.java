@@ -1,9 +1,9 @@
 package dev.pinwheel.etcd.embedded;
 
+import static dev.pinwheel.etcd.embedded.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
-import static org.awaitility.Awaitility.await;
 
 import java.net.http.HttpResponse;
 import java.time.Duration;
@@ -22,7 +22,7 @@ final class LeaderLossTest {
     private final EmbeddedEtcd etcd = EmbeddedEtcd.builder()
             .members(3)
             .followerLag(Duration.ZERO)
-            .requestTimeout(Duration.ofSeconds(2))
+            .requestTimeout(Duration.ofMillis(100))
             .electionTimeout(LONG)
             .start();
     private final EmbeddedMember leader = etcd.members().get(0);
@@ -75,7 +75,8 @@ final class LeaderLossTest {
                 .as("the old leader is still believed in")
                 .contains("\"name\":\"m1\"");
         CompletableFuture<HttpResponse<String>> lost = http.putLater(follower.uri(), "/lost", "value=x");
-        assertThat(lost.get(10, TimeUnit.SECONDS).statusCode()).isEqualTo(500);
+        assertThat(lost.get(Waits.LIMIT.toSeconds(), TimeUnit.SECONDS).statusCode())
+                .isEqualTo(500);
 
         third.becomeLeader();
 
@@ -145,7 +146,8 @@ final class LeaderLossTest {
 
             first.heal();
 
-            assertThat(write.get(10, TimeUnit.SECONDS).statusCode()).isEqualTo(201);
+            assertThat(write.get(Waits.LIMIT.toSeconds(), TimeUnit.SECONDS).statusCode())
+                    .isEqualTo(201);
         }
     }
 
@@ -165,7 +167,8 @@ final class LeaderLossTest {
 
             patient.members().get(2).restart();
 
-            assertThat(write.get(10, TimeUnit.SECONDS).statusCode()).isEqualTo(201);
+            assertThat(write.get(Waits.LIMIT.toSeconds(), TimeUnit.SECONDS).statusCode())
+                    .isEqualTo(201);
         }
     }
 

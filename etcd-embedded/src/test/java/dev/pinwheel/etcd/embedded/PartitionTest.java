@@ -1,8 +1,8 @@
 package dev.pinwheel.etcd.embedded;
 
+import static dev.pinwheel.etcd.embedded.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
-import static org.awaitility.Awaitility.await;
 
 import dev.pinwheel.etcd.embedded.wire.server.RawClient;
 import java.io.BufferedReader;
@@ -29,7 +29,7 @@ final class PartitionTest {
             .members(3)
             .followerLag(Duration.ZERO)
             .clock(clock)
-            .requestTimeout(Duration.ofMillis(300))
+            .requestTimeout(Duration.ofMillis(100))
             .electionTimeout(SOON)
             .start();
     private final EmbeddedMember leader = etcd.members().get(0);

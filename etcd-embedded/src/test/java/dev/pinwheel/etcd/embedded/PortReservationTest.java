@@ -1,7 +1,7 @@
 package dev.pinwheel.etcd.embedded;
 
+import static dev.pinwheel.etcd.embedded.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -1,8 +1,8 @@
 package dev.pinwheel.etcd.embedded;
 
+import static dev.pinwheel.etcd.embedded.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
-import static org.awaitility.Awaitility.await;
 
 import dev.pinwheel.etcd.embedded.fault.Fault;
 import dev.pinwheel.etcd.embedded.journal.Effect;
@@ -23,13 +23,13 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(60)
 final class ReplicatedJournalTest {
     private static final Requests WRITES = Requests.method("PUT").withPath("/v2/keys/k");
-    private static final Duration LONG = Duration.ofSeconds(40);
+    private static final Duration LONG = Duration.ofMinutes(10);
 
     private final Http http = new Http();
     private final EmbeddedEtcd etcd = EmbeddedEtcd.builder()
             .members(3)
             .followerLag(Duration.ZERO)
-            .requestTimeout(Duration.ofMillis(300))
+            .requestTimeout(Duration.ofMillis(100))
             .electionTimeout(LONG)
             .start();
     private final EmbeddedMember leader = etcd.members().get(0);

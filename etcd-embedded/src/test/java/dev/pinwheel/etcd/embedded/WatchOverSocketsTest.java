@@ -1,8 +1,8 @@
 package dev.pinwheel.etcd.embedded;
 
+import static dev.pinwheel.etcd.embedded.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
-import static org.awaitility.Awaitility.await;
 
 import dev.pinwheel.etcd.embedded.wire.server.RawClient;
 import java.io.BufferedReader;
@@ -111,6 +111,7 @@ final class WatchOverSocketsTest {
 
     @Test
     @Tag("slow")
+    @Tag("real-time") // Two seconds of silence count as the end.
     void slowReader_getsNoMoreEvents_connectionStaysOpen() throws Exception {
         int puts = 300;
         try (Socket slow = new Socket(member.getHost(), member.getPort())) {

@@ -12,6 +12,7 @@ import net.jqwik.api.Combinators;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
+import net.jqwik.api.Tag;
 import net.jqwik.api.Tuple;
 
 /** Random incidents must not cause different histories. */
@@ -20,6 +21,12 @@ final class ReplicationProperties {
     private static final int MAX_SIZE = 60;
 
     @Property
+    @Tag("slow")
+    void manyIncidents_loseNoAcknowledgedWrite(@ForAll("sizes") int members, @ForAll("incidents") List<Step> steps) {
+        anyIncidents_loseNoAcknowledgedWrite(members, steps);
+    }
+
+    @Property(tries = 100)
     void anyIncidents_loseNoAcknowledgedWrite(@ForAll("sizes") int members, @ForAll("incidents") List<Step> steps) {
         Scenario scenario = new Scenario(members);
         steps.stream().filter(step -> step.member() < members).forEach(scenario::play);

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pinwheel.etcd.embedded.EmbeddedEtcd;
+import dev.pinwheel.etcd.embedded.Waits;
+import dev.pinwheel.etcd.testing.Ports;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -35,7 +37,10 @@ final class EmbeddedEtcdCommandTest {
                 classes.toString(),
                 EmbeddedEtcdCommand.class.getName()));
         command.addAll(List.of(arguments));
-        return new ProcessBuilder(command).redirectErrorStream(true).start();
+        // A JVM names its options on stderr if they come from the environment.
+        return new ProcessBuilder(command)
+                .redirectError(ProcessBuilder.Redirect.INHERIT)
+                .start();
     }
 
     @Test
@@ -59,7 +64,8 @@ final class EmbeddedEtcdCommandTest {
                 assertThat(status(URI.create(url + "/version"))).isEqualTo(200);
             }
             process.destroy(); // SIGTERM
-            assertThat(process.waitFor(20, TimeUnit.SECONDS)).isTrue();
+            assertThat(process.waitFor(Waits.LIMIT.toSeconds(), TimeUnit.SECONDS))
+                    .isTrue();
         } finally {
             process.destroyForcibly();
         }
@@ -71,10 +77,8 @@ final class EmbeddedEtcdCommandTest {
 
     @Test
     void port_isUsedByTheFirstMember() {
-        int free;
-        try (EmbeddedEtcd other = EmbeddedEtcd.start(1)) {
-            free = other.endpoints().get(0).getPort();
-        }
+        int free = Ports.free(1).get(0);
+
         try (EmbeddedEtcd cluster =
                 CommandLine.parse("--port", Integer.toString(free)).start()) {
             assertThat(cluster.endpoints()).containsExactly(URI.create("http://127.0.0.1:" + free));

@@ -1,5 +1,6 @@
 package dev.pinwheel.etcd.embedded.command;
 
+import dev.pinwheel.etcd.embedded.Waits;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -15,7 +16,6 @@ import java.security.PrivateKey;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateFactory;
 import java.security.spec.PKCS8EncodedKeySpec;
-import java.time.Duration;
 import java.util.Base64;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
@@ -38,8 +38,7 @@ record PemClient(SSLContext context) {
 
     int status(URI uri) throws IOException, InterruptedException {
         HttpClient client = HttpClient.newBuilder().sslContext(context).build();
-        HttpRequest request =
-                HttpRequest.newBuilder(uri).timeout(Duration.ofSeconds(10)).build();
+        HttpRequest request = HttpRequest.newBuilder(uri).timeout(Waits.LIMIT).build();
         return client.send(request, BodyHandlers.discarding()).statusCode();
     }
 

@@ -1,5 +1,6 @@
 package dev.pinwheel.etcd.embedded.differential;
 
+import dev.pinwheel.etcd.embedded.Waits;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -19,7 +20,7 @@ import java.util.regex.Pattern;
 /** One of the compared servers. Returns responses without the values that must differ. */
 final class ComparedServer {
     private static final Duration LONGEST_WATCH = Duration.ofMillis(300);
-    private static final Duration LONGEST = Duration.ofSeconds(10);
+    private static final Duration LONGEST = Waits.LIMIT;
     private static final Pattern OFFSET = Pattern.compile("\\{\\+(\\d+)}");
     private static final Pattern INDEX = Pattern.compile("(Index\":|index\":|\\[)(\\d+)|(\\d+)(?=])|(\\d{20})");
     private static final Pattern CLOCK = Pattern.compile("\"(expiration|ttl)\":(\"[^\"]*\"|\\d+)");
@@ -34,14 +35,52 @@ final class ComparedServer {
         this.endpoint = endpoint;
     }
 
-    /** Deletes all keys, sends the requests, and returns the responses. Those of watches come last. */
-    List<String> play(List<Step> steps) throws IOException, InterruptedException {
+    /** A watch, and its body once that has ended. */
+    record Watch(HttpResponse<InputStream> response, CompletableFuture<String> body) {}
+
+    /** The responses to one sequence. Watches without an event stay open until it is closed. */
+    record Responses(List<String> answers, List<Watch> watches, long base) implements AutoCloseable {
+        /** Waits a moment for each watch. Once one server has sent an event, the other may take its time. */
+        void awaitSameEvents(Responses other) {
+            for (int i = 0; i < watches.size(); i++) {
+                CompletableFuture<String> own = watches.get(i).body();
+                CompletableFuture<String> others = other.watches().get(i).body();
+                if (endsWithin(CompletableFuture.anyOf(own, others), LONGEST_WATCH)) {
+                    var unused = endsWithin(CompletableFuture.allOf(own, others), LONGEST);
+                } else {
+                    own.obtrudeValue("nothing");
+                    others.obtrudeValue("nothing");
+                }
+            }
+        }
+
+        /** Returns the responses. Those of watches come last. */
+        List<String> all() {
+            List<String> all = new ArrayList<>(answers);
+            for (Watch watch : watches) {
+                HttpResponse<InputStream> head = watch.response();
+                all.add("watch: "
+                        + show(head.statusCode(), index(head), watch.body().getNow("nothing"), base));
+            }
+            return all;
+        }
+
+        @Override
+        public void close() throws IOException {
+            for (Watch watch : watches) {
+                watch.response().body().close();
+            }
+        }
+    }
+
+    /** Deletes all keys, and sends the requests. */
+    Responses play(List<Step> steps) throws IOException, InterruptedException {
         for (String key : List.of("/a", "/b", "/_h", "/q")) {
             send("DELETE", key, "recursive=true");
         }
         long base = index(send("PUT", "/b", "value=0"));
         List<String> answers = new ArrayList<>();
-        List<HttpResponse<InputStream>> watches = new ArrayList<>();
+        List<Watch> watches = new ArrayList<>();
         for (Step step : steps) {
             String parameters = OFFSET.matcher(step.parameters())
                     .replaceAll(offset -> Long.toString(base + Long.parseLong(offset.group(1))));
@@ -52,16 +91,17 @@ final class ComparedServer {
             }
         }
         touchAllKeys();
-        for (HttpResponse<InputStream> watch : watches) {
-            answers.add(event(watch, base));
-        }
-        return answers;
+        return new Responses(answers, watches, base);
     }
 
     // The watch has started when its head arrives.
-    private HttpResponse<InputStream> watch(String key, String parameters) throws IOException, InterruptedException {
+    private Watch watch(String key, String parameters) throws IOException, InterruptedException {
         HttpRequest request = request("GET", key, "wait=true&" + parameters).build();
-        return client.send(request, BodyHandlers.ofInputStream());
+        HttpResponse<InputStream> response = client.send(request, BodyHandlers.ofInputStream());
+        return new Watch(
+                response,
+                CompletableFuture.supplyAsync(
+                        () -> read(response.body()), task -> new Thread(task, "watch-reader").start()));
     }
 
     /** Changes every key, so that most watches get an event. */
@@ -77,12 +117,10 @@ final class ComparedServer {
         }
     }
 
-    private static String event(HttpResponse<InputStream> answer, long base) {
-        CompletableFuture<String> body = CompletableFuture.supplyAsync(() -> read(answer.body()))
-                .completeOnTimeout("nothing", LONGEST_WATCH.toMillis(), TimeUnit.MILLISECONDS);
-        String shown = show(answer.statusCode(), index(answer), body.join(), base);
-        close(answer.body());
-        return "watch: " + shown;
+    private static boolean endsWithin(CompletableFuture<?> future, Duration time) {
+        return future.thenApply(any -> true)
+                .completeOnTimeout(false, time.toMillis(), TimeUnit.MILLISECONDS)
+                .join();
     }
 
     private static String read(InputStream body) {
@@ -90,14 +128,6 @@ final class ComparedServer {
             return new String(closing.readAllBytes(), StandardCharsets.UTF_8);
         } catch (IOException cut) {
             return "cut";
-        }
-    }
-
-    private static void close(InputStream body) {
-        try {
-            body.close();
-        } catch (IOException alreadyCut) {
-            // The connection is closed already.
         }
     }
 

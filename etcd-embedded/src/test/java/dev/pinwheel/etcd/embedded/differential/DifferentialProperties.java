@@ -2,7 +2,10 @@ package dev.pinwheel.etcd.embedded.differential;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pinwheel.etcd.embedded.EmbeddedEtcd;
+import dev.pinwheel.etcd.testing.RealEtcd;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import net.jqwik.api.Arbitraries;
 import net.jqwik.api.Arbitrary;
@@ -13,8 +16,9 @@ import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 import net.jqwik.api.Tag;
 import net.jqwik.api.Tuple;
-import net.jqwik.api.lifecycle.Lifespan;
-import net.jqwik.api.lifecycle.Store;
+import net.jqwik.api.lifecycle.AddLifecycleHook;
+import net.jqwik.api.lifecycle.AfterProperty;
+import net.jqwik.api.lifecycle.BeforeProperty;
 
 /**
  * Sends random requests to an embedded and a real etcd, and compares the responses.
@@ -27,15 +31,45 @@ final class DifferentialProperties {
     private static final int SEQUENCES = Integer.getInteger("differential.sequences", 1);
     private static final int LONGEST = 15;
 
+    private final List<Runnable> closers = new ArrayList<>();
+    private ComparedServer real;
+    private ComparedServer embedded;
+
+    @BeforeProperty
+    void startServers() {
+        RealEtcd etcd = RealEtcd.startVersion(SkipWithoutEtcd.VERSION, 1, "--enable-v2");
+        closers.add(etcd::close);
+        real = new ComparedServer(etcd.members().get(0).endpoint());
+        EmbeddedEtcd cluster = EmbeddedEtcd.start(1);
+        closers.add(cluster::close);
+        embedded = new ComparedServer(cluster.endpoints().get(0));
+    }
+
+    @AfterProperty
+    void stopServers() {
+        closers.forEach(Runnable::run);
+    }
+
+    /** Has a fixed seed, so that no rare difference fails the default run by chance. */
+    @Property(tries = 10, seed = "1", edgeCases = EdgeCasesMode.NONE)
+    @AddLifecycleHook(SkipWithoutEtcd.class)
+    void fixedSequences_getSameResponsesFromBoth(@ForAll("sequences") List<List<Step>> sequences)
+            throws IOException, InterruptedException {
+        anySequence_getsSameResponsesFromBoth(sequences);
+    }
+
     @Property(tries = TRIES, edgeCases = EdgeCasesMode.NONE)
+    @Tag("slow")
+    @AddLifecycleHook(SkipWithoutEtcd.class)
     void anySequence_getsSameResponsesFromBoth(@ForAll("sequences") List<List<Step>> sequences)
             throws IOException, InterruptedException {
-        Servers servers = Store.getOrCreate(Servers.class, Lifespan.PROPERTY, Servers::start)
-                .get();
         for (List<Step> steps : sequences) {
-            assertThat(servers.embedded().play(steps))
-                    .as("answers to %s", steps)
-                    .isEqualTo(servers.real().play(steps));
+            try (ComparedServer.Responses got = embedded.play(steps);
+                    ComparedServer.Responses wanted = real.play(steps)) {
+                got.awaitSameEvents(wanted);
+
+                assertThat(got.all()).as("answers to %s", steps).isEqualTo(wanted.all());
+            }
         }
     }
 

@@ -16,6 +16,8 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
 /** Measures the figures in docs/production/performance.md, and prints them. */
 @EnabledIfSystemProperty(
@@ -61,6 +63,7 @@ class FiguresTest {
     }
 
     @Test
+    @EnabledOnOs(OS.LINUX)
     void tenThousandWatches_useFewThreads() throws Exception {
         withMember((member, process) -> {
             long threads = threads(process);

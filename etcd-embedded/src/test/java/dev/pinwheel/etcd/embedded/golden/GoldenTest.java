@@ -3,20 +3,33 @@ package dev.pinwheel.etcd.embedded.golden;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pinwheel.etcd.embedded.EmbeddedEtcd;
+import dev.pinwheel.etcd.embedded.SettableClock;
 import java.io.IOException;
 import java.net.URISyntaxException;
 import java.net.URL;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
 
-/** Compares the responses of an embedded cluster with recorded ones of etcd. */
+/** Compares the responses of an embedded cluster with recorded ones of etcd. Plays several scenarios at once. */
 final class GoldenTest {
+    private final ExecutorService executor = Executors.newFixedThreadPool(8);
+
+    @AfterEach
+    void stop() {
+        executor.shutdownNow();
+    }
+
     @TestFactory
     Stream<DynamicTest> everyRecordedScenario_isAnsweredAlike() throws IOException, URISyntaxException {
         URL folder = Objects.requireNonNull(GoldenTest.class.getResource("/golden"), "no goldens");
@@ -25,15 +38,22 @@ final class GoldenTest {
             files = all.sorted().toList();
         }
         assertThat(files).hasSizeGreaterThan(70);
-        return files.stream()
-                .map(file -> DynamicTest.dynamicTest(file.getFileName().toString(), () -> replay(file)));
+        List<DynamicTest> tests = new ArrayList<>();
+        for (Path file : files) {
+            Future<?> replayed = executor.submit(() -> {
+                replay(file);
+                return file;
+            });
+            tests.add(DynamicTest.dynamicTest(file.getFileName().toString(), replayed::get));
+        }
+        return tests.stream();
     }
 
     private static void replay(Path file) throws IOException, InterruptedException {
         Map<String, Object> scenario = Player.map(JsonValues.parse(Files.readString(file)));
         Map<String, Object> needs = Player.map(scenario.getOrDefault("requires", Map.of()));
         int members = ((Long) needs.getOrDefault("members", 1L)).intValue();
-        OffsetClock clock = new OffsetClock();
+        SettableClock clock = new SettableClock();
         try (EmbeddedEtcd etcd = EmbeddedEtcd.builder()
                         .version("3.4")
                         .members(members)

@@ -1,6 +1,8 @@
 package dev.pinwheel.etcd.embedded.golden;
 
 import dev.pinwheel.etcd.embedded.EmbeddedEtcd;
+import dev.pinwheel.etcd.embedded.SettableClock;
+import dev.pinwheel.etcd.embedded.Waits;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -17,17 +19,17 @@ import java.util.Set;
 /** Runs one scenario on a cluster, and returns the differences of each step. */
 final class Player implements AutoCloseable {
     private static final long TICK_MILLIS = 100;
-    private static final Duration LONGEST = Duration.ofSeconds(15);
+    private static final Duration LONGEST = Waits.LIMIT;
     private static final List<String> EXTRA_HEADERS =
             List.of("Location", "Allow", "X-Etcd-Cluster-Id", "X-Raft-Index", "X-Raft-Term");
 
     private final EmbeddedEtcd etcd;
-    private final OffsetClock clock;
+    private final SettableClock clock;
     private final URI endpoint;
     private final Map<String, OpenResponse> watches = new HashMap<>();
     private Names names = new Names(0);
 
-    Player(EmbeddedEtcd etcd, OffsetClock clock) {
+    Player(EmbeddedEtcd etcd, SettableClock clock) {
         this.etcd = etcd;
         this.clock = clock;
         this.endpoint = etcd.endpoints().get(0);
@@ -44,8 +46,12 @@ final class Player implements AutoCloseable {
     }
 
     void begin() throws IOException {
+        names = new Names(index());
+    }
+
+    private long index() throws IOException {
         Map<String, Object> root = exchange(Message.of(Map.of("method", "GET", "path", "/v2/keys/"), names));
-        names = new Names((Long) Paths.walk(root, "headers.X-Etcd-Index"));
+        return (Long) Paths.walk(root, "headers.X-Etcd-Index");
     }
 
     /** Runs a step, and returns the differences. */
@@ -83,16 +89,23 @@ final class Player implements AutoCloseable {
             return Optional.empty();
         }
         if (step.get("idle") instanceof String name) {
-            return body(watch(name).next(Duration.ofMillis((Long) step.get("ms"))));
+            boolean isSilent =
+                    OpenResponse.NONE.equals(map(step.get("response")).get("body"));
+            return body(watch(name).next(isSilent ? Duration.ofMillis((Long) step.get("ms")) : LONGEST));
         }
         if (step.get("end") instanceof String name) {
             return body(watch(name).next(LONGEST));
         }
         if (step.get("read") instanceof String name) {
+            passUntilExpired((List<?>) map(step.get("response")).get("body"));
             return body(lines(watch(name), (Long) step.getOrDefault("events", 1L), LONGEST));
         }
         if (step.get("drain") instanceof String name) {
-            List<Object> lines = lines(watch(name), Long.MAX_VALUE, Duration.ofMillis((Long) step.get("ms")));
+            int recorded = ((List<?>) map(step.get("response")).get("body")).size();
+            List<Object> lines = lines(watch(name), recorded, LONGEST);
+            if (lines.stream().noneMatch(OpenResponse::isLast)) {
+                lines.addAll(lines(watch(name), Long.MAX_VALUE, Duration.ofMillis((Long) step.get("ms"))));
+            }
             lines.remove(OpenResponse.NONE);
             return body(lines);
         }
@@ -107,6 +120,18 @@ final class Player implements AutoCloseable {
         for (long passed = 0; passed < millis; passed += TICK_MILLIS) {
             clock.advance(Duration.ofMillis(TICK_MILLIS));
             etcd.expireDue();
+        }
+    }
+
+    /** Moves the clock just far enough for the expirations among these recorded events. */
+    private void passUntilExpired(List<?> events) throws IOException {
+        for (Object event : events) {
+            if ("expire".equals(map(event).get("action"))) {
+                long expired = names.index(Paths.walk(event, "node.modifiedIndex.$index"));
+                for (long passed = 0; index() < expired && passed < LONGEST.toMillis(); passed += TICK_MILLIS) {
+                    pass(TICK_MILLIS);
+                }
+            }
         }
     }
 

@@ -1,5 +1,6 @@
 package dev.pinwheel.etcd.embedded.golden;
 
+import dev.pinwheel.etcd.embedded.Waits;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.EOFException;
@@ -14,7 +15,7 @@ import java.util.Map;
 
 /** A connection that sends targets unchanged, unlike the JDK's client. */
 final class Wire implements AutoCloseable {
-    private static final int LONGEST_MILLIS = 15_000;
+    private static final int LONGEST_MILLIS = (int) Waits.LIMIT.toMillis();
 
     private final Socket socket;
     private final InputStream input;

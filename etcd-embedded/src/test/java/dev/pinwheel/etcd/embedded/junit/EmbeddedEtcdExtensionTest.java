@@ -5,12 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.platform.engine.discovery.DiscoverySelectors.selectClass;
 
 import dev.pinwheel.etcd.embedded.EmbeddedEtcd;
+import dev.pinwheel.etcd.embedded.EmbeddedMember;
 import dev.pinwheel.etcd.embedded.fault.Fault;
 import java.io.IOException;
 import java.net.HttpURLConnection;
-import java.net.InetSocketAddress;
-import java.net.Socket;
-import java.net.URI;
 import java.net.URL;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -28,7 +26,7 @@ final class EmbeddedEtcdExtensionTest {
 
         assertThat(OneForAll.SEEN).hasSize(2);
         assertThat(OneForAll.SEEN.get(0)).isEqualTo(OneForAll.SEEN.get(1));
-        assertThat(OneForAll.SEEN).allMatch(uri -> isClosed(uri));
+        assertThat(OneForAll.SEEN).allMatch(member -> isClosed(member));
     }
 
     @Test
@@ -36,7 +34,7 @@ final class EmbeddedEtcdExtensionTest {
         run(OneForEach.class, 2);
 
         assertThat(OneForEach.SEEN).hasSize(2);
-        assertThat(OneForEach.SEEN).allMatch(uri -> isClosed(uri));
+        assertThat(OneForEach.SEEN).allMatch(member -> isClosed(member));
     }
 
     @Test
@@ -65,18 +63,14 @@ final class EmbeddedEtcdExtensionTest {
                 .assertStatistics(stats -> stats.started(count).succeeded(count));
     }
 
-    private static boolean isClosed(URI uri) {
-        try (Socket socket = new Socket()) {
-            socket.connect(new InetSocketAddress(uri.getHost(), uri.getPort()));
-            return false;
-        } catch (IOException refused) {
-            return true;
-        }
+    /** Asks the member, because the next cluster or another process may have got its port. */
+    private static boolean isClosed(EmbeddedMember member) {
+        return member.toString().endsWith("(closed)");
     }
 
     @Tag("run-by-another-test")
     static final class OneForAll {
-        private static final List<URI> SEEN = new CopyOnWriteArrayList<>();
+        private static final List<EmbeddedMember> SEEN = new CopyOnWriteArrayList<>();
 
         @RegisterExtension
         private static final EmbeddedEtcdExtension ETCD =
@@ -84,14 +78,14 @@ final class EmbeddedEtcdExtensionTest {
 
         @Test
         void one() {
-            SEEN.add(ETCD.cluster().endpoints().get(0));
+            SEEN.add(ETCD.cluster().members().get(0));
         }
 
         @Test
         void other(EmbeddedEtcd cluster) {
             assertThat(cluster).isSameAs(ETCD.cluster());
             assertThat(cluster.members()).hasSize(2);
-            SEEN.add(cluster.endpoints().get(0));
+            SEEN.add(cluster.members().get(0));
         }
     }
 
@@ -121,21 +115,21 @@ final class EmbeddedEtcdExtensionTest {
 
     @Tag("run-by-another-test")
     static final class OneForEach {
-        private static final List<URI> SEEN = new CopyOnWriteArrayList<>();
+        private static final List<EmbeddedMember> SEEN = new CopyOnWriteArrayList<>();
 
         @RegisterExtension
         private final EmbeddedEtcdExtension etcd = EmbeddedEtcdExtension.withMembers(1);
 
         @Test
         void one(EmbeddedEtcd cluster) {
-            SEEN.forEach(uri -> assertThat(isClosed(uri)).isTrue());
-            SEEN.add(cluster.endpoints().get(0));
+            SEEN.forEach(member -> assertThat(isClosed(member)).isTrue());
+            SEEN.add(cluster.members().get(0));
         }
 
         @Test
         void other() {
-            SEEN.forEach(uri -> assertThat(isClosed(uri)).isTrue());
-            SEEN.add(etcd.cluster().endpoints().get(0));
+            SEEN.forEach(member -> assertThat(isClosed(member)).isTrue());
+            SEEN.add(etcd.cluster().members().get(0));
         }
     }
 

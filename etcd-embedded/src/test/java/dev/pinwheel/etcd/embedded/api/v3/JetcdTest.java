@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.pinwheel.etcd.embedded.EmbeddedEtcd;
+import dev.pinwheel.etcd.embedded.Waits;
 import dev.pinwheel.etcd.embedded.junit.EmbeddedEtcdExtension;
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
@@ -14,6 +15,7 @@ import io.etcd.jetcd.op.Cmp;
 import io.etcd.jetcd.op.CmpTarget;
 import io.etcd.jetcd.op.Op;
 import io.etcd.jetcd.options.PutOption;
+import io.etcd.jetcd.options.WatchOption;
 import io.etcd.jetcd.watch.WatchEvent;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -45,9 +47,11 @@ class JetcdTest {
         ByteSequence key = ByteSequence.from("job", UTF_8);
         ByteSequence value = ByteSequence.from("mine", UTF_8);
         BlockingQueue<WatchEvent> events = new LinkedBlockingQueue<>();
+        // The watch may begin after the transaction.
+        WatchOption fromStart = WatchOption.builder().withRevision(1).build();
         try (Client client = Client.builder().endpoints(cluster.endpoints()).build();
-                Watch.Watcher watcher =
-                        client.getWatchClient().watch(key, response -> events.addAll(response.getEvents()))) {
+                Watch.Watcher watcher = client.getWatchClient()
+                        .watch(key, fromStart, response -> events.addAll(response.getEvents()))) {
             long lease = client.getLeaseClient().grant(60).get().getID();
             assertTrue(client.getKVClient()
                     .txn()
@@ -78,7 +82,7 @@ class JetcdTest {
     }
 
     private static WatchEvent.EventType next(BlockingQueue<WatchEvent> events) throws InterruptedException {
-        WatchEvent event = events.poll(20, TimeUnit.SECONDS);
+        WatchEvent event = events.poll(Waits.LIMIT.toSeconds(), TimeUnit.SECONDS);
         assertTrue(event != null, "no event");
         return event.getEventType();
     }

@@ -1,8 +1,11 @@
 package dev.pinwheel.etcd.embedded.api.v3;
 
+import static dev.pinwheel.etcd.embedded.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pinwheel.etcd.embedded.EmbeddedEtcd;
+import dev.pinwheel.etcd.embedded.Waits;
+import dev.pinwheel.etcd.embedded.request.Requests;
 import dev.pinwheel.etcd.embedded.state.Bytes;
 import dev.pinwheel.etcd.embedded.wire.grpc.GrpcStatus;
 import dev.pinwheel.etcd.embedded.wire.grpc.TestCall;
@@ -34,7 +37,8 @@ final class MalformedMessagesTest {
             "v3electionpb.Election/Proclaim",
             "grpc.health.v1.Health/Check");
 
-    private final EmbeddedEtcd etcd = EmbeddedEtcd.start(1);
+    private final EmbeddedEtcd etcd =
+            EmbeddedEtcd.builder().requestTimeout(Waits.LIMIT).start();
     private final V3Client client = new V3Client(etcd.endpoints().get(0));
 
     @AfterEach
@@ -76,6 +80,8 @@ final class MalformedMessagesTest {
                 TestCall renewals =
                         TestCall.open(etcd.endpoints().get(0), "etcdserverpb.Lease/LeaseKeepAlive", Map.of())) {
             write.send(ProtoWriter.encode(request -> request.item(1, "k")));
+            await().until(() ->
+                    !etcd.journal().entries(Requests.path("/" + V3Client.PUT)).isEmpty());
             assertThat(write.next(Duration.ofMillis(100))).isEmpty();
             for (int i = 0; i < 20; i++) {
                 renewals.send(renewal);

@@ -1,5 +1,6 @@
 package dev.pinwheel.etcd.embedded.api.v3;
 
+import dev.pinwheel.etcd.embedded.Waits;
 import dev.pinwheel.etcd.embedded.wire.grpc.GrpcStatus;
 import dev.pinwheel.etcd.embedded.wire.grpc.TestCall;
 import dev.pinwheel.etcd.embedded.wire.proto.ProtoMessage;
@@ -18,7 +19,7 @@ record V3Client(URI server) {
     static final String PUT = "etcdserverpb.KV/Put";
     static final String RANGE = "etcdserverpb.KV/Range";
     static final String WATCH = "etcdserverpb.Watch/Watch";
-    static final Duration LONG = Duration.ofSeconds(20);
+    static final Duration LONG = Waits.LIMIT;
 
     /** What the server has sent. */
     record Answer(List<byte[]> messages, Optional<GrpcStatus> status) {
@@ -48,7 +49,7 @@ record V3Client(URI server) {
         return call(method, ProtoWriter.encode(request));
     }
 
-    /** Makes a call with one message, and reads until its end, or until nothing comes for two seconds. */
+    /** Makes a call with one message, and reads until its end. */
     Answer call(String method, byte[] message) throws IOException {
         try (TestCall call = TestCall.open(server, method, Map.of())) {
             call.send(message);
@@ -57,7 +58,7 @@ record V3Client(URI server) {
             Optional<TestCall.Received> next = call.next(LONG);
             while (next.isPresent() && next.get().message().isPresent()) {
                 messages.add(next.get().message().get());
-                next = call.next(Duration.ofSeconds(2));
+                next = call.next(LONG);
             }
             return new Answer(messages, next.flatMap(TestCall.Received::status));
         }

@@ -1,5 +1,6 @@
 package dev.pinwheel.etcd.embedded.api.v3;
 
+import static dev.pinwheel.etcd.embedded.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pinwheel.etcd.embedded.EmbeddedEtcd;
@@ -63,6 +64,7 @@ final class V3FaultsTest {
         Injection stall = etcd.faults().next(1).matching(PUTS).inject(Fault.stallAfterApplying());
         try (TestCall call = TestCall.open(client.server(), V3Client.PUT, Map.of())) {
             call.send(ProtoWriter.encode(put -> put.item(1, "k").item(2, "1")));
+            await().until(() -> !etcd.journal().applied(PUTS).isEmpty());
             assertThat(call.next(SHORT)).isEmpty();
             assertThat(client.get("k")).isEqualTo("1");
             stall.cancel();

@@ -1,7 +1,7 @@
 package dev.pinwheel.etcd.embedded.api.v3;
 
+import static dev.pinwheel.etcd.embedded.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import dev.pinwheel.etcd.embedded.EmbeddedEtcd;
 import dev.pinwheel.etcd.embedded.EmbeddedMember;
@@ -20,7 +20,7 @@ final class V3LifecycleTest {
     private final EmbeddedEtcd etcd = EmbeddedEtcd.builder()
             .members(3)
             .electionTimeout(Duration.ofMillis(200))
-            .requestTimeout(Duration.ofSeconds(2))
+            .requestTimeout(V3Client.LONG)
             .start();
     private final EmbeddedMember last = etcd.members().get(2);
     private final V3Client first = new V3Client(etcd.endpoints().get(0));
@@ -70,9 +70,18 @@ final class V3LifecycleTest {
 
     @Test
     void memberIsIsolated_writeTimesOut() throws IOException {
-        last.isolate();
-        GrpcStatus status = new V3Client(last.uri()).put("k", "1").status().orElseThrow();
-        assertThat(status.code()).isIn(4, 14);
+        try (EmbeddedEtcd impatient = EmbeddedEtcd.builder()
+                .members(3)
+                .requestTimeout(Duration.ofMillis(100))
+                .start()) {
+            EmbeddedMember isolated = impatient.members().get(2);
+            isolated.isolate();
+
+            GrpcStatus status =
+                    new V3Client(isolated.uri()).put("k", "1").status().orElseThrow();
+
+            assertThat(status.code()).isIn(4, 14);
+        }
     }
 
     @Test

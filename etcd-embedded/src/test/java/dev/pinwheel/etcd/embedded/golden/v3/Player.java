@@ -5,6 +5,7 @@ import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.Message;
 import dev.pinwheel.etcd.embedded.EmbeddedEtcd;
 import dev.pinwheel.etcd.embedded.SettableClock;
+import dev.pinwheel.etcd.embedded.Waits;
 import dev.pinwheel.etcd.embedded.wire.grpc.GrpcStatus;
 import dev.pinwheel.etcd.embedded.wire.grpc.TestCall;
 import java.io.IOException;
@@ -17,11 +18,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 
 /** Plays a scenario on a cluster with one member, and finds the differences. The format is that of the recordings. */
 final class Player implements AutoCloseable {
-    private static final Duration LONGEST = Duration.ofSeconds(20);
+    private static final Duration LONGEST = Waits.LIMIT;
     private static final List<String> CODES = List.of(
             "OK",
             "CANCELLED",
@@ -42,8 +42,6 @@ final class Player implements AutoCloseable {
             "UNAUTHENTICATED");
 
     private static final Duration TICK = Duration.ofMillis(100);
-    private static final Duration ENOUGH_FOR_SERVER = Duration.ofMillis(200);
-    private static final Duration ENOUGH_FOR_BUSY_MACHINE = Duration.ofSeconds(2);
 
     private final Schema schema;
     private final EmbeddedEtcd etcd;
@@ -82,7 +80,7 @@ final class Player implements AutoCloseable {
     private record Outcome(List<DynamicMessage> messages, Optional<GrpcStatus> status) {}
 
     /** Carries out a step, and returns the differences. */
-    List<String> play(Map<String, Object> step) throws IOException, InterruptedException {
+    List<String> play(Map<String, Object> step) throws IOException {
         Map<String, Object> wanted = map(step.getOrDefault("differs", Map.of()));
         wanted = wanted.containsKey(version) ? map(wanted.get(version)) : step;
         Optional<Outcome> outcome = carryOut(step, wanted);
@@ -116,26 +114,31 @@ final class Player implements AutoCloseable {
         }
     }
 
-    private Optional<Outcome> carryOut(Map<String, Object> step, Map<String, Object> wanted)
-            throws IOException, InterruptedException {
+    private Optional<Outcome> carryOut(Map<String, Object> step, Map<String, Object> wanted) throws IOException {
         Object request = step.getOrDefault("request", Map.of());
         Map<String, Object> metadata = map(step.getOrDefault("metadata", Map.of()));
         if (step.get("sleep") instanceof Long millis) {
             for (Duration passed = Duration.ZERO; passed.toMillis() < millis; passed = passed.plus(TICK)) {
                 pass();
             }
-            TimeUnit.MILLISECONDS.sleep(Math.min(millis, ENOUGH_FOR_SERVER.toMillis()));
+            for (Open open : calls.values()) {
+                open.call().awaitServer();
+            }
             return Optional.empty();
         }
         if (step.get("open") instanceof String name) {
             open(name, (String) step.get("call"), metadata, Optional.ofNullable(step.get("request")));
+            open(name).call().awaitServer();
             return Optional.empty();
         }
         if (step.get("call") instanceof String method) {
+            // A call that must succeed gets no timeout, which a slow machine could reach.
+            Optional<Long> timeout =
+                    Optional.ofNullable((Long) step.get("timeout")).filter(any -> wanted.containsKey("status"));
             Optional<Outcome> last = Optional.empty();
             for (long turn = 1; turn <= (Long) step.getOrDefault("repeat", 1L); turn++) {
                 Object body = step.containsKey("repeat") ? Expressions.withTurn(request, turn) : request;
-                last = Optional.of(call(method, body, metadata, Optional.ofNullable((Long) step.get("timeout"))));
+                last = Optional.of(call(method, body, metadata, timeout));
             }
             return last;
         }
@@ -145,16 +148,19 @@ final class Player implements AutoCloseable {
                     .send(expressions
                             .message(request, open.method().getInputType())
                             .toByteArray());
+            open.call().awaitServer();
             return Optional.empty();
         }
         if (step.get("finish") instanceof String name) {
             open(name).call().finish();
+            open(name).call().awaitServer();
             return Optional.empty();
         }
         if (step.get("cancel") instanceof String name) {
             open(name).call().cancel();
+            open(name).call().awaitServer();
             open(name).call().close();
-            TimeUnit.MILLISECONDS.sleep(50); // The server shall notice before the next step.
+            calls.remove(name);
             return Optional.empty();
         }
         if (step.get("end") instanceof String name) {
@@ -222,17 +228,17 @@ final class Player implements AutoCloseable {
         }
     }
 
-    /**
-     * Waits for a message. The server's clock only moves if there is none for a while, so that leases outlive a busy
-     * machine.
-     */
+    /** Waits for a message. The server's clock only moves while the server has nothing to do, however slow it is. */
     private Optional<TestCall.Received> next(TestCall call, Duration limit) throws IOException {
-        Optional<TestCall.Received> next =
-                limit.equals(LONGEST) ? call.next(ENOUGH_FOR_BUSY_MACHINE) : Optional.empty();
+        Optional<TestCall.Received> next = Optional.empty();
         for (Duration passed = Duration.ZERO;
                 next.isEmpty() && passed.compareTo(limit) < 0;
                 passed = passed.plus(TICK)) {
             next = call.next(TICK);
+            if (next.isEmpty()) {
+                call.awaitServer();
+                next = call.next(Duration.ZERO);
+            }
             if (next.isEmpty()) {
                 pass();
             }

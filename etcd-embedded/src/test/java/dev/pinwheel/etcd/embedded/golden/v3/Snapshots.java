@@ -6,13 +6,13 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.MethodDescriptor;
 import com.google.protobuf.DynamicMessage;
+import dev.pinwheel.etcd.embedded.Waits;
 import dev.pinwheel.etcd.embedded.wire.grpc.GrpcStatus;
 import dev.pinwheel.etcd.embedded.wire.grpc.TestCall;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
-import java.time.Duration;
 import java.util.Arrays;
 import java.util.Optional;
 
@@ -28,7 +28,7 @@ final class Snapshots {
         ByteArrayOutputStream all = new ByteArrayOutputStream();
         long remaining = -1;
         while (true) {
-            TestCall.Received next = call.next(Duration.ofSeconds(20)).orElseThrow();
+            TestCall.Received next = call.next(Waits.LIMIT).orElseThrow();
             if (next.status().isPresent()) {
                 if (next.status().get().code() == 0) {
                     assertChecksum(all.toByteArray());

@@ -6,6 +6,7 @@ import dev.pinwheel.etcd.embedded.EmbeddedEtcd;
 import dev.pinwheel.etcd.embedded.SettableClock;
 import dev.pinwheel.etcd.embedded.golden.JsonValues;
 import java.io.IOException;
+import java.net.URISyntaxException;
 import java.net.URL;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,12 +23,16 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Compares the answers of an embedded cluster with recorded ones of etcd. Most of the time is spent on silence, so this
  * plays many scenarios at once.
  */
 final class V3GoldenTest {
+    private static final String WITH_PROGRESS_REPORTS = "watch-progress-notify.json";
+
     private final ExecutorService executor = Executors.newFixedThreadPool(12);
 
     @TestFactory
@@ -53,6 +58,15 @@ final class V3GoldenTest {
         return tests("3.7");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"3.4", "3.5", "3.6", "3.7"})
+    @Tag("real-time") // Each step has to end before the next report.
+    void progressReports_areLikeThoseOfEtcd(String version) throws Exception {
+        Path file = folder().resolve(WITH_PROGRESS_REPORTS);
+
+        assertThat(replay(Schema.read(), file, version, Duration.ofMillis(500))).isEmpty();
+    }
+
     @AfterEach
     void stop() {
         executor.shutdownNow();
@@ -60,16 +74,17 @@ final class V3GoldenTest {
 
     /** Plays all scenarios at once, each on its own cluster. */
     private Stream<DynamicTest> tests(String version) throws Exception {
-        URL folder = Objects.requireNonNull(V3GoldenTest.class.getResource("/golden-v3"), "no goldens");
         List<Path> files;
-        try (Stream<Path> all = Files.list(Path.of(folder.toURI()))) {
-            files = all.sorted().toList();
+        try (Stream<Path> all = Files.list(folder())) {
+            files = all.filter(file -> !file.endsWith(WITH_PROGRESS_REPORTS))
+                    .sorted()
+                    .toList();
         }
         assertThat(files).hasSizeGreaterThan(50);
         Schema schema = Schema.read();
         List<DynamicTest> tests = new ArrayList<>();
         for (Path file : files) {
-            Future<List<String>> differences = executor.submit(() -> replay(schema, file, version));
+            Future<List<String>> differences = executor.submit(() -> replay(schema, file, version, Duration.ofDays(1)));
             tests.add(DynamicTest.dynamicTest(
                     file.getFileName().toString(),
                     () -> assertThat(differences.get()).isEmpty()));
@@ -77,15 +92,20 @@ final class V3GoldenTest {
         return tests.stream();
     }
 
-    private static List<String> replay(Schema schema, Path file, String version)
-            throws IOException, InterruptedException {
+    private static Path folder() throws URISyntaxException {
+        URL folder = Objects.requireNonNull(V3GoldenTest.class.getResource("/golden-v3"), "no goldens");
+        return Path.of(folder.toURI());
+    }
+
+    private static List<String> replay(Schema schema, Path file, String version, Duration progressInterval)
+            throws IOException {
         Map<String, Object> scenario = Player.map(JsonValues.parse(Files.readString(file)));
         List<String> differences = new ArrayList<>();
         SettableClock clock = new SettableClock();
         try (EmbeddedEtcd etcd = EmbeddedEtcd.builder()
                         .version(version)
                         .clock(clock)
-                        .progressInterval(Duration.ofMillis(500))
+                        .progressInterval(progressInterval)
                         .start();
                 Player player = start(schema, etcd, clock, version, scenario.containsKey("fresh"))) {
             List<?> steps = (List<?>) scenario.get("steps");
@@ -101,7 +121,7 @@ final class V3GoldenTest {
 
     /** Most scenarios were recorded from servers that had been used, and whose first revisions were compacted. */
     private static Player start(Schema schema, EmbeddedEtcd etcd, SettableClock clock, String version, boolean isFresh)
-            throws IOException, InterruptedException {
+            throws IOException {
         if (!isFresh) {
             try (Player before = new Player(schema, etcd, clock, version)) {
                 before.play(Map.of("call", "KV/Put", "request", Map.of("key", "used")));

@@ -1,8 +1,10 @@
 package dev.pinwheel.etcd.embedded.wire.grpc;
 
+import static dev.pinwheel.etcd.embedded.Waits.await;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pinwheel.etcd.embedded.Waits;
 import dev.pinwheel.etcd.embedded.version.EtcdVersion;
 import dev.pinwheel.etcd.embedded.wire.http2.ErrorCode;
 import dev.pinwheel.etcd.embedded.wire.http2.Frame;
@@ -102,7 +104,7 @@ class GrpcServerTest {
             byte[] payload = java.util.HexFormat.of().parseHex(hex);
             client.send(FrameClient.call(1, "/test/Echo"), new Frame(Frame.DATA, Frame.END_STREAM, 1, payload));
             assertThat(client.answer()).isEqualTo(HEAD + " grpc-status=13 grpc-message=" + message + " end");
-            assertThat(server.cancelled()).isEqualTo(1);
+            await().until(() -> server.cancelled() == 1);
 
             client.send(FrameClient.call(3, "/test/Echo"), message(3, "next"));
             assertThat(client.answer()).isEqualTo(HEAD);
@@ -143,7 +145,7 @@ class GrpcServerTest {
             client.send(call, message(1, ""));
             assertThat(client.answer()).contains("grpc-status=2 grpc-message=context deadline exceeded");
         }
-        assertThat(server.cancelled()).isEqualTo(2);
+        await().until(() -> server.cancelled() == 2);
     }
 
     @Test
@@ -179,7 +181,8 @@ class GrpcServerTest {
         try (FrameClient client = FrameClient.greeted(server.start(EtcdVersion.V3_6))) {
             client.send(FrameClient.call(1, "/test/Flood"), message(1, ""));
             CountDownLatch congested = server.congested();
-            assertThat(congested.await(10, TimeUnit.SECONDS)).isTrue();
+            assertThat(congested.await(Waits.LIMIT.toSeconds(), TimeUnit.SECONDS))
+                    .isTrue();
             client.send(
                     Frame.ofNumbers(Frame.WINDOW_UPDATE, Frame.CONNECTION, 1 << 30),
                     Frame.ofNumbers(Frame.WINDOW_UPDATE, 1, 1 << 30));

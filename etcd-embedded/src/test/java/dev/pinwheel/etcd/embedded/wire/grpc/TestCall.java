@@ -1,5 +1,6 @@
 package dev.pinwheel.etcd.embedded.wire.grpc;
 
+import dev.pinwheel.etcd.embedded.Waits;
 import dev.pinwheel.etcd.embedded.request.Header;
 import dev.pinwheel.etcd.embedded.wire.http2.Frame;
 import dev.pinwheel.etcd.embedded.wire.http2.FrameReader;
@@ -8,7 +9,9 @@ import dev.pinwheel.etcd.embedded.wire.http2.HpackEncoder;
 import dev.pinwheel.etcd.embedded.wire.http2.Preface;
 import dev.pinwheel.etcd.embedded.wire.http2.SendWindow;
 import java.io.BufferedInputStream;
+import java.io.BufferedOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.io.PushbackInputStream;
 import java.net.Socket;
 import java.net.SocketException;
@@ -30,29 +33,35 @@ import java.util.Queue;
 public final class TestCall implements AutoCloseable {
     private static final int STREAM = 1;
     private static final int PREFIX = 5;
-    private static final int LONGEST_MILLIS = 15_000;
+    private static final int LONGEST_MILLIS = (int) Waits.LIMIT.toMillis();
     private static final int CANCEL = 8;
     private static final GrpcStatus DEADLINE_EXCEEDED = new GrpcStatus(4, "");
 
     private final Socket socket;
     private final PushbackInputStream in;
+    private final OutputStream out;
     private final FrameReader frames;
     private final HpackDecoder headers = new HpackDecoder();
     private final SendWindow window = new SendWindow();
     private final Queue<byte[]> messages = new ArrayDeque<>();
     private byte[] rest = {};
+    private int unacknowledgedSettings = 1;
     private Optional<GrpcStatus> end = Optional.empty();
 
     private TestCall(Socket socket) throws IOException {
         this.socket = socket;
         this.in = new PushbackInputStream(new BufferedInputStream(socket.getInputStream()));
+        this.out = new BufferedOutputStream(socket.getOutputStream());
         this.frames = new FrameReader(in);
     }
 
     /** A message, or the end of the call. */
     public record Received(Optional<byte[]> message, Optional<GrpcStatus> status) {}
 
-    /** Opens a call, such as {@code etcdserverpb.KV/Put}. */
+    /**
+     * Opens a call, such as {@code etcdserverpb.KV/Put}. Its head leaves together with the first message, so that no
+     * timeout passes between them.
+     */
     public static TestCall open(URI server, String method, Map<String, String> metadata) throws IOException {
         Socket socket = new Socket(server.getHost(), server.getPort());
         socket.setTcpNoDelay(true);
@@ -65,7 +74,7 @@ public final class TestCall implements AutoCloseable {
                 new Header("content-type", "application/grpc"),
                 new Header("te", "trailers")));
         metadata.forEach((name, value) -> fields.add(new Header(name, value)));
-        socket.getOutputStream().write(Preface.bytes());
+        call.out.write(Preface.bytes());
         call.write(Frame.ofSetting(Frame.INITIAL_WINDOW_SIZE, Integer.MAX_VALUE));
         call.write(Frame.ofNumbers(Frame.WINDOW_UPDATE, Frame.CONNECTION, Integer.MAX_VALUE - 65_535));
         call.write(new Frame(Frame.HEADERS, Frame.END_HEADERS, STREAM, HpackEncoder.encode(fields)));
@@ -83,6 +92,7 @@ public final class TestCall implements AutoCloseable {
         while (sent < bytes.length && end.isEmpty()) {
             int count = (int) Math.min(Math.min(Frame.MAX_PAYLOAD, bytes.length - sent), window.available(STREAM));
             if (count == 0) {
+                out.flush();
                 receive(frames.next());
             } else {
                 write(new Frame(Frame.DATA, 0, STREAM, Arrays.copyOfRange(bytes, sent, sent + count)));
@@ -90,17 +100,37 @@ public final class TestCall implements AutoCloseable {
                 sent += count;
             }
         }
+        out.flush();
     }
 
     /** Ends the client's messages. */
     public void finish() throws IOException {
         if (end.isEmpty()) {
             write(new Frame(Frame.DATA, Frame.END_STREAM, STREAM, new byte[0]));
+            out.flush();
         }
     }
 
     public void cancel() throws IOException {
         write(Frame.ofNumbers(Frame.RST_STREAM, STREAM, CANCEL));
+        out.flush();
+    }
+
+    /** Waits until the server has handled all that was sent, or the call has ended. Keeps the messages that arrive. */
+    public void awaitServer() throws IOException {
+        // The server acknowledges settings in their order. Each round also lets it run the tasks of the one before.
+        for (int round = 0; round < 3 && end.isEmpty(); round++) {
+            write(new Frame(Frame.SETTINGS, 0, Frame.CONNECTION, new byte[0]));
+            unacknowledgedSettings++;
+            while (unacknowledgedSettings > 0 && end.isEmpty()) {
+                if (!awaitByte(LONGEST_MILLIS)) {
+                    throw new SocketTimeoutException("the server does not acknowledge settings");
+                }
+                if (end.isEmpty()) {
+                    receive(frames.next());
+                }
+            }
+        }
     }
 
     /** Waits for the next message or the end. Returns empty if nothing comes in time. */
@@ -128,6 +158,7 @@ public final class TestCall implements AutoCloseable {
 
     private boolean awaitByte(int millis) throws IOException {
         socket.setSoTimeout(millis);
+        flushUnlessClosed();
         try {
             int first = in.read();
             if (first < 0) {
@@ -153,6 +184,9 @@ public final class TestCall implements AutoCloseable {
                 if (!frame.hasFlag(Frame.ACK)) {
                     byte[] payload = frame.type() == Frame.PING ? frame.payload() : new byte[0];
                     write(new Frame(frame.type(), Frame.ACK, Frame.CONNECTION, payload));
+                    flushUnlessClosed();
+                } else if (frame.type() == Frame.SETTINGS) {
+                    unacknowledgedSettings--;
                 }
             }
             case Frame.DATA -> receiveData(frame.payload());
@@ -199,6 +233,14 @@ public final class TestCall implements AutoCloseable {
     }
 
     private void write(Frame frame) throws IOException {
-        socket.getOutputStream().write(frame.encoded());
+        out.write(frame.encoded());
+    }
+
+    private void flushUnlessClosed() throws IOException {
+        try {
+            out.flush();
+        } catch (SocketException closed) {
+            // The next reads return what the server has sent, and then the end.
+        }
     }
 }

@@ -1,5 +1,6 @@
 package dev.pinwheel.etcd.embedded.wire.http2;
 
+import dev.pinwheel.etcd.embedded.Waits;
 import dev.pinwheel.etcd.embedded.request.Header;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
@@ -16,7 +17,7 @@ import java.util.stream.Collectors;
 
 /** A client that sends any frames, and returns those of the server as text. */
 public final class FrameClient implements AutoCloseable {
-    private static final int LONGEST_MILLIS = 10_000;
+    private static final int LONGEST_MILLIS = (int) Waits.LIMIT.toMillis();
     private static final byte[] EMPTY = {};
 
     private final Socket socket;

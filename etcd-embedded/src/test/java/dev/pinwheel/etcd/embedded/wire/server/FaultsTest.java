@@ -102,8 +102,8 @@ final class FaultsTest {
         HttpServer server = servers.start((request, exchange) -> {
             ServerConnection connection = exchange.connection();
             connection.writeRaw(bytes("HTTP"));
-            connection.schedule(Duration.ofMillis(20), () -> connection.writeRaw(bytes("/1.1")));
             connection.schedule(Duration.ofMillis(10), () -> connection.writeRaw(bytes("_")));
+            connection.schedule(Duration.ofMillis(20), () -> connection.writeRaw(bytes("/1.1")));
         });
         try (RawClient client = new RawClient(server)) {
             client.send(RawClient.GET);
@@ -126,9 +126,9 @@ final class FaultsTest {
 
     @Test
     void resetOnAccept() throws Exception {
-        try (RawClient client = new RawClient(servers.start(new OnAccept()))) {
-            assertThat(client.rest()).isEqualTo("<reset>");
-        }
+        HttpServer server = servers.start(new OnAccept());
+
+        assertThat(RawClient.connectAndRead(server.address().getPort())).isEqualTo("<reset>");
     }
 
     @Test

@@ -1,5 +1,6 @@
 package dev.pinwheel.etcd.embedded.wire.server;
 
+import static dev.pinwheel.etcd.embedded.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pinwheel.etcd.embedded.tls.CertificateAuthority;
@@ -18,7 +19,6 @@ import java.time.Duration;
 import java.util.Map;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -121,7 +121,7 @@ class Http2OverTlsTest {
             client.greet();
             client.send(FrameClient.call(1, "/test/Stream"), FrameClient.message(1, 0, new byte[1]));
             client.send(FrameClient.call(3, "/test/Wait"), FrameClient.message(3, 0, new byte[1]));
-            Awaitility.await().until(() -> servers.messages() == 2);
+            await().until(() -> servers.messages() == 2);
             client.answer();
             client.answer();
             server.shutDown(Duration.ofMillis(10));

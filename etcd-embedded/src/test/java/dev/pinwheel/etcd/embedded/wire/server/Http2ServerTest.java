@@ -1,5 +1,6 @@
 package dev.pinwheel.etcd.embedded.wire.server;
 
+import static dev.pinwheel.etcd.embedded.Waits.await;
 import static dev.pinwheel.etcd.embedded.wire.http2.Frame.ACK;
 import static dev.pinwheel.etcd.embedded.wire.http2.Frame.CONNECTION;
 import static dev.pinwheel.etcd.embedded.wire.http2.Frame.END_STREAM;
@@ -18,7 +19,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
 import java.time.Duration;
 import java.util.Map;
-import org.awaitility.Awaitility;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -189,7 +190,7 @@ class Http2ServerTest {
             assertThat(servers.messages()).isEqualTo(2);
 
             client.send(Frame.ofSetting(Frame.INITIAL_WINDOW_SIZE, 1_000));
-            Awaitility.await().until(() -> servers.messages() == 3);
+            await().until(() -> servers.messages() == 3);
         }
     }
 
@@ -249,10 +250,10 @@ class Http2ServerTest {
         HttpServer server = servers.start(EtcdVersion.V3_6, ServerConfig.named("h2"));
         try (FrameClient client = FrameClient.greeted(server.address())) {
             client.send(FrameClient.call(1, "/test/Wait"), FrameClient.message(1, 0, new byte[1]));
-            Awaitility.await().until(() -> servers.messages() == 1);
+            await().until(() -> servers.messages() == 1);
             server.shutDown(Duration.ofMillis(10));
             assertThat(client.isClosed()).isTrue();
-            assertThat(servers.cancelled()).isEqualTo(1);
+            await().until(() -> servers.cancelled() == 1);
         }
     }
 
@@ -286,10 +287,15 @@ class Http2ServerTest {
             }
             long sent = 0;
             long lastProgress = System.nanoTime();
-            while (System.nanoTime() - lastProgress < 500_000_000L && sent < 200_000_000L) {
+            // A pause before the first 4 MB only shows that the server is slow.
+            while (sent < 4_000_000L || (System.nanoTime() - lastProgress < 500_000_000L && sent < 200_000_000L)) {
                 int count = flood.write(many.hasRemaining() ? many : many.rewind());
                 sent += count;
-                lastProgress = count > 0 ? System.nanoTime() : lastProgress;
+                if (count > 0) {
+                    lastProgress = System.nanoTime();
+                } else {
+                    TimeUnit.MILLISECONDS.sleep(1);
+                }
             }
             assertThat(sent).isBetween(4_000_000L, 100_000_000L);
             try (FrameClient client = FrameClient.greeted(server)) {

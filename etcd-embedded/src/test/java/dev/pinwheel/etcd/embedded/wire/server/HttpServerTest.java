@@ -1,11 +1,13 @@
 package dev.pinwheel.etcd.embedded.wire.server;
 
+import static dev.pinwheel.etcd.embedded.Waits.await;
 import static dev.pinwheel.etcd.embedded.wire.server.Servers.bytes;
 import static dev.pinwheel.etcd.embedded.wire.server.Servers.ok;
 import static dev.pinwheel.etcd.embedded.wire.server.Servers.respond;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.pinwheel.etcd.embedded.Waits;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,6 +16,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -175,6 +178,7 @@ final class HttpServerTest {
     }
 
     @Test
+    @Tag("real-time") // The server reads the rest of the head for only 500 ms.
     void tooLongHead_gets431() throws Exception {
         try (RawClient client = new RawClient(servers.start(Servers::echo))) {
             client.send("GET / HTTP/1.1\r\nX: " + "x".repeat(1_100_000) + "\r\n\r\n");
@@ -204,7 +208,7 @@ final class HttpServerTest {
             CountDownLatch gone = new CountDownLatch(1);
             ServerExchange first = taken(open);
             first.onClientGone(gone::countDown);
-            assertThat(gone.await(10, TimeUnit.SECONDS)).isTrue();
+            assertThat(gone.await(Waits.LIMIT.toSeconds(), TimeUnit.SECONDS)).isTrue();
             respond(first, "a");
             respond(taken(open), "b");
 
@@ -277,7 +281,7 @@ final class HttpServerTest {
                         .hasSize(100_009);
             }
             assertThat(client.readThrough("0\r\n\r\n")).isEqualTo("0\r\n\r\n");
-            assertThat(stream.pendingWrites()).isZero();
+            await().until(() -> stream.pendingWrites() == 0);
         }
     }
 
@@ -319,9 +323,10 @@ final class HttpServerTest {
             client.get("/");
             ResponseStream stream = taken(open);
             byte[] event = new byte[100_000];
-            while (gone.getCount() > 0) {
+            for (int i = 0; i < 300; i++) { // Far more than the limit and the buffers of the sockets.
                 stream.write(event);
             }
+            assertThat(gone.await(Waits.LIMIT.toSeconds(), TimeUnit.SECONDS)).isTrue();
             assertThat(client.rest()).endsWith("<reset>");
         }
     }
@@ -341,7 +346,7 @@ final class HttpServerTest {
                 clients.add(client);
                 client.get("/");
             }
-            assertThat(all.await(10, TimeUnit.SECONDS)).isTrue();
+            assertThat(all.await(Waits.LIMIT.toSeconds(), TimeUnit.SECONDS)).isTrue();
             open.forEach(stream -> stream.write(bytes("event")));
             for (RawClient client : clients) {
                 assertThat(client.readThrough("event")).contains("200 OK");
@@ -364,8 +369,8 @@ final class HttpServerTest {
     }
 
     private static <T> T taken(BlockingQueue<T> queue) throws InterruptedException {
-        T value = queue.poll(10, TimeUnit.SECONDS);
-        assertThat(value).as("what was to come within 10 s").isNotNull();
+        T value = queue.poll(Waits.LIMIT.toSeconds(), TimeUnit.SECONDS);
+        assertThat(value).as("what was to come").isNotNull();
         return value;
     }
 }

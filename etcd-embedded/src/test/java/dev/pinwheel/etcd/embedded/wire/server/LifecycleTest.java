@@ -1,12 +1,13 @@
 package dev.pinwheel.etcd.embedded.wire.server;
 
+import static dev.pinwheel.etcd.embedded.Waits.await;
 import static dev.pinwheel.etcd.embedded.wire.server.Servers.bytes;
 import static dev.pinwheel.etcd.embedded.wire.server.Servers.ok;
 import static dev.pinwheel.etcd.embedded.wire.server.Servers.respond;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
+import dev.pinwheel.etcd.embedded.Waits;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.time.Duration;
@@ -63,7 +64,7 @@ final class LifecycleTest {
         assertThat(served).isEmpty();
         server.resume();
 
-        assertThat(served.poll(10, TimeUnit.SECONDS)).isEqualTo("/gone");
+        assertThat(served.poll(Waits.LIMIT.toSeconds(), TimeUnit.SECONDS)).isEqualTo("/gone");
     }
 
     @Test
@@ -207,7 +208,7 @@ final class LifecycleTest {
             assertThat(client.rest()).isEqualTo("<end>");
             assertThat(other.rest()).isIn("<end>", "<reset>"); // reset if the server had not accepted it yet
         }
-        assertThat(refused.poll(10, TimeUnit.SECONDS)).isTrue();
+        assertThat(refused.poll(Waits.LIMIT.toSeconds(), TimeUnit.SECONDS)).isTrue();
         await().untilAsserted(() -> assertThat(servers.threads()).isEmpty());
     }
 

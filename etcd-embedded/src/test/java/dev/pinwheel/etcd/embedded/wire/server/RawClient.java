@@ -1,10 +1,13 @@
 package dev.pinwheel.etcd.embedded.wire.server;
 
+import dev.pinwheel.etcd.embedded.Waits;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.ConnectException;
 import java.net.Socket;
+import java.net.SocketException;
 import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -12,7 +15,7 @@ import java.nio.charset.StandardCharsets;
 /** A client that reads raw bytes as one character per byte. */
 public final class RawClient implements AutoCloseable {
     public static final String GET = "GET / HTTP/1.1\r\nHost: x\r\n\r\n";
-    private static final int LONGEST_MILLIS = 10_000;
+    private static final int LONGEST_MILLIS = (int) Waits.LIMIT.toMillis();
     private static final String RESET = "<reset>";
     private static final String END = "<end>";
 
@@ -31,6 +34,17 @@ public final class RawClient implements AutoCloseable {
         this.socket = socket;
         socket.setSoTimeout(LONGEST_MILLIS);
         this.in = new BufferedInputStream(socket.getInputStream());
+    }
+
+    /** Connects, and returns the {@link #rest()}. A reset can arrive before the call that connects has returned. */
+    public static String connectAndRead(int port) throws IOException {
+        try (RawClient client = new RawClient(new Socket("127.0.0.1", port))) {
+            return client.rest();
+        } catch (ConnectException refused) {
+            throw refused;
+        } catch (SocketException reset) {
+            return RESET;
+        }
     }
 
     public void send(String bytes) throws IOException {

@@ -5,6 +5,7 @@ import static dev.pinwheel.etcd.embedded.wire.server.Servers.ok;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.pinwheel.etcd.embedded.Waits;
 import dev.pinwheel.etcd.embedded.tls.CertificateAuthority;
 import dev.pinwheel.etcd.embedded.tls.CertificateSpec;
 import dev.pinwheel.etcd.embedded.tls.ServerTls;
@@ -20,6 +21,7 @@ import javax.net.ssl.SSLHandshakeException;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -74,7 +76,7 @@ final class TlsTest {
             open.take().write(bytes("event"));
             assertThat(socket.readThrough("event\r\n")).isEqualTo("5\r\nevent\r\n");
         }
-        assertThat(gone.await(10, TimeUnit.SECONDS)).isTrue();
+        assertThat(gone.await(Waits.LIMIT.toSeconds(), TimeUnit.SECONDS)).isTrue();
     }
 
     @Test
@@ -115,6 +117,7 @@ final class TlsTest {
     }
 
     @Test
+    @Tag("real-time") // The server reads the rest of the handshake for only 500 ms.
     void noCertificate_tls12_failsInHandshake() throws Exception {
         HttpServer server = start(ClientAuth.REQUIRED, Servers::echo);
 
@@ -168,6 +171,8 @@ final class TlsTest {
         try (RawClient socket = new RawClient(server)) {
             socket.send("\u0016\u0003\u0001\u0000\u0005");
             server.resume();
+            // The server has read those bytes when it has served a later connection.
+            assertThat(selected(server)).isEmpty();
             assertThat(socket.isSilentFor(200)).isTrue();
             server.stop();
             assertThat(socket.rest()).isEqualTo("<end>");
