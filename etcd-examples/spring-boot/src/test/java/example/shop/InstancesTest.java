@@ -76,6 +76,7 @@ class InstancesTest {
         String[] common = {
             "--server.port=0",
             "--server.address=127.0.0.1",
+            "--pinwheel.etcd.response-timeout=30s",
             "--management.endpoint.env.show-values=always",
             "--pinwheel.etcd.endpoints=" + StringUtils.collectionToCommaDelimitedString(cluster.endpoints())
         };

@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -54,7 +55,8 @@ class ActuatorTest extends ApplicationFixture {
 
         member.pause();
 
-        assertThat(health(context)).startsWith("DOWN").contains(member.uri() + "=UNREACHABLE");
+        await().untilAsserted(
+                        () -> assertThat(health(context)).startsWith("DOWN").contains(member.uri() + "=UNREACHABLE"));
         member.resume();
         context.getBean(EtcdClient.class).close();
         assertThat(health(context)).startsWith("DOWN").contains("closed");
@@ -110,7 +112,7 @@ class ActuatorTest extends ApplicationFixture {
     static class FirstClient {
         @Bean
         EtcdClient first(@Value("${pinwheel.etcd.endpoints}") String endpoint) {
-            return EtcdClient.builder().endpoints(endpoint).transport("jdk").build();
+            return builder(endpoint).build();
         }
     }
 
@@ -137,7 +139,6 @@ class ActuatorTest extends ApplicationFixture {
         ApplicationContext context = start(
                 OPTIONAL_IMPORT,
                 "pinwheel.etcd.config.watch=false",
-                "pinwheel.etcd.deadline=5s",
                 "management.endpoints.web.exposure.include=refresh");
         WaitingRefresh endpoint = context.getBean(WaitingRefresh.class);
 
@@ -149,12 +150,23 @@ class ActuatorTest extends ApplicationFixture {
         WebEndpointResponse<Object> refused = endpoint.refresh();
         assertThat(refused.getStatus()).isEqualTo(409);
         assertThat(refused.getBody()).asString().contains("logging.level.noisy").doesNotContain(SECRET);
-
-        member.kill();
-        assertThat(endpoint.refresh().getStatus()).isEqualTo(503);
     }
 
     @Test
+    @Tag("slow")
+    void refreshEndpoint_whileEtcdIsAway_returns503() {
+        sources.set(0, WithActuator.class);
+        member.kill();
+        ApplicationContext context = start(
+                OPTIONAL_IMPORT,
+                "pinwheel.etcd.config.watch=false",
+                "management.endpoints.web.exposure.include=refresh");
+
+        assertThat(context.getBean(WaitingRefresh.class).refresh().getStatus()).isEqualTo(503);
+    }
+
+    @Test
+    @Tag("slow")
     void ownExtensionOfRefreshEndpoint_staysTheOnlyOne() {
         sources.set(0, WithActuator.class);
         sources.add(OwnExtension.class);
@@ -237,6 +249,7 @@ class ActuatorTest extends ApplicationFixture {
     }
 
     @Test
+    @Tag("slow")
     void endpointsThatShowValues_hideSecretsBehindPlaceholders() {
         Map.of("app/vault/password", SECRET, "app/name", "visible").forEach(etcd.kv()::put);
         enableAuthentication();

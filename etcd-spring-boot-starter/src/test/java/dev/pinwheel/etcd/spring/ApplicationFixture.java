@@ -9,10 +9,12 @@ import dev.pinwheel.etcd.embedded.EmbeddedMember;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import io.micrometer.core.instrument.MeterRegistry;
 import jakarta.validation.constraints.Size;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
+import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -27,6 +29,7 @@ import org.springframework.cloud.autoconfigure.ConfigurationPropertiesRebinderAu
 import org.springframework.cloud.autoconfigure.RefreshAutoConfiguration;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Bean;
 import org.springframework.test.util.ReflectionTestUtils;
 import org.springframework.validation.annotation.Validated;
 
@@ -37,10 +40,17 @@ abstract class ApplicationFixture {
     static final String IMPORT = "spring.config.import=etcd:app/";
     static final String OPTIONAL_IMPORT = "spring.config.import=optional:etcd:app/";
 
+    /** A timeout that only a hang reaches. */
+    static final Duration LIMIT = Duration.ofSeconds(30);
+
+    static {
+        Awaitility.setDefaultTimeout(LIMIT);
+        Awaitility.setDefaultPollInterval(Duration.ofMillis(20));
+    }
+
     final EmbeddedEtcd cluster = EmbeddedEtcd.start(1);
     final EmbeddedMember member = cluster.members().get(0);
-    final EtcdClient etcd =
-            EtcdClient.builder().endpoints(cluster.endpoints()).transport("jdk").build();
+    final EtcdClient etcd = builder(member.uri().toString()).build();
     final List<Class<?>> sources = new ArrayList<>(List.of(Application.class));
     private final List<ConfigurableApplicationContext> started = new ArrayList<>();
 
@@ -52,6 +62,14 @@ abstract class ApplicationFixture {
     })
     @EnableConfigurationProperties({Shop.class, Fixed.class})
     static class Application {}
+
+    /** On a slow machine, a probe can make the client give up a connection that a write waits on. */
+    static class WithoutProbes {
+        @Bean
+        EtcdClientBuilderCustomizer noProbes() {
+            return builder -> builder.livenessProbeAfter(Duration.ZERO);
+        }
+    }
 
     @ConfigurationProperties("fixed")
     record Fixed(int size) {}
@@ -81,11 +99,23 @@ abstract class ApplicationFixture {
         }
     }
 
+    static EtcdClient.Builder builder(String endpoint) {
+        return EtcdClient.builder()
+                .endpoints(endpoint)
+                .transport("jdk")
+                .deadline(LIMIT)
+                .responseTimeout(LIMIT)
+                .livenessProbeAfter(Duration.ZERO);
+    }
+
     ConfigurableApplicationContext start(String... properties) {
         started.add(new SpringApplicationBuilder(sources.toArray(Class<?>[]::new))
+                .sources(WithoutProbes.class)
                 .properties(
                         "pinwheel.etcd.endpoints=" + member.uri().getAuthority(),
                         "pinwheel.etcd.transport=jdk",
+                        "pinwheel.etcd.deadline=" + LIMIT,
+                        "pinwheel.etcd.response-timeout=" + LIMIT,
                         "spring.main.banner-mode=off",
                         "spring.main.log-startup-info=false")
                 .run(Stream.of(properties).map(property -> "--" + property).toArray(String[]::new)));

@@ -76,7 +76,7 @@ class ClientTest extends ApplicationFixture {
     static class OwnClient {
         @Bean
         EtcdClient own(EtcdConnectionDetails details) {
-            return EtcdClient.connect(details.endpoints().get(0));
+            return builder(details.endpoints().get(0)).build();
         }
     }
 

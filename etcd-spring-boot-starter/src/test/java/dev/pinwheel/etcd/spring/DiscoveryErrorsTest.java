@@ -59,7 +59,7 @@ class DiscoveryErrorsTest extends DiscoveryFixture {
 
     @Test
     void listenerThatInterruptsAndThrowsAnError_stopsNeither() {
-        ConfigurableApplicationContext context = startShop(HOST, PORT);
+        ConfigurableApplicationContext context = startShop(HOST, PORT, LONG_TTL);
         awaitHosts(context, "shop", "shop.test");
         AtomicInteger registrations = new AtomicInteger();
         context.addApplicationListener(event -> {

@@ -17,6 +17,9 @@ abstract class DiscoveryFixture extends ApplicationFixture {
     static final String DISCOVERY = "pinwheel.etcd.discovery.";
     static final String HOST = DISCOVERY + "host=shop.test";
     static final String PORT = "local.server.port=8080";
+    /** Only a revocation, not the end of the lease, can then delete the key in time. */
+    static final String LONG_TTL = DISCOVERY + "ttl=10m";
+
     static final String KEY = "services/shop/shop.test:8080";
 
     @ImportAutoConfiguration(EtcdDiscoveryAutoConfiguration.class)

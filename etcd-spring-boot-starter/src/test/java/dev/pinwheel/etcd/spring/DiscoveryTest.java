@@ -79,7 +79,7 @@ class DiscoveryTest extends DiscoveryFixture {
         assertThat(lookup).isNotDone();
         member.resume();
 
-        assertThat(lookup).succeedsWithin(Duration.ofSeconds(20)).isEqualTo(1L);
+        assertThat(lookup).succeedsWithin(LIMIT).isEqualTo(1L);
     }
 
     @Test
@@ -119,6 +119,7 @@ class DiscoveryTest extends DiscoveryFixture {
 
     @Test
     @Tag("slow")
+    @Tag("real-time")
     void keysGoneAfterOutage_instancesStayForTheGrace() {
         add("pay", "a");
         ApplicationContext context = startShop(DISCOVERY + "outage-grace=5s");

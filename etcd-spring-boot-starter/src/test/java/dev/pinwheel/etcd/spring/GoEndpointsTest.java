@@ -3,35 +3,29 @@ package dev.pinwheel.etcd.spring;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pinwheel.etcd.testing.Programs;
 import java.io.File;
 import java.io.IOException;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIf;
+import org.junit.jupiter.api.Timeout;
 import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
 import org.springframework.context.ApplicationContext;
 
 /** Runs a program with Go's {@code clientv3/naming/endpoints} beside the application. */
 @Tag("slow")
-@EnabledIf("hasGo")
 class GoEndpointsTest extends DiscoveryFixture {
     private static final String NOTE = "<ü/\"x\">";
 
-    static boolean hasGo() throws InterruptedException {
-        try {
-            return new ProcessBuilder("go", "version").start().waitFor() == 0;
-        } catch (IOException notInstalled) {
-            return false;
-        }
-    }
-
     @Test
+    @Timeout(600) // The first run downloads and compiles the Go client.
     void servicesInGoAndJava_findEachOther() throws IOException, InterruptedException {
+        String program = Programs.require("go");
         ApplicationContext context = startShop(HOST, PORT, DISCOVERY + "metadata.note=" + NOTE);
 
-        Process go = new ProcessBuilder("go", "run", ".", member.uri().toString())
+        Process go = new ProcessBuilder(program, "run", ".", member.uri().toString())
                 .directory(new File("src/test/go/endpoints"))
                 .redirectErrorStream(true)
                 .start();

@@ -110,7 +110,7 @@ class LocksTest extends ApplicationFixture {
         // Only a release, not the end of the lease, can let the second instance lead in time.
         ConfigurableApplicationContext first = start(NAME, REGISTRY, "pinwheel.etcd.lock-registry.ttl=10m");
         await().untilAsserted(() -> assertThat(events(first)).containsExactly("OnGrantedEvent"));
-        ApplicationContext second = start(NAME, REGISTRY);
+        ApplicationContext second = start(NAME, REGISTRY, "pinwheel.etcd.lock-registry.ttl=10m");
         assertThat(events(second)).isEmpty();
 
         first.close();
@@ -127,6 +127,7 @@ class LocksTest extends ApplicationFixture {
 
     @Test
     @Tag("slow")
+    @Tag("real-time")
     void leaderThatIsCutOff_isRevokedWithoutWaitingForEtcd() {
         sources.add(Candidate.class);
         ApplicationContext leader =
@@ -136,7 +137,7 @@ class LocksTest extends ApplicationFixture {
         member.pause();
 
         try {
-            await().until(() -> events(leader).contains("OnRevokedEvent"));
+            await().atMost(Duration.ofSeconds(10)).until(() -> events(leader).contains("OnRevokedEvent"));
         } finally {
             member.resume();
         }

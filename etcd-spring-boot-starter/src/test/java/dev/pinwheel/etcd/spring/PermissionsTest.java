@@ -22,9 +22,7 @@ class PermissionsTest extends ApplicationFixture {
     private static final String USER = "pinwheel.etcd.username=app";
     private static final String PASSWORD = "pinwheel.etcd.password=" + SECRET;
 
-    private final EtcdClient root = EtcdClient.builder()
-            .endpoints(cluster.endpoints())
-            .transport("jdk")
+    private final EtcdClient root = builder(member.uri().toString())
             .credentials(new Credentials("root", SECRET))
             .build();
 

@@ -49,7 +49,7 @@ class RegistrationTest extends DiscoveryFixture {
 
     @Test
     void readinessGoesBackAndForth_keyFollows() {
-        ConfigurableApplicationContext context = startShop(HOST, PORT);
+        ConfigurableApplicationContext context = startShop(HOST, PORT, LONG_TTL);
         awaitKey(KEY);
 
         for (int i = 0; i < 50; i++) {
@@ -69,7 +69,7 @@ class RegistrationTest extends DiscoveryFixture {
 
     @Test
     void shutdown_deletesTheKeyAndThenWaits() {
-        ConfigurableApplicationContext context = startShop(HOST, PORT, DISCOVERY + "shutdown-delay=1h");
+        ConfigurableApplicationContext context = startShop(HOST, PORT, LONG_TTL, DISCOVERY + "shutdown-delay=1h");
         DiscoveryClient discovery = context.getBean(DiscoveryClient.class);
         awaitHosts(context, "shop", "shop.test");
         CompletableFuture<Boolean> closed = new CompletableFuture<>();
@@ -83,7 +83,7 @@ class RegistrationTest extends DiscoveryFixture {
         } finally {
             closing.interrupt();
         }
-        assertThat(closed).succeedsWithin(Duration.ofSeconds(20));
+        assertThat(closed).succeedsWithin(LIMIT);
     }
 
     @Test
@@ -101,6 +101,7 @@ class RegistrationTest extends DiscoveryFixture {
 
     @Test
     @Tag("slow")
+    @Tag("real-time")
     void etcdSilentAtTheShutdown_delaysItByFiveSeconds(CapturedOutput output) {
         ConfigurableApplicationContext context = startShop(HOST, PORT);
         awaitLog(output, "registered in etcd");

@@ -63,7 +63,7 @@ class ReloadTest extends ApplicationFixture {
         etcd.kv().transact(tx -> tx.put("app/shop/color", "red").put(key, SECRET));
 
         await().until(() -> count(context, "refused") == 1);
-        assertThat(output).contains("configuration refused", key);
+        await().untilAsserted(() -> assertThat(output).contains("configuration refused", key));
         assertThat(context.getBean(Shop.class).getColor()).isEqualTo("none");
         // Each watch can start a trial of the change, during which the environment has the new value.
         await().until(() -> context.getEnvironment().getProperty("shop.color") == null);

@@ -8,6 +8,7 @@ import dev.pinwheel.etcd.v3.EtcdClient;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -76,6 +77,8 @@ class SameAsOnDiskTest {
                 EtcdClient etcd = EtcdClient.builder()
                         .endpoints(cluster.endpoints())
                         .transport("jdk")
+                        .deadline(Duration.ofSeconds(30))
+                        .responseTimeout(Duration.ofSeconds(30))
                         .build()) {
             for (int seed = 0; seed < RUNS; seed++) {
                 Random random = new Random(seed * 0x9E3779B97F4A7C15L);
