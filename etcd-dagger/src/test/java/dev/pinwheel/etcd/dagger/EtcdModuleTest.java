@@ -26,6 +26,7 @@ import dev.pinwheel.etcd.v3.lease.Leases;
 import dev.pinwheel.etcd.v3.lock.Elections;
 import dev.pinwheel.etcd.v3.lock.Locks;
 import java.net.URI;
+import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -38,7 +39,7 @@ class EtcdModuleTest {
         @Provides
         @IntoSet
         EtcdCustomizer endpoints() {
-            return builder -> builder.endpoints(cluster.endpoints());
+            return builder -> builder.endpoints(cluster.endpoints()).responseTimeout(Duration.ofSeconds(30));
         }
 
         @Provides

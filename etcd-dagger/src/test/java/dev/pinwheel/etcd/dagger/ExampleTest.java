@@ -12,6 +12,7 @@ import dev.pinwheel.etcd.v3.EtcdClient;
 import dev.pinwheel.etcd.v3.kv.KeyValue;
 import dev.pinwheel.etcd.v3.kv.Kv;
 import java.net.URI;
+import java.time.Duration;
 import java.util.List;
 import javax.inject.Inject;
 import javax.inject.Singleton;
@@ -37,7 +38,7 @@ class ExampleTest {
         @Provides
         @IntoSet
         static EtcdCustomizer endpoints(List<URI> endpoints) {
-            return builder -> builder.endpoints(endpoints);
+            return builder -> builder.endpoints(endpoints).responseTimeout(Duration.ofSeconds(30));
         }
     }
 

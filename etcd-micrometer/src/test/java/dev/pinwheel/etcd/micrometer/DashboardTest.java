@@ -3,6 +3,7 @@ package dev.pinwheel.etcd.micrometer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pinwheel.etcd.embedded.EmbeddedEtcd;
+import dev.pinwheel.etcd.testing.Project;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.observation.DefaultMeterObservationHandler;
@@ -45,7 +46,7 @@ class DashboardTest {
 
     @Test
     void everyAlert_isInTheManual() throws IOException {
-        assertThat(Files.readString(Path.of("../docs/production/operations.md")))
+        assertThat(Files.readString(Project.file("docs/production/operations.md")))
                 .contains(find("- alert: (\\w+)", Files.readString(FILES.resolve("prometheus-alerts.yml"))));
     }
 
@@ -79,7 +80,7 @@ class DashboardTest {
             metrics = metrics.withObservations(observations);
         }
         try (EmbeddedEtcd cluster = EmbeddedEtcd.start(1);
-                EtcdClient etcd = metrics.build(EtcdClient.builder().endpoints(cluster.endpoints()))) {
+                EtcdClient etcd = metrics.build(Clients.patient(EtcdClient.builder(), cluster))) {
             etcd.kv().put("a", "1");
             etcd.locks().acquire("x").close();
             return meters.scrape();

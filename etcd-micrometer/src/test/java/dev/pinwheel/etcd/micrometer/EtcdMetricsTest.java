@@ -32,7 +32,7 @@ class EtcdMetricsTest {
 
     @Test
     void calls_areCountedByOperationAndErrorType() {
-        try (EtcdV2Client etcd = metrics.build(EtcdV2Client.builder().endpoints(cluster.endpoints()))) {
+        try (EtcdV2Client etcd = metrics.build(Clients.patient(EtcdV2Client.builder(), cluster))) {
             etcd.keys().set("/a", "1");
             etcd.keys().set("/b", "1");
             assertThatThrownBy(() -> etcd.keys().get("/c")).isInstanceOf(KeysException.class);
@@ -128,9 +128,8 @@ class EtcdMetricsTest {
         assertThatIllegalArgumentException().isThrownBy(() -> metrics.withClientName(" "));
     }
 
-    /** Sends no liveness probes: a member in a cold JVM can miss them, and the client then prefers another one. */
     private EtcdClient connect(EtcdMetrics with) {
-        return with.build(EtcdClient.builder().endpoints(cluster.endpoints()).livenessProbeAfter(Duration.ZERO));
+        return with.build(Clients.patient(EtcdClient.builder(), cluster));
     }
 
     private double gauge(String name, String... tags) {

@@ -25,7 +25,6 @@ import io.opentelemetry.sdk.trace.SdkTracerProvider;
 import io.opentelemetry.sdk.trace.data.SpanData;
 import io.opentelemetry.sdk.trace.export.SimpleSpanProcessor;
 import java.net.URI;
-import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
@@ -131,9 +130,8 @@ class TracesTest {
         assertThat(spans.getFinishedSpanItems()).extracting(SpanData::getName).containsExactly("KV/Put");
     }
 
-    /** Sends no liveness probes: a member in a cold JVM can miss them, and the client then prefers another one. */
     private EtcdClient connect(EtcdMetrics with) {
-        return with.build(EtcdClient.builder().endpoints(cluster.endpoints()).livenessProbeAfter(Duration.ZERO));
+        return with.build(Clients.patient(EtcdClient.builder(), cluster));
     }
 
     private SpanData span(String name) {

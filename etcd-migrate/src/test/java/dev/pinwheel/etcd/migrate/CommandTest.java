@@ -2,7 +2,7 @@ package dev.pinwheel.etcd.migrate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.nio.file.Path;
+import dev.pinwheel.etcd.testing.Project;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -59,7 +59,7 @@ class CommandTest extends WithCluster {
     @Test
     void help_isThatOfTheScript() {
         assertThat(status("--help")).isZero();
-        assertThat(Path.of("../bin/migrate-v2"))
+        assertThat(Project.file("bin/migrate-v2"))
                 .content()
                 .contains("bash\n" + output.replaceAll("(?m)^", "# ") + "set ");
     }

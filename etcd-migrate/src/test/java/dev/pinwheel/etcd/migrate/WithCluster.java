@@ -34,10 +34,13 @@ abstract class WithCluster {
     final EtcdV2Client v2 = EtcdV2Client.builder()
             .endpoints(etcd.endpoints())
             .responseTimeout(LIMIT)
+            .livenessProbeAfter(Duration.ZERO)
             .build();
     final EtcdClient v3 = EtcdClient.builder()
             .endpoints(etcd.endpoints())
+            .deadline(LIMIT)
             .responseTimeout(LIMIT)
+            .livenessProbeAfter(Duration.ZERO)
             .build();
     final KeysApi keys = v2.keys();
     final Kv kv = v3.kv();

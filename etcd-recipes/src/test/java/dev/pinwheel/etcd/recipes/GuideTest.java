@@ -2,6 +2,7 @@ package dev.pinwheel.etcd.recipes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pinwheel.etcd.testing.Project;
 import dev.pinwheel.etcd.v3.kv.Condition;
 import dev.pinwheel.etcd.v3.kv.Delete;
 import dev.pinwheel.etcd.v3.kv.Get;
@@ -24,7 +25,7 @@ class GuideTest extends WithCluster {
     @Test
     void guide_hasThesePrograms() throws IOException {
         String source = Files.readString(Path.of("src/test/java/dev/pinwheel/etcd/recipes/GuideTest.java"));
-        String guide = Files.readString(Path.of("../docs/programming/recipes.md"));
+        String guide = Files.readString(Project.file("docs/programming/recipes.md"));
 
         assertThat(Pattern.compile("(?s)```java\n(.*?)\n```")
                         .matcher(guide)

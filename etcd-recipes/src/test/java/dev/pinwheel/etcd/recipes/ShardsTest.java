@@ -11,6 +11,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @SuppressWarnings("try") // Workers work without being called.
@@ -122,7 +123,18 @@ class ShardsTest extends WithCluster {
         eventually(() -> Thread.getAllStackTraces().keySet().stream()
                 .noneMatch(thread -> thread.getName().matches("etcd-(shard|worker)-closing.*")));
         worker.close();
-        assertThat(entries("closing/")).isEmpty();
+    }
+
+    @Test
+    @Tag("real-time") // A client that closes waits 3 s for its revocations.
+    void closingClient_deletesTheKeysOfItsWorkers() throws Exception {
+        try (Worker worker = recipes.shards("a", 1, this::idle)) {
+            started.take();
+
+            etcd.close();
+
+            assertThat(entries("a/")).isEmpty();
+        }
     }
 
     @Test

@@ -21,6 +21,9 @@ import org.junit.jupiter.api.Timeout;
 /** An embedded cluster with two clients, which stand for two processes. */
 @Timeout(60)
 abstract class WithCluster {
+    /** A timeout that only a hang reaches. */
+    private static final Duration LIMIT = Duration.ofSeconds(30);
+
     static final Requests TRANSACTIONS = Requests.path("/etcdserverpb.KV/Txn");
 
     final EmbeddedEtcd cluster = EmbeddedEtcd.start(1);
@@ -35,6 +38,9 @@ abstract class WithCluster {
     private EtcdClient connect() {
         return EtcdClient.builder()
                 .endpoints(cluster.endpoints())
+                .deadline(LIMIT)
+                .responseTimeout(LIMIT)
+                .livenessProbeAfter(Duration.ZERO)
                 .listener(new ClientListener() {
                     @Override
                     public void lockLost(String name, String reason) {
@@ -66,9 +72,7 @@ abstract class WithCluster {
     }
 
     static void eventually(Callable<Boolean> condition) {
-        await().pollInterval(Duration.ofMillis(10))
-                .atMost(Duration.ofSeconds(30))
-                .until(condition);
+        await().pollInterval(Duration.ofMillis(10)).atMost(LIMIT).until(condition);
     }
 
     static void untilInterrupted() throws InterruptedException {

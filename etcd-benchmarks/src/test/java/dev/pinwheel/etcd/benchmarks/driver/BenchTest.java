@@ -70,6 +70,7 @@ class BenchTest {
 
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "JDK") // It has no v2 API.
+    @Tag("real-time")
     void eachVariant_measuresGetsAndSets(Variant variant) {
         Run run = run("--op get,set --concurrency 2 --seconds .5 --warmup .1 --keys 5 --value-size 20 --variant "
                 + Options.nameOf(variant));
@@ -100,6 +101,7 @@ class BenchTest {
 
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "JDK") // It has no v2 API.
+    @Tag("real-time")
     void eachVariant_measuresFuturesAndWatches(Variant variant) {
         String with = " --mode async --warmup .1 --variant " + Options.nameOf(variant);
         Run dir = run("--op dir --concurrency 2 --seconds .5" + with);
@@ -121,6 +123,7 @@ class BenchTest {
     }
 
     @Test
+    @Tag("real-time")
     void watch_onBlockingThreads_isMeasured() {
         Map<String, Object> figures =
                 onlyLine(run("--op watch --concurrency 3 --seconds .1 --warmup 0 --variant okhttp"));
@@ -130,6 +133,7 @@ class BenchTest {
     }
 
     @Test
+    @Tag("real-time")
     void failedCalls_countByKindAndOutcome_notAsOps() {
         Map<String, Object> figures;
         try (EmbeddedEtcd breaking = EmbeddedEtcd.start(1)) {
@@ -146,6 +150,7 @@ class BenchTest {
 
     @Test
     @EnabledForJreRange(min = JRE.JAVA_21)
+    @Tag("real-time")
     void virtualMode_measuresGets() {
         Map<String, Object> figures =
                 onlyLine(run("--op get --concurrency 50 --seconds .1 --warmup .1 --keys 5 --mode virtual"));
@@ -154,6 +159,7 @@ class BenchTest {
     }
 
     @Test
+    @Tag("real-time")
     void faultLog_printsLineForEachCall_andReportAtEnd() {
         long begun = Instant.now().toEpochMilli() * 1_000;
         Run run = run("--fault-log --op get,set,post,watch --concurrency 2 --seconds 1 --period-ms 20 --keys 3");
@@ -183,6 +189,7 @@ class BenchTest {
     }
 
     @Test
+    @Tag("real-time")
     void faultLog_withFailedWrites_printsErrorClassAndValue() {
         String arguments = " --fault-log --op set --concurrency 1 --seconds .3 --period-ms 20 --keys 1 --value-size 1";
         try (EmbeddedEtcd stalled = EmbeddedEtcd.start(1)) {

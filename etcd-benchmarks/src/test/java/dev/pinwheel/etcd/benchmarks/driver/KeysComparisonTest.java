@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Test;
 class KeysComparisonTest {
 
     @Test
+    @Tag("real-time")
     void eachOperation_isMeasuredWithEachVariant() {
         try (EmbeddedEtcd cluster = EmbeddedEtcd.start(1)) {
             Run run = Run.of(("--endpoints " + cluster.endpoints().get(0) + " --compare get,set --keys 2"

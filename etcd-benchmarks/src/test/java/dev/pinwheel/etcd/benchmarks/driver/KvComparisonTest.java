@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Test;
 class KvComparisonTest {
 
     @Test
+    @Tag("real-time")
     void eachOperation_isComparedWithTheFirst() {
         try (EmbeddedEtcd cluster = EmbeddedEtcd.start(1)) {
             Run run = Run.of(("--api v3 --endpoints " + cluster.endpoints().get(0)

@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Test;
 class KvLoadsTest {
 
     @Test
+    @Tag("real-time")
     void firstCallWatchesAndMemory_printTheirLines() {
         try (EmbeddedEtcd cluster = EmbeddedEtcd.start(1)) {
             Run run = Run.of(
@@ -23,6 +24,7 @@ class KvLoadsTest {
     }
 
     @Test
+    @Tag("real-time")
     void locks_areAcquiredWithoutAFailure() {
         try (EmbeddedEtcd cluster = EmbeddedEtcd.start(1)) {
             Run run = Run.of(

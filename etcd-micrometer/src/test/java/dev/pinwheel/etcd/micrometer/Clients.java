@@ -1,0 +1,19 @@
+package dev.pinwheel.etcd.micrometer;
+
+import dev.pinwheel.etcd.ClientBuilder;
+import dev.pinwheel.etcd.embedded.EmbeddedEtcd;
+import java.time.Duration;
+
+/** The options of clients whose calls a slow machine neither fails nor moves to another member. */
+final class Clients {
+    private static final Duration LIMIT = Duration.ofSeconds(30);
+
+    private Clients() {}
+
+    static <B extends ClientBuilder<B, ?>> B patient(B builder, EmbeddedEtcd cluster) {
+        return builder.endpoints(cluster.endpoints())
+                .deadline(LIMIT)
+                .responseTimeout(LIMIT)
+                .livenessProbeAfter(Duration.ZERO);
+    }
+}
