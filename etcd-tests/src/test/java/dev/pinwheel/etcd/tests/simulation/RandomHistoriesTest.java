@@ -11,11 +11,12 @@ import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 
 /** Three clients use all features on a few keys, while the world fails at random. */
 class RandomHistoriesTest {
+    private static final int SAMPLE = 8;
 
     @Test
     void histories_keepAllPromises() {
         long first = Long.getLong("simulation.seed", 1);
-        long count = Long.getLong("simulation.histories", Long.getLong("simulation.seed") == null ? 15 : 1);
+        long count = Long.getLong("simulation.histories", Long.getLong("simulation.seed") == null ? SAMPLE : 1);
         search(first, count);
     }
 
@@ -24,6 +25,7 @@ class RandomHistoriesTest {
     @Timeout(value = 10, unit = TimeUnit.MINUTES) // For a busy machine.
     @DisabledIfSystemProperty(named = "simulation.seed", matches = ".+")
     void moreHistories_keepAllPromises() {
+        search(SAMPLE + 1, 15 - SAMPLE);
         search(1001, 200);
     }
 
@@ -36,9 +38,18 @@ class RandomHistoriesTest {
 
     @Test
     void sameSeed_givesSameTrace() {
-        for (long seed = 1; seed <= 3; seed++) {
-            Script script = RandomScripts.of(seed);
-            assertEquals(Run.of(script).trace().lines(), Run.of(script).trace().lines(), "seed " + seed);
-        }
+        assertReplays(1);
+    }
+
+    @Test
+    @Tag("slow")
+    void moreSeeds_giveSameTraces() {
+        assertReplays(2);
+        assertReplays(3);
+    }
+
+    private static void assertReplays(long seed) {
+        Script script = RandomScripts.of(seed);
+        assertEquals(Run.of(script).trace().lines(), Run.of(script).trace().lines(), "seed " + seed);
     }
 }

@@ -12,11 +12,11 @@ import dev.pinwheel.etcd.spi.HttpRequest;
 import dev.pinwheel.etcd.spi.Transport;
 import dev.pinwheel.etcd.spi.TransportConfig;
 import dev.pinwheel.etcd.testing.RealEtcd;
-import dev.pinwheel.etcd.tests.v3.V3Clients;
 import dev.pinwheel.etcd.transport.jdk.JdkTransportFactory;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import dev.pinwheel.etcd.v3.kv.Put;
 import java.net.URI;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -53,8 +53,12 @@ class RangeStreamPiecesTest {
 
     /** The values grow, so that the pieces have to shrink. */
     private static List<String> responses(URI endpoint) {
-        try (EtcdClient etcd =
-                        V3Clients.builder().endpoints(endpoint.toString()).build();
+        try (EtcdClient etcd = EtcdClient.builder()
+                        .transport(new JdkTransportFactory())
+                        .responseTimeout(Duration.ofSeconds(30))
+                        .deadline(Duration.ofMinutes(1))
+                        .endpoints(endpoint.toString())
+                        .build();
                 Transport transport = new JdkTransportFactory()
                         .create(TransportConfig.builder()
                                 .http2(Http2.PRIOR_KNOWLEDGE)

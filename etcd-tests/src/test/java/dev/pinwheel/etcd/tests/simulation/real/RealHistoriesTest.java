@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pinwheel.etcd.internal.runtime.SystemRuntime;
 import dev.pinwheel.etcd.testing.EtcdVersions;
+import dev.pinwheel.etcd.testing.Programs;
 import dev.pinwheel.etcd.tests.simulation.Fault;
 import dev.pinwheel.etcd.tests.simulation.Judge;
 import dev.pinwheel.etcd.tests.simulation.RandomScripts;
@@ -53,6 +54,8 @@ class RealHistoriesTest {
     @Test
     @Timeout(value = 1, unit = TimeUnit.DAYS)
     void histories_keepAllPromises() {
+        // Here, because a skip from another thread would be a failure.
+        EtcdVersions.ALL.forEach(version -> Programs.require("etcd", version));
         Logger log = Logger.getLogger("dev.pinwheel.etcd");
         Level level = log.getLevel();
         log.setLevel(Level.OFF);
