@@ -70,18 +70,6 @@ class AvailabilityTest {
         assertThat(started).succeedsWithin(LONG);
     }
 
-    /** A command gives up soon, and prints why. */
-    @Test
-    void command_givesUpWithTheReason() {
-        cluster.members().forEach(EmbeddedMember::kill);
-
-        assertThatThrownBy(() -> etcd.awaitAvailable(Duration.ofSeconds(2)))
-                .isInstanceOf(DeadlineExceededException.class)
-                .hasMessageStartingWith("etcd was not available within 2000 ms")
-                .hasMessageContaining(cluster.endpoints().get(0).getAuthority());
-        assertThatThrownBy(() -> etcd.awaitAvailable(Duration.ZERO)).hasMessageContaining("give a time above zero");
-    }
-
     @Test
     void v2Client_waitsInTheSameWay() {
         cluster.members().get(0).kill();

@@ -65,7 +65,7 @@ class CallbacksOnRealEtcdTest {
             await().until(() -> blocked.get() == 3);
 
             assertThat(client.async().kv().put("quick", "1").thenApply(put -> "done"))
-                    .succeedsWithin(Duration.ofSeconds(5));
+                    .succeedsWithin(Duration.ofSeconds(30));
             await().until(() -> events.get() == 2);
             end.countDown();
         }
@@ -191,7 +191,7 @@ class CallbacksOnRealEtcdTest {
                 return closing.isDone();
             });
             assertThat(held.isHeld()).isTrue();
-            assertThat(last).succeedsWithin(Duration.ofSeconds(5));
+            assertThat(last).succeedsWithin(Duration.ofSeconds(30));
             threads.add(last.join());
         }
         assertThat(threads).allSatisfy(thread -> assertThat(thread.getName()).startsWith("etcd-callback"));

@@ -12,7 +12,6 @@ import dev.pinwheel.etcd.v3.kv.Get;
 import dev.pinwheel.etcd.v3.lock.Elections;
 import dev.pinwheel.etcd.v3.lock.Elections.Leadership;
 import dev.pinwheel.etcd.v3.lock.Elections.Observation;
-import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -48,19 +47,19 @@ class ElectionsOnRealEtcdTest {
         try (Observation observation = elections.observe("e", leaders::add)) {
             assertThat(leaders.remove()).isEmpty();
             try (Leadership ann = elections.campaign("e", "ann")) {
-                assertThat(leaders.poll(5, TimeUnit.SECONDS)).contains("ann");
+                assertThat(leaders.poll(10, TimeUnit.SECONDS)).contains("ann");
                 CompletableFuture<Leadership> bob = client.async().elections().campaign("e", "bob");
                 ann.proclaim("Ann");
-                assertThat(leaders.poll(5, TimeUnit.SECONDS)).contains("Ann");
+                assertThat(leaders.poll(10, TimeUnit.SECONDS)).contains("Ann");
                 assertThat(elections.leader("e")).contains("Ann");
                 await().until(() -> client.kv().get(Get.prefix("e/")).count() == 2); // Bob is the next one.
                 ann.close();
                 assertThatThrownBy(() -> ann.proclaim("again")).isInstanceOf(LockLostException.class);
                 bob.join();
-                assertThat(leaders.poll(5, TimeUnit.SECONDS)).contains("bob");
+                assertThat(leaders.poll(10, TimeUnit.SECONDS)).contains("bob");
                 client.async().close(bob.join()).join();
             }
-            assertThat(leaders.poll(5, TimeUnit.SECONDS)).isEmpty();
+            assertThat(leaders.poll(10, TimeUnit.SECONDS)).isEmpty();
             observation.close();
         }
         assertThat(elections.leader("e")).isEmpty();
@@ -70,7 +69,7 @@ class ElectionsOnRealEtcdTest {
     @SuppressWarnings("FutureReturnValueIgnored") // The second run shows that the lease was revoked.
     void lead_runsTheJobAgainAfterALoss() {
         AtomicInteger runs = new AtomicInteger();
-        elections.withTtl(Duration.ofSeconds(5)).lead("job", "me", leadership -> {
+        elections.lead("job", "me", leadership -> {
             client.kv()
                     .guardedBy(leadership)
                     .put("job/runs", "" + runs.incrementAndGet()); // Below the election's name.
@@ -106,7 +105,7 @@ class ElectionsOnRealEtcdTest {
             }
         });
         thread.start();
-        assertThat(leading.await(5, TimeUnit.SECONDS)).isTrue();
+        assertThat(leading.await(10, TimeUnit.SECONDS)).isTrue();
         thread.interrupt();
         thread.join();
         assertThat(thrown.get()).hasMessageContaining("interrupted");
@@ -122,6 +121,8 @@ class ElectionsOnRealEtcdTest {
                 var told = listener.inputReader(UTF_8);
                 assertThat(told.readLine()).startsWith("shared/");
                 assertThat(told.readLine()).isEqualTo("ann");
+                await().until(() ->
+                        client.kv().get(Get.prefix("shared/").countOnly()).count() == 2); // Before Bob.
                 CompletableFuture<Leadership> bob = client.async().elections().campaign("shared", "bob");
                 await().until(() ->
                         client.kv().get(Get.prefix("shared/").countOnly()).count() == 3);
@@ -133,7 +134,7 @@ class ElectionsOnRealEtcdTest {
             } finally {
                 etcdctl.destroyForcibly();
                 listener.destroyForcibly();
-                client.leases().list().forEach(client.leases()::revoke); // etcdctl leaves its lease.
+                Etcdctl.revokeLeases(client);
             }
         }
     }

@@ -10,11 +10,10 @@ import dev.pinwheel.etcd.v3.kv.KeyValue;
 import dev.pinwheel.etcd.v3.kv.Kv;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.FieldSource;
 
 /** The v3 API on each version of etcd, over each transport: in plain text, with TLS and with client certificates. */
 @Tag("real-etcd")
@@ -22,34 +21,30 @@ class EtcdVersionsTest {
     @TempDir
     Path dir;
 
-    static Stream<String> versions() {
-        return EtcdVersions.ALL.stream();
-    }
-
     @ParameterizedTest
-    @MethodSource("versions")
+    @FieldSource(EtcdVersions.EACH_VERSION)
     void plainText_carriesReadsAndWrites(String version) {
         try (RealEtcdCommand etcd = RealEtcdCommand.start(version)) {
-            useWithEveryTransport(etcd, EtcdClient::builder);
+            useWithEveryTransport(etcd, V3Clients::builder);
         }
     }
 
     @ParameterizedTest
-    @MethodSource("versions")
+    @FieldSource(EtcdVersions.EACH_VERSION)
     void tls_carriesReadsAndWrites(String version) {
         try (RealEtcdCommand etcd = RealEtcdCommand.start(version, "--tls", dir.toString())) {
-            useWithEveryTransport(etcd, () -> EtcdClient.builder().tls(trustedServer()));
+            useWithEveryTransport(etcd, () -> V3Clients.builder().tls(trustedServer()));
         }
     }
 
     /** With authentication enabled, the name in the certificate is the user. */
     @ParameterizedTest
-    @MethodSource("versions")
+    @FieldSource(EtcdVersions.EACH_VERSION)
     void clientCertificate_isTheUser(String version) {
         String[] options = {"--tls", dir.toString(), "--client-cert-auth", "--auth"};
         try (RealEtcdCommand etcd = RealEtcdCommand.start(version, options)) {
             Tls tls = trustedServer().withClientCertificate(dir.resolve("client.pem"), dir.resolve("client-key.pem"));
-            useWithEveryTransport(etcd, () -> EtcdClient.builder().tls(tls));
+            useWithEveryTransport(etcd, () -> V3Clients.builder().tls(tls));
         }
     }
 

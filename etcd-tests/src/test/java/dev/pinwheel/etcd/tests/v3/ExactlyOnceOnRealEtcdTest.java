@@ -47,7 +47,7 @@ class ExactlyOnceOnRealEtcdTest {
 
     @BeforeEach
     void connect() {
-        client = EtcdClient.builder()
+        client = V3Clients.builder()
                 .transport(transport)
                 .endpoints(ETCD.command().endpoints())
                 .build();

@@ -20,7 +20,7 @@ class ExactlyOnceTest {
     @FieldSource(V3Clients.EACH_TRANSPORT)
     void lostResponses_writesTakeEffectOnce(String transport) {
         try (EmbeddedEtcd etcd = EmbeddedEtcd.start(3);
-                EtcdClient client = EtcdClient.builder()
+                EtcdClient client = V3Clients.builder()
                         .transport(transport)
                         .endpoints(etcd.endpoints())
                         .build()) {

@@ -60,7 +60,7 @@ class ExactlyOnceUnderFaultsTest {
         try (RealEtcd etcd = RealEtcd.startWithNetwork(version, 3, Quota.option(quota));
                 ClientNetwork network = new ClientNetwork(etcd);
                 EtcdClient observer =
-                        V3Clients.builder().endpoints(etcd.endpoints()).build();
+                        V3Clients.withDefaultTimes().endpoints(etcd.endpoints()).build();
                 EtcdClient client = EtcdClient.builder()
                         .transport(lossy)
                         .endpoints(network.endpoints())

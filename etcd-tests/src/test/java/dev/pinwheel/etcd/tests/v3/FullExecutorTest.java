@@ -20,9 +20,8 @@ class FullExecutorTest {
             throw new RejectedExecutionException("full");
         };
         try (EmbeddedEtcd cluster = EmbeddedEtcd.start(1);
-                EtcdClient etcd = EtcdClient.builder()
+                EtcdClient etcd = V3Clients.builder()
                         .endpoints(cluster.endpoints())
-                        .transport("jdk")
                         .callbackExecutor(full)
                         .build();
                 Mirror mirror = etcd.kv().mirror(KeyRange.prefix("a"))) {

@@ -2,15 +2,15 @@ package dev.pinwheel.etcd.tests.v3;
 
 import static org.awaitility.Awaitility.await;
 
+import dev.pinwheel.etcd.testing.Ports;
 import dev.pinwheel.etcd.testing.Programs;
 import dev.pinwheel.etcd.testing.RealEtcd;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.stream.Collectors;
 
@@ -20,7 +20,7 @@ record GrpcProxy(Process process, URI endpoint, Path dir) implements AutoCloseab
     static GrpcProxy start(List<URI> members) {
         try {
             Path dir = Files.createTempDirectory("grpc-proxy");
-            String address = "127.0.0.1:" + freePort();
+            String address = "127.0.0.1:" + Ports.free(1).get(0);
             Process process = new ProcessBuilder(
                             Programs.require("etcd", V3Clients.VERSION),
                             "grpc-proxy",
@@ -34,16 +34,10 @@ record GrpcProxy(Process process, URI endpoint, Path dir) implements AutoCloseab
                     .redirectOutput(dir.resolve("log").toFile())
                     .start();
             GrpcProxy proxy = new GrpcProxy(process, URI.create("http://" + address), dir);
-            await().until(() -> V3Clients.isHealthy(proxy.endpoint()));
+            await().atMost(Duration.ofMinutes(1)).until(() -> V3Clients.isHealthy(proxy.endpoint()));
             return proxy;
         } catch (IOException e) {
             throw new UncheckedIOException(e);
-        }
-    }
-
-    private static int freePort() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
         }
     }
 

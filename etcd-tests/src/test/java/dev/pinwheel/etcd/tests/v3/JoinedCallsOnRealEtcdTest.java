@@ -24,8 +24,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -36,6 +36,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("real-etcd")
 class JoinedCallsOnRealEtcdTest {
     private static final int CALLS = 100;
+
+    @AutoClose
     private static RealEtcd etcd;
 
     private final EtcdClient client = V3Clients.builder()
@@ -63,11 +65,6 @@ class JoinedCallsOnRealEtcdTest {
     void close() {
         client.kv().delete(Delete.range(KeyRange.between("a", "p")));
         client.close();
-    }
-
-    @AfterAll
-    static void stop() {
-        etcd.close();
     }
 
     @Test

@@ -27,7 +27,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -37,19 +37,16 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Keys and values of the v3 API on a real etcd, over every transport that carries gRPC. */
 @Tag("real-etcd")
 class KvOnRealEtcdTest {
+    @AutoClose
     private static RealEtcdCommand open;
+
+    @AutoClose
     private static RealEtcdCommand secured;
 
     @BeforeAll
     static void start() {
         open = RealEtcdCommand.start(V3Clients.VERSION);
         secured = RealEtcdCommand.start(V3Clients.VERSION, "--auth");
-    }
-
-    @AfterAll
-    static void stop() {
-        open.close();
-        secured.close();
     }
 
     static Stream<String> transports() {
@@ -179,7 +176,7 @@ class KvOnRealEtcdTest {
     @Test
     void putWithALostLease_saysWhenAndWhyItWasLost() {
         try (EtcdClient client = client(V3Clients.TRANSPORT, open);
-                Lease lease = client.leases().grant(Duration.ofSeconds(3))) {
+                Lease lease = client.leases().grant(V3Clients.SHORT_TTL)) {
             CompletableFuture<Void> lost = new CompletableFuture<>();
             lease.onLost(() -> lost.complete(null));
             client.leases().revoke(lease.id());
@@ -199,7 +196,7 @@ class KvOnRealEtcdTest {
     @MethodSource("transports")
     void login_needsTheRightPassword(String transport) {
         String endpoint = secured.endpoints().get(0).toString();
-        EtcdClient.Builder builder = EtcdClient.builder().transport(transport).endpoints(endpoint);
+        EtcdClient.Builder builder = V3Clients.builder().transport(transport).endpoints(endpoint);
         try (EtcdClient root = builder.credentials("root", "root").build()) {
             root.kv().put("a", "1");
             assertThat(root.async().kv().get("a").join().map(KeyValue::value)).contains("1");
@@ -218,7 +215,7 @@ class KvOnRealEtcdTest {
     }
 
     private static EtcdClient client(String transport, RealEtcdCommand etcd) {
-        return EtcdClient.builder()
+        return V3Clients.builder()
                 .transport(transport)
                 .endpoints(etcd.endpoints())
                 .build();

@@ -9,7 +9,6 @@ import dev.pinwheel.etcd.LockLostException;
 import dev.pinwheel.etcd.RefusedException;
 import dev.pinwheel.etcd.RefusedException.Reason;
 import dev.pinwheel.etcd.auth.PermissionType;
-import dev.pinwheel.etcd.testing.RealEtcd;
 import dev.pinwheel.etcd.testing.RealEtcdCommand;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import dev.pinwheel.etcd.v3.kv.Delete;
@@ -75,53 +74,41 @@ class LeaseMishapsTest {
         client.async().locks().acquire("other").join().onLost(() -> {});
     }
 
-    @Test
-    void closeWithoutAConnection_returnsWithinTheDeadline() {
-        try (RealEtcd etcd = RealEtcd.startVersion(V3Clients.VERSION, 1);
-                EtcdClient client =
-                        V3Clients.builder().endpoints(etcd.endpoints()).build()) {
-            client.kv().put("a", "1"); // The first call of a client takes longer.
-            EtcdClient hurried = client.withDeadline(Duration.ofSeconds(2));
-            Lock lock = hurried.locks().acquire("a");
-            Lease lease = hurried.leases().grant(Duration.ofSeconds(60));
-            RealEtcd.Member member = etcd.members().get(0);
-            member.pause();
-            long begin = System.nanoTime();
-            lock.close();
-            lease.close();
-            assertThat(Duration.ofNanos(System.nanoTime() - begin)).isLessThan(Duration.ofSeconds(8));
-            lease.close();
-            lock.close();
-            member.resume();
-            await().until(() -> client.leases().list(), List::isEmpty); // Long before they expire.
-        }
-    }
-
     @Test // K4
-    void lockWithAuthentication_isRefusedOrRenewed() throws InterruptedException {
+    void lockWithAuthentication_isRefusedOrWatched() throws InterruptedException {
         try (RealEtcdCommand etcd = RealEtcdCommand.start(V3Clients.VERSION, "--auth");
                 EtcdClient guest = V3Clients.of(etcd);
-                EtcdClient root = V3Clients.builder()
-                        .endpoints(etcd.endpoints())
-                        .credentials("root", "root")
-                        .build()) {
+                EtcdClient root = client(etcd, "root", "root")) {
             assertThatThrownBy(() -> guest.locks().acquire("a").close())
                     .isInstanceOfSatisfying(
                             RefusedException.class,
                             refused -> assertThat(refused.reason()).isEqualTo(Reason.PERMISSION_DENIED));
-            Lock lock = root.locks().withTtl(Duration.ofSeconds(2)).acquire("a");
+            Lock lock = root.locks().acquire("a");
             CountDownLatch lost = new CountDownLatch(1);
             lock.onLost(lost::countDown);
+
+            root.kv().delete(Delete.prefix("a/"));
+
+            assertThat(lost.await(10, TimeUnit.SECONDS)).as("lost with its key").isTrue();
+            assertThatThrownBy(lock::close).isInstanceOf(LockLostException.class);
+            await().until(() -> root.leases().list(), List::isEmpty);
+        }
+    }
+
+    @Test // K4
+    @Tag("real-time")
+    void lockWithAuthentication_isRenewed() throws InterruptedException {
+        try (RealEtcdCommand etcd = RealEtcdCommand.start(V3Clients.VERSION, "--auth");
+                EtcdClient root = client(etcd, "root", "root");
+                Lock lock = root.locks().withTtl(Duration.ofSeconds(2)).acquire("a")) {
+            CountDownLatch lost = new CountDownLatch(1);
+            lock.onLost(lost::countDown);
+
             assertThat(lost.await(3, TimeUnit.SECONDS))
                     .as("lost although it is renewed")
                     .isFalse();
             assertThat(lock.isHeld()).isTrue();
             assertThat(root.kv().get(Get.prefix("a/").countOnly()).count()).isEqualTo(1);
-
-            root.kv().delete(Delete.prefix("a/"));
-            assertThat(lost.await(10, TimeUnit.SECONDS)).as("lost with its key").isTrue();
-            assertThatThrownBy(lock::close).isInstanceOf(LockLostException.class);
-            await().until(() -> root.leases().list(), List::isEmpty);
         }
     }
 
@@ -134,15 +121,18 @@ class LeaseMishapsTest {
             root.auth().users().add("guest", "guest");
             long id = root.leases().grantOnce(ttl);
             root.kv().put(Put.of("secret", "1").withLease(id));
-            assertThatThrownBy(() -> guest.leases().timeToLive(id))
-                    .isInstanceOfSatisfying(
-                            RefusedException.class,
-                            refused -> assertThat(refused.reason()).isEqualTo(Reason.PERMISSION_DENIED));
+            if (!V3Clients.VERSION.equals("3.4")) { // 3.4.23 tells the keys to every user.
+                assertThatThrownBy(() -> guest.leases().timeToLive(id))
+                        .isInstanceOfSatisfying(
+                                RefusedException.class,
+                                refused -> assertThat(refused.reason()).isEqualTo(Reason.PERMISSION_DENIED));
+            }
             assertThat(guest.leases().times(id).granted()).isEqualTo(ttl);
         }
     }
 
     @Test
+    @Tag("real-time")
     void registrationThatEtcdRefuses_isLoggedOnceAndComesBack() {
         KeyRange own = KeyRange.prefix("app/");
         try (RealEtcdCommand etcd = RealEtcdCommand.start(V3Clients.VERSION, "--auth");

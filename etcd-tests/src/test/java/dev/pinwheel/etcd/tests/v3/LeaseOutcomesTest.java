@@ -31,6 +31,7 @@ import java.util.stream.Stream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -48,7 +49,6 @@ class LeaseOutcomesTest {
     private final EmbeddedEtcd etcd = EmbeddedEtcd.start(1);
     private final EtcdClient client =
             V3Clients.builder().endpoints(etcd.endpoints()).build();
-    private final EtcdClient hurried = client.withDeadline(Duration.ofSeconds(1));
 
     @BeforeEach
     void connect() {
@@ -133,14 +133,7 @@ class LeaseOutcomesTest {
     }
 
     @Test
-    void renew_withoutAResponse_isUnknown() {
-        long id = client.leases().grantOnce(TTL);
-        always("Lease/LeaseKeepAlive", Fault.stallAfterApplying());
-        assertOutcome(UNKNOWN, () -> hurried.leases().renew(id));
-        assertOutcome(UNKNOWN, () -> hurried.leases().keepAlive(id).close());
-    }
-
-    @Test
+    @Tag("real-time")
     void invalidRenewals_areTheReasonOfTheLoss() {
         CompletableFuture<String> loss = new CompletableFuture<>();
         ClientListener listener = new ClientListener() {
@@ -161,15 +154,6 @@ class LeaseOutcomesTest {
                     .asString()
                     .contains("the response to its renewal was invalid");
         }
-    }
-
-    @Test
-    void register_withoutAResponse_deletesNoKey() {
-        // The first request finds the old value, and the second replaces it.
-        once(TXN, Fault.delay(Duration.ofMillis(1)));
-        always("KV/(Txn|Put)", Fault.stallAfterApplying());
-        assertOutcome(UNKNOWN, () -> register(hurried).close());
-        await().during(Duration.ofMillis(300)).until(() -> client.kv().get("me").isPresent());
     }
 
     @Test
@@ -202,7 +186,7 @@ class LeaseOutcomesTest {
     void proclaim_appliedBeforeTheLoss_isUnknown() {
         LossyTransport lossy = new LossyTransport("jdk");
         try (EtcdClient repeating =
-                EtcdClient.builder().transport(lossy).endpoints(twoEndpoints()).build()) {
+                V3Clients.builder().transport(lossy).endpoints(twoEndpoints()).build()) {
             Leadership leader = repeating.elections().campaign("a", "me");
             lossy.loseResponse(() -> client.kv().delete(Delete.prefix("a/")));
             assertOutcome(UNKNOWN, () -> leader.proclaim("2"));

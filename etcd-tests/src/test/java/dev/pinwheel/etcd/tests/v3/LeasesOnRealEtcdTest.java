@@ -51,6 +51,7 @@ class LeasesOnRealEtcdTest {
     }
 
     @Test
+    @Tag("real-time")
     void lease_outlivesItsTtl() {
         try (Lease lease = leases.grant(Duration.ofMillis(1))) {
             assertThat(lease.ttl()).isEqualTo(Duration.ofSeconds(2)); // The least that etcd grants.
@@ -63,6 +64,19 @@ class LeasesOnRealEtcdTest {
             lease.close();
             assertThat(lease.isAlive()).isFalse();
             assertThat(kv.get("kept")).isEmpty();
+        }
+    }
+
+    @Test
+    void close_deletesTheKeysOfTheLease() {
+        try (Lease lease = leases.grant(TTL)) {
+            kv.put(Put.of("held", "1").withLease(lease));
+            assertThat(kv.get("held").map(KeyValue::leaseId)).contains(lease.id());
+
+            lease.close();
+
+            assertThat(lease.isAlive()).isFalse();
+            assertThat(kv.get("held")).isEmpty();
         }
     }
 
@@ -93,17 +107,18 @@ class LeasesOnRealEtcdTest {
 
     @Test
     void leaseRevokedByAnother_isReportedAsLost() throws InterruptedException {
-        try (Lease lease = leases.grant(Duration.ofSeconds(2))) {
+        try (Lease lease = leases.grant(V3Clients.SHORT_TTL)) {
             CountDownLatch lost = new CountDownLatch(2);
             lease.onLost(lost::countDown);
             leases.revoke(lease.id());
             lease.onLost(lost::countDown);
-            assertThat(lost.await(5, TimeUnit.SECONDS)).isTrue();
+            assertThat(lost.await(10, TimeUnit.SECONDS)).isTrue();
             assertThat(lease.isAlive()).isFalse();
         }
     }
 
     @Test
+    @Tag("real-time")
     void timedKey_isDeletedAfterItsTtl() {
         kv.put(Put.of("timed", "1").withTtl(Duration.ofSeconds(2)));
         assertThat(kv.get("timed")).isPresent();
@@ -135,7 +150,7 @@ class LeasesOnRealEtcdTest {
     @Test
     void registration_isWrittenAgainAfterALoss() {
         EtcdClient team = client.withNamespace("team/");
-        try (Registration me = team.leases().register(Put.of("web", "1"), Duration.ofSeconds(2))) {
+        try (Registration me = team.leases().register(Put.of("web", "1"), TTL)) {
             me.update("2");
             KeyValue first = kv.get("team/web").orElseThrow();
             assertThat(first.value()).isEqualTo("2");

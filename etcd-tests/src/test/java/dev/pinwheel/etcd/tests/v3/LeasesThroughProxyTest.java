@@ -21,6 +21,19 @@ class LeasesThroughProxyTest {
     static final SharedEtcd SERVER = new SharedEtcd();
 
     @Test
+    void renewal_isAnswered() {
+        Duration ttl = Duration.ofMinutes(1);
+        try (GrpcProxy proxy = GrpcProxy.start(SERVER.command().endpoints());
+                EtcdClient client = V3Clients.builder()
+                        .endpoints(proxy.endpoint().toString())
+                        .build();
+                Lease lease = client.leases().keepAlive(client.leases().grantOnce(ttl))) {
+            assertThat(lease.ttl()).isEqualTo(ttl);
+        }
+    }
+
+    @Test
+    @Tag("real-time")
     void leases_outliveTheirTtl() {
         try (GrpcProxy proxy = GrpcProxy.start(SERVER.command().endpoints());
                 EtcdClient client = V3Clients.builder()

@@ -30,7 +30,7 @@ final class LockHolder {
     }
 
     static void signal(Process process, String signal) throws IOException, InterruptedException {
-        int code = new ProcessBuilder("kill", "-" + signal, Long.toString(process.pid()))
+        int code = new ProcessBuilder("sh", "-c", "kill -" + signal + " " + process.pid())
                 .start()
                 .waitFor();
         if (code != 0) {
@@ -45,7 +45,8 @@ final class LockHolder {
      */
     public static void main(String... arguments) {
         String[] endpoints = Arrays.copyOfRange(arguments, 1, arguments.length);
-        try (EtcdClient client = V3Clients.builder().endpoints(endpoints).build()) {
+        try (EtcdClient client =
+                V3Clients.withDefaultTimes().endpoints(endpoints).build()) {
             // On a busy machine, a new JVM needs longer for its first lock than the short lease lives.
             client.locks().withTtl(Duration.ofMinutes(1)).acquire("warm-up").close();
             hold(client, arguments[0]);

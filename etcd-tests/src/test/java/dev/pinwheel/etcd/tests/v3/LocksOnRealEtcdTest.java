@@ -188,11 +188,11 @@ class LocksOnRealEtcdTest {
                     throw new IllegalStateException(impossible);
                 }
             });
-            try (Lock lock = busy.withDeadline(Duration.ofSeconds(10)).locks().acquire("a")) {
+            try (Lock lock = busy.locks().acquire("a")) {
                 CountDownLatch lost = new CountDownLatch(1);
                 lock.onLost(lost::countDown);
                 kv.delete(kv.get(Get.prefix("a/")).first().orElseThrow().key());
-                assertThat(lost.await(5, TimeUnit.SECONDS)).isTrue();
+                assertThat(lost.await(10, TimeUnit.SECONDS)).isTrue();
                 assertThat(lock.isHeld()).isFalse();
             }
             end.countDown();
@@ -238,7 +238,7 @@ class LocksOnRealEtcdTest {
     @Test // L3
     void etcdctl_takesPartInTheQueue() throws Exception {
         try (Lock lock = locks.acquire("shared")) {
-            Process etcdctl = Etcdctl.start(SERVER.command(), "lock", "--ttl=2", "shared");
+            Process etcdctl = Etcdctl.start(SERVER.command(), "lock", "--ttl=60", "shared");
             try {
                 await().until(() -> kv.get(Get.prefix("shared/").countOnly()).count() == 2);
                 CompletableFuture<Lock> last = client.async().locks().acquire("shared");
@@ -250,6 +250,7 @@ class LocksOnRealEtcdTest {
                 last.join().close();
             } finally {
                 etcdctl.destroyForcibly();
+                Etcdctl.revokeLeases(client);
             }
         }
     }

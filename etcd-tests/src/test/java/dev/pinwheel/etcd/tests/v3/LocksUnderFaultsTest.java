@@ -19,7 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -31,6 +31,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("slow")
 class LocksUnderFaultsTest {
     private static final Duration TTL = Duration.ofSeconds(5);
+
+    @AutoClose
     private static RealEtcd etcd;
 
     @BeforeAll
@@ -38,13 +40,8 @@ class LocksUnderFaultsTest {
         etcd = RealEtcd.startWithNetwork(V3Clients.VERSION, 3);
     }
 
-    @AfterAll
-    static void stop() {
-        etcd.close();
-    }
-
     private static EtcdClient client() {
-        return V3Clients.builder().endpoints(etcd.endpoints()).build();
+        return V3Clients.withDefaultTimes().endpoints(etcd.endpoints()).build();
     }
 
     private static void pass(Duration time) {
@@ -54,7 +51,7 @@ class LocksUnderFaultsTest {
 
     @ParameterizedTest // L1, L2
     @EnumSource(MemberFailure.class)
-    @Tag("slow")
+    @Tag("real-time")
     void leaseAndLock_surviveTheMemberThatRenewsThem(MemberFailure fault) {
         List<RealEtcd.Member> failed = new ArrayList<>();
         try (EtcdClient client = client();
@@ -82,6 +79,7 @@ class LocksUnderFaultsTest {
     }
 
     @Test // L1: without a quorum, the client gives up before the server can.
+    @Tag("real-time")
     void lossOfTheQuorum_isReportedInTime() {
         try (EtcdClient client = client();
                 EtcdClient other = client()) {
@@ -130,6 +128,7 @@ class LocksUnderFaultsTest {
     }
 
     @Test // L1: the holder looks at the clock before it does anything else.
+    @Tag("real-time")
     void jvmStoppedForLongerThanTheTtl_knowsItsLoss() throws Exception {
         Process holder = LockHolder.start("sleepy", etcd.endpoints());
         try (EtcdClient client = client();

@@ -35,7 +35,7 @@ class LongScansOnRealEtcdTest {
         try (RealEtcdCommand server = RealEtcdCommand.start(version, "--auth")) {
             for (String transport : V3Clients.TRANSPORTS) {
                 List<String> failures = new ArrayList<>();
-                try (EtcdClient etcd = EtcdClient.builder()
+                try (EtcdClient etcd = V3Clients.builder()
                         .transport(transport)
                         .endpoints(server.endpoints())
                         .credentials("root", "root")
@@ -63,7 +63,7 @@ class LongScansOnRealEtcdTest {
     void cancelledStreams_doNotDisturbOtherCalls(String transport) throws IOException {
         List<Object> failures = new CopyOnWriteArrayList<>();
         try (RealEtcd server = RealEtcd.startVersion("3.7", 1);
-                EtcdClient etcd = EtcdClient.builder()
+                EtcdClient etcd = V3Clients.builder()
                         .transport(transport)
                         .endpoints(server.endpoints())
                         .observer(call -> result -> failures.addAll(result.failedAttempts()))
@@ -87,7 +87,7 @@ class LongScansOnRealEtcdTest {
     void memberStops_scanGoesOnAtItsRevision() throws IOException {
         try (RealEtcd cluster = RealEtcd.startVersion("3.7", 3)) {
             List<URI> answered = new ArrayList<>();
-            try (EtcdClient etcd = V3Clients.builder()
+            try (EtcdClient etcd = V3Clients.withDefaultTimes()
                     .endpoints(cluster.endpoints())
                     .observer(call -> result -> result.endpoint().ifPresent(answered::add))
                     .build()) {

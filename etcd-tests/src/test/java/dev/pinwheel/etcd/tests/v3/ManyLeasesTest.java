@@ -27,7 +27,7 @@ class ManyLeasesTest {
     @Timeout(value = 10, unit = TimeUnit.MINUTES)
     void tenThousandLeases_areKeptAliveWithoutThreadsOfTheirOwn() {
         try (RealEtcd etcd = RealEtcd.startVersion(V3Clients.VERSION, 3);
-                EtcdClient client = V3Clients.builder()
+                EtcdClient client = V3Clients.withDefaultTimes()
                         .endpoints(etcd.endpoints())
                         .deadline(Duration.ofMinutes(5))
                         .build()) {

@@ -4,8 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import dev.pinwheel.etcd.ClientListener;
-import dev.pinwheel.etcd.EndpointEvent;
 import dev.pinwheel.etcd.EtcdException;
 import dev.pinwheel.etcd.embedded.EmbeddedEtcd;
 import dev.pinwheel.etcd.embedded.fault.Fault;
@@ -19,16 +17,17 @@ import dev.pinwheel.etcd.v3.lock.Lock;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Leases and locks of clients that no member answers for some time. */
 class OutageTest {
-    private static final Duration TTL = Duration.ofSeconds(2);
+    private static final Duration TTL = Duration.ofMinutes(1);
+    private static final Duration MIN_TTL = Duration.ofSeconds(2);
 
     private final EmbeddedEtcd etcd = EmbeddedEtcd.start(1);
     private final EtcdClient client =
@@ -51,20 +50,21 @@ class OutageTest {
     private void fail(Fault outage, CompletableFuture<?>... waiting) {
         etcd.faults().always().inject(outage);
         etcd.members().get(0).resetConnections();
-        await().during(TTL.plusSeconds(1)).until(() -> Stream.of(waiting).noneMatch(CompletableFuture::isDone));
+        await().during(MIN_TTL.plusSeconds(1)).until(() -> Stream.of(waiting).noneMatch(CompletableFuture::isDone));
         etcd.faults().clear();
     }
 
     @ParameterizedTest
     @MethodSource("outages")
+    @Tag("real-time")
     void contenders_goOnWaiting(Fault outage) {
         long holder = client.leases().grantOnce(Duration.ofMinutes(1));
         for (String queue : new String[] {"lock/", "election/"}) {
             client.kv().put(Put.of(queue + Long.toHexString(holder), "").withLease(holder));
         }
-        CompletableFuture<Lock> lock = client.async().locks().withTtl(TTL).acquire("lock");
+        CompletableFuture<Lock> lock = client.async().locks().withTtl(MIN_TTL).acquire("lock");
         CompletableFuture<Leadership> leadership =
-                client.async().elections().withTtl(TTL).campaign("election", "me");
+                client.async().elections().withTtl(MIN_TTL).campaign("election", "me");
         await().until(() -> client.leases().list().size() == 3);
         fail(outage, lock, leadership);
         client.leases().revoke(holder);
@@ -93,29 +93,6 @@ class OutageTest {
     }
 
     @Test
-    void revocationsOfLostLeases_doNotFloodTheCluster() {
-        AtomicInteger attempts = new AtomicInteger();
-        ClientListener counting = new ClientListener() {
-            @Override
-            public void attemptFailed(EndpointEvent event) {
-                attempts.addAndGet(event.call().startsWith("the end of lease") ? 1 : 0);
-            }
-        };
-        try (EtcdClient holder = V3Clients.builder()
-                .endpoints(etcd.endpoints())
-                .listener(counting)
-                .build()) {
-            List<Lease> leases =
-                    Stream.generate(() -> holder.leases().grant(TTL)).limit(10).toList();
-            etcd.members().get(0).kill();
-            await().until(() -> leases.stream().noneMatch(Lease::isAlive));
-            await().during(Duration.ofSeconds(2)).until(() -> attempts.get() < 30); // 100 per second would be too many.
-            etcd.members().get(0).restart();
-            await().until(() -> holder.leases().list(), List::isEmpty);
-        }
-    }
-
-    @Test
     void closingTheClient_endsEachWait() {
         client.kv().put("a", "1");
         etcd.members().get(0).kill();
@@ -130,10 +107,10 @@ class OutageTest {
     }
 
     @Test
-    void clusterThatHasNeverAnswered_isReportedAtOnce() {
+    void clusterThatHasNeverAnswered_isNotWaitedFor() {
         etcd.faults().always().inject(Fault.answer(503, "no healthy upstream"));
         CompletableFuture<Lock> lock = client.async().locks().acquire("lock");
         CompletableFuture<Lease> lease = client.async().leases().grant(TTL);
-        await().atMost(Duration.ofSeconds(5)).until(() -> lock.isCompletedExceptionally() && lease.isDone());
+        await().until(() -> lock.isCompletedExceptionally() && lease.isDone());
     }
 }

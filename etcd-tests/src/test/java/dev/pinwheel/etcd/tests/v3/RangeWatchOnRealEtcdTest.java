@@ -38,7 +38,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -50,16 +50,13 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("real-etcd")
 class RangeWatchOnRealEtcdTest {
     private static final Duration SOON = Duration.ofSeconds(10);
+
+    @AutoClose
     private static RealEtcdCommand etcd;
 
     @BeforeAll
     static void start() {
         etcd = RealEtcdCommand.start(V3Clients.VERSION);
-    }
-
-    @AfterAll
-    static void stop() {
-        etcd.close();
     }
 
     static Stream<String> transports() {
@@ -71,7 +68,7 @@ class RangeWatchOnRealEtcdTest {
     }
 
     private static EtcdClient client(String transport) {
-        return EtcdClient.builder()
+        return V3Clients.builder()
                 .transport(transport)
                 .endpoints(etcd.endpoints())
                 .build();
@@ -200,7 +197,9 @@ class RangeWatchOnRealEtcdTest {
         try (EtcdClient client = client(V3Clients.TRANSPORT);
                 Watcher watcher = client.kv().watch(KeyRange.key("quiet"))) {
             long revision = client.kv().put("loud", "1").header().revision();
-            Awaitility.await().atMost(SOON).until(() -> watcher.position().revision() >= revision);
+            Awaitility.await()
+                    .atMost(Duration.ofSeconds(30))
+                    .until(() -> watcher.position().revision() >= revision);
         }
     }
 
@@ -265,7 +264,7 @@ class RangeWatchOnRealEtcdTest {
     @MethodSource("transports")
     void mirror_ofAForbiddenRange_isRefused(String transport) {
         try (RealEtcdCommand secured = RealEtcdCommand.start(V3Clients.VERSION, "--auth");
-                EtcdClient guest = EtcdClient.builder()
+                EtcdClient guest = V3Clients.builder()
                         .transport(transport)
                         .endpoints(secured.endpoints())
                         .build()) {

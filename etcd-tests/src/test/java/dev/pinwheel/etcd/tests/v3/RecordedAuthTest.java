@@ -8,7 +8,6 @@ import dev.pinwheel.etcd.tests.v3.RecordedMessages.NotOfferedException;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import dev.pinwheel.etcd.v3.kv.Get;
 import dev.pinwheel.etcd.v3.kv.KeyRange;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -25,6 +24,10 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("real-etcd")
 class RecordedAuthTest {
     private static final int MOST_OF_ALL = 130;
+
+    /** Holds for all versions: the client itself refuses the invalid permissions that only etcd 3.4 accepts. */
+    private static final String RECORDING = "3.6";
+
     private static final List<String> NAMES =
             List.of("auth-management", "auth-permissions", "auth-ranges", "auth-users-and-roles");
 
@@ -66,16 +69,14 @@ class RecordedAuthTest {
         }
 
         private EtcdClient.Builder builder() {
-            return EtcdClient.builder()
-                    .transport(transport)
-                    .endpoints(etcd.endpoints())
-                    .responseTimeout(Duration.ofSeconds(20)); // etcd hashes passwords slowly on purpose.
+            return V3Clients.builder().transport(transport).endpoints(etcd.endpoints());
         }
 
         /** Ends at the first change that the API does not offer. Returns how many steps were played. */
         int play(String scenario, List<String> differences) {
             int played = 0;
-            for (Map<String, Object> step : RecordedScenario.read(scenario).steps()) {
+            for (Map<String, Object> step :
+                    RecordedScenario.read(scenario, RECORDING).steps()) {
                 try {
                     String expected = step.containsKey("response") ? expected(step) : "refused";
                     String actual = send(step);

@@ -11,24 +11,23 @@ import tools.jackson.core.JsonToken;
 import tools.jackson.core.ObjectReadContext;
 import tools.jackson.core.json.JsonFactory;
 
-/** Calls that were recorded with real etcds, and what the version under test has answered. */
+/** Calls that were recorded with real etcds, and what one version has answered. */
 record RecordedScenario(List<Map<String, Object>> steps) {
     private static final Path DIRECTORY = Project.module("etcd-embedded").resolve("src/test/resources/golden-v3");
 
-    static RecordedScenario read(String name) {
+    static RecordedScenario read(String name, String version) {
         try (JsonParser parser =
                 new JsonFactory().createParser(ObjectReadContext.empty(), DIRECTORY.resolve(name + ".json"))) {
             parser.nextToken();
             List<?> steps = (List<?>) RecordedMessages.map(value(parser)).get("steps");
             return new RecordedScenario(
-                    steps.stream().map(RecordedScenario::ofThisVersion).toList());
+                    steps.stream().map(step -> ofVersion(step, version)).toList());
         }
     }
 
-    private static Map<String, Object> ofThisVersion(Object recorded) {
+    private static Map<String, Object> ofVersion(Object recorded, String version) {
         Map<String, Object> step = RecordedMessages.map(recorded);
-        if (step.remove("differs") instanceof Map<?, ?> others
-                && others.get(V3Clients.VERSION) instanceof Map<?, ?> answer) {
+        if (step.remove("differs") instanceof Map<?, ?> others && others.get(version) instanceof Map<?, ?> answer) {
             step.keySet().removeAll(List.of("response", "status"));
             step.putAll(RecordedMessages.map(answer));
         }

@@ -58,7 +58,7 @@ class RecordedScenariosTest {
         List<String> differences = new ArrayList<>();
         int played = 0;
         try (RealEtcdCommand etcd = RealEtcdCommand.start(V3Clients.VERSION);
-                EtcdClient client = EtcdClient.builder()
+                EtcdClient client = V3Clients.builder()
                         .transport(transport)
                         .endpoints(etcd.endpoints().get(0).toString())
                         .build()) {
@@ -76,7 +76,8 @@ class RecordedScenariosTest {
         RecordedMessages messages = new RecordedMessages(base);
         long revision = base;
         int played = 0;
-        for (Map<String, Object> step : RecordedScenario.read(scenario).steps()) {
+        for (Map<String, Object> step :
+                RecordedScenario.read(scenario, V3Clients.VERSION).steps()) {
             long next = step.get("response") instanceof Map<?, ?> response
                     ? messages.revision(RecordedMessages.map(response))
                     : revision;

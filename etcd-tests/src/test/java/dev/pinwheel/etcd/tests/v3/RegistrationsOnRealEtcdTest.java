@@ -41,7 +41,7 @@ class RegistrationsOnRealEtcdTest {
     void connect() {
         kv = SERVER.client().kv();
         String endpoint = SERVER.command().endpoints().get(0).toString();
-        client = EtcdClient.builder()
+        client = V3Clients.builder()
                 .transport(network)
                 .endpoints(endpoint, endpoint.replace("127.0.0.1", "localhost"))
                 .listener(new ClientListener() {
@@ -130,7 +130,7 @@ class RegistrationsOnRealEtcdTest {
 
     @Test
     void newLease_doesNotTakeTheKeyOfAnotherProcess() {
-        try (Registration me = client.leases().register(Put.of("me", "mine"), Duration.ofSeconds(2))) {
+        try (Registration me = client.leases().register(Put.of("me", "mine"), V3Clients.SHORT_TTL)) {
             long lease = kv.get("me").orElseThrow().leaseId();
             kv.put("me", "other");
             SERVER.client().leases().revoke(lease);
@@ -151,7 +151,7 @@ class RegistrationsOnRealEtcdTest {
             root.auth().roles().grant("app", PermissionType.WRITE, KeyRange.prefix("app/"));
             root.auth().users().add("app", "app");
             root.auth().users().grant("app", "app");
-            try (Registration me = app.leases().register(Put.of("app/me", "1"), Duration.ofSeconds(2))) {
+            try (Registration me = app.leases().register(Put.of("app/me", "1"), V3Clients.SHORT_TTL)) {
                 me.update("2");
                 root.leases().revoke(root.kv().get("app/me").orElseThrow().leaseId());
                 await().until(() -> root.kv().get("app/me").map(KeyValue::value), Optional.of("2")::equals);

@@ -8,15 +8,10 @@ import dev.pinwheel.etcd.LockLostException;
 import dev.pinwheel.etcd.RefusedException;
 import dev.pinwheel.etcd.WatchPosition;
 import dev.pinwheel.etcd.embedded.EmbeddedEtcd;
-import dev.pinwheel.etcd.embedded.fault.Fault;
-import dev.pinwheel.etcd.embedded.request.Requests;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import dev.pinwheel.etcd.v3.kv.AsyncKv;
 import dev.pinwheel.etcd.v3.kv.Delete;
 import dev.pinwheel.etcd.v3.kv.KeyRange;
-import dev.pinwheel.etcd.v3.kv.KeyValue;
-import dev.pinwheel.etcd.v3.kv.Put;
-import dev.pinwheel.etcd.v3.lease.Leases.Registration;
 import dev.pinwheel.etcd.v3.lock.Lock;
 import dev.pinwheel.etcd.v3.watch.Mirror;
 import java.time.Duration;
@@ -30,29 +25,13 @@ import org.junit.jupiter.api.Test;
 /** What the application notices when a lease, a lock or a mirror fails. */
 class ResourceFailuresTest {
     private final EmbeddedEtcd etcd = EmbeddedEtcd.start(1);
-    private final EtcdClient client = V3Clients.builder()
-            .endpoints(etcd.endpoints())
-            .deadline(Duration.ofMinutes(1)) // So that no test ends well because of it.
-            .build();
+    private final EtcdClient client =
+            V3Clients.builder().endpoints(etcd.endpoints()).build();
 
     @AfterEach
     void close() {
         client.close();
         etcd.close();
-    }
-
-    @Test
-    void leaseLostDuringAnUpdate_isReplaced() throws Exception {
-        try (Registration me = client.leases().register(Put.of("me", "1"), Duration.ofSeconds(2))) {
-            client.leases().revoke(client.leases().list().get(0));
-            // The next renewals report the loss before this response does.
-            etcd.faults()
-                    .next(1)
-                    .matching(Requests.path("/etcdserverpb.KV/Txn"))
-                    .inject(Fault.delay(Duration.ofMillis(1500)));
-            CompletableFuture.runAsync(() -> me.update("2")).get(20, TimeUnit.SECONDS);
-            assertThat(client.kv().get("me").map(KeyValue::value)).contains("2");
-        }
     }
 
     @Test

@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Tag;
@@ -102,11 +103,10 @@ class SessionProgramsTest {
     void storageNode_afterCrash_waitsForItsOldKey_butRefusesATwin() {
         EtcdClient etcd = SERVER.client().withNamespace("storage/");
         Put me = Put.of("nodes/7", "10.0.0.7:3181");
-        long crashed =
-                etcd.kv().put(me.withTtl(Duration.ofSeconds(2))).position().revision();
+        long crashed = etcd.kv().put(me.withTtl(TTL)).position().revision();
 
         try (Session session = etcd.leases().openSession(TTL);
-                ExclusiveKey key = session.tryClaim(me, TTL).orElseThrow();
+                ExclusiveKey key = claimAfterTheOldLease(etcd, session, me);
                 Session twin = etcd.leases().openSession(TTL)) {
             assertThat(key.fencingToken()).isGreaterThan(crashed);
             assertThat(twin.tryClaim(me, Duration.ofMillis(50))).isEmpty();
@@ -157,6 +157,7 @@ class SessionProgramsTest {
     }
 
     @Test
+    @Tag("real-time")
     void job_thatHasEnded_leavesItsStatusUntilTheLeaseExpires() {
         EtcdClient etcd = SERVER.client();
         try (Lease lease = etcd.leases().grant(Duration.ofSeconds(3))) {
@@ -166,6 +167,15 @@ class SessionProgramsTest {
         }
         assertThat(etcd.kv().get("job")).isPresent();
         await().until(() -> etcd.kv().get("job").isEmpty());
+    }
+
+    /** Ends the lease of the old key while the session waits for it, as its expiry would. */
+    private static ExclusiveKey claimAfterTheOldLease(EtcdClient etcd, Session session, Put me) {
+        long old = leaseOf(etcd, "nodes/7");
+        CompletableFuture<Optional<ExclusiveKey>> claim = etcd.async().call(any -> session.tryClaim(me, TTL));
+        await().during(Duration.ofMillis(200)).until(() -> !claim.isDone());
+        etcd.leases().revoke(old);
+        return claim.join().orElseThrow();
     }
 
     private static List<String> keys(EtcdClient etcd) {

@@ -177,6 +177,6 @@ class SessionsOnRealEtcdTest {
     /** A second name of the member lets the client repeat a request that is held back. */
     private EtcdClient.Builder connect(RealEtcdCommand etcd) {
         String endpoint = etcd.endpoints().get(0).toString();
-        return EtcdClient.builder().transport(network).endpoints(endpoint, endpoint.replace("127.0.0.1", "localhost"));
+        return V3Clients.builder().transport(network).endpoints(endpoint, endpoint.replace("127.0.0.1", "localhost"));
     }
 }

@@ -50,6 +50,8 @@ final class SharedEtcd implements BeforeAllCallback, BeforeEachCallback, AfterEa
 
     @Override
     public void afterAll(ExtensionContext context) {
-        etcd.close();
+        if (etcd != null) { // Without an etcd, the tests were skipped.
+            etcd.close();
+        }
     }
 }

@@ -73,17 +73,16 @@ final class StepFaults implements TransportFactory {
 
     private static final Set<String> STEPS = Set.of("Range", "Put", "DeleteRange", "Txn", "LeaseGrant");
 
-    private final TransportFactory real = new LossyTransport(System.getProperty("etcd.v3.transport", "jdk"));
+    private final TransportFactory real = new LossyTransport(V3Clients.TRANSPORT);
     private final AtomicReference<Plan> plan = new AtomicReference<>();
     private final AtomicReference<Runnable> beforeNext = new AtomicReference<>();
 
     /** Returns a client that knows the server under two names, so that it can repeat a request. */
     EtcdClient client(RealEtcdCommand etcd) {
         String url = etcd.endpoints().get(0).toString();
-        return EtcdClient.builder()
+        return V3Clients.builder()
                 .transport(this)
                 .endpoints(url, url.replace("127.0.0.1", "localhost"))
-                .responseTimeout(Duration.ofSeconds(10))
                 .livenessProbeAfter(Duration.ZERO)
                 .quorumProbeInterval(Duration.ZERO)
                 .build();

@@ -4,6 +4,7 @@ import dev.pinwheel.etcd.testing.EtcdVersions;
 import dev.pinwheel.etcd.testing.RealEtcdCommand;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import java.net.URI;
+import java.time.Duration;
 import java.util.List;
 
 /** Clients for tests of what does not depend on the transport. */
@@ -25,9 +26,18 @@ public final class V3Clients {
     /** The name of {@link #TRANSPORTS} for a {@code FieldSource}. */
     public static final String EACH_TRANSPORT = "dev.pinwheel.etcd.tests.v3.V3Clients#TRANSPORTS";
 
+    /** For a lease whose renewal a test waits for. That comes within 3.4 s, and the lease outlasts a stall of 5 s. */
+    static final Duration SHORT_TTL = Duration.ofSeconds(10);
+
     private V3Clients() {}
 
+    /** Returns a builder with timeouts that only a hang can reach. */
     public static EtcdClient.Builder builder() {
+        return withDefaultTimes().responseTimeout(Duration.ofSeconds(30)).deadline(Duration.ofMinutes(1));
+    }
+
+    /** Returns a builder with the client's own timeouts, for tests in which the client has to leave a silent member. */
+    public static EtcdClient.Builder withDefaultTimes() {
         return EtcdClient.builder().transport(TRANSPORT);
     }
 
@@ -36,7 +46,8 @@ public final class V3Clients {
     }
 
     public static boolean isHealthy(URI endpoint) {
-        try (EtcdClient client = builder().endpoints(endpoint.toString()).build()) {
+        try (EtcdClient client =
+                withDefaultTimes().endpoints(endpoint.toString()).build()) {
             return client.health(endpoint).isHealthy();
         }
     }

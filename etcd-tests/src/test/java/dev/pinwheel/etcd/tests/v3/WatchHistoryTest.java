@@ -2,6 +2,7 @@ package dev.pinwheel.etcd.tests.v3;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pinwheel.etcd.testing.EtcdVersions;
 import dev.pinwheel.etcd.testing.RealEtcdCommand;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import java.util.List;
@@ -17,22 +18,22 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.FieldSource;
 
 /** Many threads of one client use watches and mirrors on a real etcd. Each is then compared with the history. */
 @Tag("real-etcd")
 class WatchHistoryTest {
-    private static final String VERSIONS = "dev.pinwheel.etcd.tests.v3.EtcdVersionsTest#versions";
+
     private static final int THREADS = 30;
 
     @ParameterizedTest // V1, V5
-    @MethodSource(VERSIONS)
+    @FieldSource(EtcdVersions.EACH_VERSION)
     void hundredsOfWatches_agreeWithTheHistory(String version) throws InterruptedException, ExecutionException {
         run(version, 400);
     }
 
     @ParameterizedTest // V1, V5
-    @MethodSource(VERSIONS)
+    @FieldSource(EtcdVersions.EACH_VERSION)
     @Tag("full")
     @Timeout(value = 30, unit = TimeUnit.MINUTES)
     void thousandsOfWatches_agreeWithTheHistory(String version) throws InterruptedException, ExecutionException {
@@ -42,11 +43,8 @@ class WatchHistoryTest {
     private static void run(String version, int rounds) throws InterruptedException, ExecutionException {
         ExecutorService threads = Executors.newFixedThreadPool(THREADS);
         try (RealEtcdCommand etcd = RealEtcdCommand.start(version);
-                EtcdClient client = V3Clients.builder()
-                        .endpoints(etcd.endpoints())
-                        .responseTimeout(WatchWorkload.PATIENT)
-                        .build()) {
-            WatchWorkload workload = new WatchWorkload(client.withDeadline(WatchWorkload.PATIENT));
+                EtcdClient client = V3Clients.of(etcd)) {
+            WatchWorkload workload = new WatchWorkload(client);
             AtomicInteger left = new AtomicInteger(rounds);
             List<Callable<Boolean>> workers = IntStream.range(0, THREADS)
                     .mapToObj(seed -> worker(workload, new Random(seed), left))

@@ -20,7 +20,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -32,16 +32,13 @@ class WatchLoadTest {
     private static final int ENTRIES = Integer.getInteger("pinwheel.mirror.entries", 100_000);
     private static final int WATCHES = Integer.getInteger("pinwheel.watches", 10_000);
     private static final int CHANGES_PER_SECOND = 1_000;
+
+    @AutoClose
     private static RealEtcdCommand etcd;
 
     @BeforeAll
     static void start() {
         etcd = RealEtcdCommand.start(V3Clients.VERSION);
-    }
-
-    @AfterAll
-    static void stop() {
-        etcd.close();
     }
 
     private static EtcdClient client() {

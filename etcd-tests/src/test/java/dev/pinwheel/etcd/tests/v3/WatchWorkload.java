@@ -31,7 +31,7 @@ import java.util.stream.Stream;
 
 /** Opens mirrors and watches, writes, awaits and compacts, and keeps what each has shown. Thread-safe. */
 final class WatchWorkload {
-    static final Duration PATIENT = Duration.ofSeconds(30);
+    private static final Duration PATIENT = Duration.ofSeconds(30);
 
     private static final int RANGES = 20;
     private static final int KEYS = 12;

@@ -3,6 +3,7 @@ package dev.pinwheel.etcd.tests.v3;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pinwheel.etcd.WatchPosition;
+import dev.pinwheel.etcd.testing.EtcdVersions;
 import dev.pinwheel.etcd.testing.RealEtcdCommand;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import dev.pinwheel.etcd.v3.kv.Delete;
@@ -22,12 +23,12 @@ import org.junit.jupiter.params.AfterParameterizedClassInvocation;
 import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
 import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.FieldSource;
 
 /** Watches and mirrors where the versions of etcd differ. Authentication is on, so recent ones hide their version. */
 @Tag("real-etcd")
 @ParameterizedClass
-@MethodSource("dev.pinwheel.etcd.tests.v3.EtcdVersionsTest#versions")
+@FieldSource(EtcdVersions.EACH_VERSION)
 class WatchesOnEachVersionTest {
     private static final Duration SOON = Duration.ofSeconds(10);
     private static RealEtcdCommand etcd;
@@ -45,7 +46,10 @@ class WatchesOnEachVersionTest {
 
     @AfterParameterizedClassInvocation
     static void stop() {
-        etcd.close();
+        if (etcd != null) { // Without this version, the tests were skipped.
+            etcd.close();
+            etcd = null;
+        }
     }
 
     @BeforeEach
@@ -108,14 +112,25 @@ class WatchesOnEachVersionTest {
 
     @Test // V1
     void deletionAtACompaction_isDeliveredOrAGap() {
+        assertThat(eventAfterCompactedDeletion()).isInstanceOfAny(WatchEvent.Delete.class, WatchEvent.Snapshot.class);
+    }
+
+    @Test // V1.2: The client waits only a second for the member's version.
+    @Tag("real-time")
+    void deletionAtACompaction_isAGapOnlyOnAnOldMember() {
+        assertThat(eventAfterCompactedDeletion())
+                .isInstanceOf(version.equals("3.4") ? WatchEvent.Snapshot.class : WatchEvent.Delete.class);
+    }
+
+    private WatchEvent eventAfterCompactedDeletion() {
         WatchPosition stored = kv.put("services/a", "1").position();
         long deleted = kv.delete(Delete.key("services/a")).position().revision();
         client.maintenance().compact(deleted);
         kv.put("services/b", "2");
+
         try (Watcher watcher =
                 kv.watch(KeyRange.prefix("services/"), WatchOptions.from(stored).snapshotAfterGap())) {
-            assertThat(next(watcher))
-                    .isInstanceOf(version.equals("3.4") ? WatchEvent.Snapshot.class : WatchEvent.Delete.class);
+            return next(watcher);
         }
     }
 

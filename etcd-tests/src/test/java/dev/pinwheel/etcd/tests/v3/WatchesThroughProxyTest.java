@@ -17,8 +17,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -37,17 +37,14 @@ class WatchesThroughProxyTest {
     @RegisterExtension
     static final SharedEtcd SERVER = new SharedEtcd();
 
+    @AutoClose
     private static GrpcProxy proxy;
+
     private EtcdClient client;
 
     @BeforeAll
     static void start() {
         proxy = GrpcProxy.start(SERVER.command().endpoints());
-    }
-
-    @AfterAll
-    static void stop() {
-        proxy.close();
     }
 
     @BeforeEach

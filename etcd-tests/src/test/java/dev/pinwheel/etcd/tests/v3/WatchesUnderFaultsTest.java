@@ -25,7 +25,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -36,6 +36,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("real-etcd")
 @Tag("slow")
 class WatchesUnderFaultsTest {
+    @AutoClose
     private static RealEtcd etcd;
 
     @BeforeAll
@@ -43,13 +44,8 @@ class WatchesUnderFaultsTest {
         etcd = RealEtcd.startWithNetwork(V3Clients.VERSION, 3);
     }
 
-    @AfterAll
-    static void stop() {
-        etcd.close();
-    }
-
     private static EtcdClient client(String... endpoints) {
-        return V3Clients.builder().endpoints(endpoints).build();
+        return V3Clients.withDefaultTimes().endpoints(endpoints).build();
     }
 
     /** The endpoints that a fault of this one leaves. */
@@ -61,6 +57,7 @@ class WatchesUnderFaultsTest {
 
     @ParameterizedTest // V1, V3, V5
     @EnumSource(MemberFailure.class)
+    @Tag("real-time")
     void watch_losesNothingAndLeavesTheMember(MemberFailure fault) throws Exception {
         String prefix = fault + "/";
         try (EtcdClient client = client(etcd.endpoints());

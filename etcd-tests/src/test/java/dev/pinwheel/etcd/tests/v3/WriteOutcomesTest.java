@@ -76,6 +76,9 @@ class WriteOutcomesTest {
 
     @AfterAll
     void stop() {
+        if (etcd == null) {
+            return; // The tests were skipped.
+        }
         locks.forEach(Lock::close);
         client.close();
         observer.close();
