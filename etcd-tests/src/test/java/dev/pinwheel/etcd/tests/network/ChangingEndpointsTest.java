@@ -3,6 +3,7 @@ package dev.pinwheel.etcd.tests.network;
 import static dev.pinwheel.etcd.tests.network.Application.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pinwheel.etcd.testing.Relay;
 import dev.pinwheel.etcd.SrvDiscovery;
 import dev.pinwheel.etcd.embedded.EmbeddedEtcd;
 import dev.pinwheel.etcd.testing.Ports;

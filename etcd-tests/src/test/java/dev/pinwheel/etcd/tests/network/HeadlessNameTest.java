@@ -4,6 +4,7 @@ import static dev.pinwheel.etcd.tests.network.Application.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.pinwheel.etcd.testing.Relay;
 import dev.pinwheel.etcd.Tls;
 import dev.pinwheel.etcd.embedded.EmbeddedEtcd;
 import dev.pinwheel.etcd.embedded.tls.CertificateAuthority;

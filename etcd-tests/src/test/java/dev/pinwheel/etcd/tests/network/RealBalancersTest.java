@@ -54,7 +54,7 @@ class RealBalancersTest {
         try (RealEtcd etcd = RealEtcd.startVersion(V3Clients.VERSION, 3, "--election-timeout=3000");
                 Balancer balancer = Balancer.start(kind, etcd, dir);
                 EtcdClient direct =
-                        V3Clients.builder().endpoints(etcd.endpoints()).build();
+                        V3Clients.withDefaultTimes().endpoints(etcd.endpoints()).build();
                 EtcdClient client = EtcdClient.builder()
                         .transport(V3Clients.TRANSPORT)
                         .endpoints(List.of(balancer.endpoint()))

@@ -1,5 +1,6 @@
 package dev.pinwheel.etcd.tests.network;
 
+import dev.pinwheel.etcd.testing.Relay;
 import dev.pinwheel.etcd.embedded.EmbeddedEtcd;
 import dev.pinwheel.etcd.tests.v3.V3Clients;
 import dev.pinwheel.etcd.v3.EtcdClient;

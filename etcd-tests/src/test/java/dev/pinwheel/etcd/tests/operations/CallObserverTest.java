@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.pinwheel.etcd.testing.ClientLog;
 import dev.pinwheel.etcd.CallCancelledException;
 import dev.pinwheel.etcd.CallObserver;
 import dev.pinwheel.etcd.CallObserver.Result;

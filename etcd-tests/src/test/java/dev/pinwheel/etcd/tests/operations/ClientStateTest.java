@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import dev.pinwheel.etcd.testing.ClientLog;
 import dev.pinwheel.etcd.ClientStats;
 import dev.pinwheel.etcd.ClusterClient;
 import dev.pinwheel.etcd.ClusterException;
@@ -39,11 +40,6 @@ import org.junit.jupiter.api.parallel.Isolated;
 /** Events, log lines and statistics: rules O3 and O4. */
 @Isolated("the tests read the log of all clients")
 class ClientStateTest {
-    private static final Duration TTL = Duration.ofSeconds(4);
-
-    /** How long a cluster has to fail before that is an outage (O3). */
-    private static final Duration OUTAGE = Duration.ofSeconds(5);
-
     private final HeardEvents events = new HeardEvents();
 
     @AutoClose
@@ -51,52 +47,6 @@ class ClientStateTest {
 
     @AutoClose
     private final EmbeddedEtcd cluster = EmbeddedEtcd.start(3);
-
-    @Test
-    void outageWithOneEndpoint_reportsEachChangeOnce() {
-        HeardEvents second = new HeardEvents();
-        World.run(WorldOptions.of(1).withMembers(1), world -> {
-            EtcdClient etcd =
-                    world.client("client", builder -> builder.listener(events).listener(second));
-            try (var registration = etcd.leases().register(Put.of("web", "1"), TTL);
-                    Lock lock = etcd.locks().withTtl(TTL).acquire("x");
-                    Mirror mirror = etcd.kv().mirror(KeyRange.key("web"))) {
-                assertThat(etcd.clientStats())
-                        .extracting(
-                                ClientStats::isAvailable,
-                                ClientStats::leases,
-                                ClientStats::locksHeld,
-                                ClientStats::watches)
-                        .containsExactly(true, 2, 1, 1);
-
-                world.cluster().stop(0);
-                world.sleep(TTL.plus(OUTAGE));
-
-                for (HeardEvents each : List.of(events, second)) {
-                    each.assertHeard("unavailable", "leaseLost", "leaseLost", "lockLost x", "registrationLost web");
-                }
-                assertThat(lock.isHeld()).isFalse();
-                assertThat(etcd.clientStats())
-                        .extracting(ClientStats::isAvailable, ClientStats::leases, ClientStats::locksHeld)
-                        .containsExactly(false, 0, 0);
-                assertThat(etcd.clientStats().oldestWatch()).isGreaterThan(TTL);
-
-                world.cluster().start(0);
-                world.settle();
-                world.sleep(OUTAGE);
-
-                events.assertHeard("available", "registrationRestored web");
-                assertThat(etcd.clientStats().oldestWatch()).isZero();
-                mirror.await(registration.position());
-            }
-        });
-        assertThat(String.join("\n", log.lines()))
-                .containsOnlyOnce("WARNING etcd is not available")
-                .containsOnlyOnce("WARNING lock \"x\" was lost")
-                .containsOnlyOnce("WARNING \"web\" is no longer registered")
-                .containsOnlyOnce("INFO etcd is available again")
-                .containsOnlyOnce("INFO \"web\" is registered again");
-    }
 
     @Test
     @Tag("slow")

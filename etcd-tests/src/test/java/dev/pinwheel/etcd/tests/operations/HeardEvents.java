@@ -15,12 +15,7 @@ final class HeardEvents implements ClientListener {
 
     /** Waits for exactly these events since the last call. */
     void expect(String... expected) {
-        await().untilAsserted(() -> assertHeard(expected));
-    }
-
-    /** Checks that there have been exactly these events since the last call. */
-    void assertHeard(String... expected) {
-        assertThat(events).containsExactlyInAnyOrder(expected);
+        await().untilAsserted(() -> assertThat(events).containsExactlyInAnyOrder(expected));
         List.of(expected).forEach(events::remove);
     }
 

@@ -34,7 +34,7 @@ class ManyWorkersTest {
     private final RealEtcd cluster = RealEtcd.startVersion(V3Clients.VERSION, 3);
 
     @AutoClose
-    private final EtcdClient etcd = V3Clients.builder()
+    private final EtcdClient etcd = V3Clients.withDefaultTimes()
             .endpoints(cluster.endpoints())
             .deadline(Duration.ofMinutes(1))
             .build();

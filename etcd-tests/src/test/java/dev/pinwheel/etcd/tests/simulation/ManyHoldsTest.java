@@ -2,8 +2,8 @@ package dev.pinwheel.etcd.tests.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.pinwheel.etcd.tests.recipes.Ledger;
-import dev.pinwheel.etcd.tests.recipes.Workload;
+import dev.pinwheel.etcd.tests.simulation.holds.Ledger;
+import dev.pinwheel.etcd.tests.simulation.holds.Workload;
 import dev.pinwheel.etcd.tests.simulation.world.Commit;
 import dev.pinwheel.etcd.tests.simulation.world.Mishap;
 import dev.pinwheel.etcd.tests.simulation.world.World;
@@ -60,7 +60,7 @@ class ManyHoldsTest {
 
     private static Ledger run(long seed, boolean isGuarded, int holdsBetweenFaults, Predicate<Ledger> isDone) {
         Ledger ledger = new Ledger();
-        try (ClientLog log = ClientLog.open()) {
+        try (FailedSteps log = FailedSteps.open()) {
             World.run(
                     WorldOptions.random(seed),
                     world -> new Applications(world, isGuarded, ledger).play(holdsBetweenFaults, isDone));

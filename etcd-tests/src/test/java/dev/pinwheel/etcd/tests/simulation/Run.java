@@ -63,7 +63,7 @@ public final class Run {
     /** Plays a script in the simulated world. */
     static Result of(Script script) {
         List<Run> runs = new ArrayList<>();
-        try (ClientLog log = ClientLog.open()) {
+        try (FailedSteps log = FailedSteps.open()) {
             Trace trace = World.run(script.world(), world -> {
                 runs.add(new Run(new SimulatedStage(world), script));
                 runs.get(0).play();

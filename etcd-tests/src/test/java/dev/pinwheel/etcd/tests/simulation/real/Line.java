@@ -1,6 +1,6 @@
 package dev.pinwheel.etcd.tests.simulation.real;
 
-import dev.pinwheel.etcd.tests.network.Relay;
+import dev.pinwheel.etcd.testing.Relay;
 import dev.pinwheel.etcd.tests.simulation.world.Access;
 import java.io.IOException;
 import java.io.UncheckedIOException;

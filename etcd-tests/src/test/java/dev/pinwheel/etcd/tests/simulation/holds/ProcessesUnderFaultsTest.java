@@ -1,11 +1,10 @@
-package dev.pinwheel.etcd.tests.recipes;
+package dev.pinwheel.etcd.tests.simulation.holds;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.pinwheel.etcd.EtcdException;
 import dev.pinwheel.etcd.testing.RealEtcd;
-import dev.pinwheel.etcd.tests.v3.V3Clients;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import dev.pinwheel.etcd.v3.kv.Get;
 import dev.pinwheel.etcd.v3.kv.KeyRange;
@@ -40,7 +39,7 @@ class ProcessesUnderFaultsTest {
 
     @AutoClose
     private final EtcdClient etcd =
-            V3Clients.builder().endpoints(cluster.endpoints()).build();
+            EtcdClient.builder().endpoints(cluster.endpoints()).build();
 
     private final Ledger ledger = new Ledger();
     private final List<Process> processes = new ArrayList<>();

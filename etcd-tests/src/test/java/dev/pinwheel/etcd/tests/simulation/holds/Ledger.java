@@ -1,4 +1,4 @@
-package dev.pinwheel.etcd.tests.recipes;
+package dev.pinwheel.etcd.tests.simulation.holds;
 
 import java.util.ArrayList;
 import java.util.HashMap;

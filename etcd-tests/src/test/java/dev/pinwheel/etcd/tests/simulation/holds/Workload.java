@@ -1,4 +1,4 @@
-package dev.pinwheel.etcd.tests.recipes;
+package dev.pinwheel.etcd.tests.simulation.holds;
 
 import dev.pinwheel.etcd.EtcdException;
 import dev.pinwheel.etcd.recipes.EtcdReentrantLock;
@@ -6,7 +6,6 @@ import dev.pinwheel.etcd.recipes.Permit;
 import dev.pinwheel.etcd.recipes.Recipes;
 import dev.pinwheel.etcd.recipes.Sequence;
 import dev.pinwheel.etcd.recipes.Worker;
-import dev.pinwheel.etcd.tests.v3.V3Clients;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import dev.pinwheel.etcd.v3.kv.Kv;
 import dev.pinwheel.etcd.v3.lock.Lock;
@@ -123,7 +122,6 @@ public final class Workload {
      */
     public static void main(String... arguments) throws IOException {
         EtcdClient etcd = EtcdClient.builder()
-                .transport(V3Clients.TRANSPORT)
                 .endpoints(Arrays.copyOfRange(arguments, 1, arguments.length))
                 .build();
         etcd.kv().get("warm-up");

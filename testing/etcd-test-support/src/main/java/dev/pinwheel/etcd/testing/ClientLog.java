@@ -1,4 +1,4 @@
-package dev.pinwheel.etcd.tests.operations;
+package dev.pinwheel.etcd.testing;
 
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;

@@ -1,4 +1,4 @@
-package dev.pinwheel.etcd.tests.network;
+package dev.pinwheel.etcd.testing;
 
 import java.io.Closeable;
 import java.io.IOException;
@@ -21,7 +21,7 @@ public final class Relay implements AutoCloseable {
     private volatile List<URI> targets = List.of();
 
     /** Listens at an address of loopback. It closes all connections until it has targets. */
-    Relay(String address, int port) throws IOException {
+    public Relay(String address, int port) throws IOException {
         server = new ServerSocket(port, 50, InetAddress.getByName(address));
         start(this::accept);
     }
@@ -36,7 +36,7 @@ public final class Relay implements AutoCloseable {
         }
     }
 
-    int port() {
+    public int port() {
         return server.getLocalPort();
     }
 
@@ -45,7 +45,7 @@ public final class Relay implements AutoCloseable {
     }
 
     /** Returns how many connections clients have opened. */
-    int accepted() {
+    public int accepted() {
         return accepted.get();
     }
 

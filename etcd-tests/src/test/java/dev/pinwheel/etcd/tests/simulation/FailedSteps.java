@@ -9,17 +9,17 @@ import java.util.logging.LogRecord;
 import java.util.logging.Logger;
 
 /** Keeps the log of simulated clients from the console, and collects the failures of their own steps. */
-final class ClientLog extends Handler implements AutoCloseable {
+final class FailedSteps extends Handler implements AutoCloseable {
 
     private final Logger log = Logger.getLogger("dev.pinwheel.etcd");
     private final Level levelBefore = log.getLevel();
     private final boolean usedParents = log.getUseParentHandlers();
     private final List<Throwable> failures = new ArrayList<>();
 
-    private ClientLog() {}
+    private FailedSteps() {}
 
-    static ClientLog open() {
-        ClientLog handler = new ClientLog();
+    static FailedSteps open() {
+        FailedSteps handler = new FailedSteps();
         handler.log.setLevel(Level.WARNING);
         handler.log.setUseParentHandlers(false);
         handler.log.addHandler(handler);
