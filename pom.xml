@@ -30,21 +30,21 @@
     <module>bom</module>
     <module>etcd-api</module>
     <module>etcd-core</module>
-    <module>etcd-embedded</module>
+    <module>extensions/etcd-embedded</module>
     <module>etcd-tck</module>
     <module>etcd-transport-apache</module>
     <module>etcd-transport-okhttp</module>
     <module>etcd-transport-jetty</module>
     <module>etcd-transport-jdk</module>
-    <module>etcd-micrometer</module>
-    <module>etcd-migrate</module>
-    <module>etcd-recipes</module>
-    <module>etcd-v2-names</module>
-    <module>etcd-spring-boot-starter</module>
-    <module>etcd-dagger</module>
+    <module>extensions/etcd-micrometer</module>
+    <module>extensions/etcd-migrate</module>
+    <module>extensions/etcd-recipes</module>
+    <module>extensions/etcd-v2-names</module>
+    <module>extensions/etcd-spring-boot-starter</module>
+    <module>extensions/etcd-dagger</module>
     <module>etcd-examples</module>
     <module>testing/etcd-test-support</module>
-    <module>etcd-tests</module>
+    <module>testing/etcd-tests</module>
   </modules>
 
   <properties>
@@ -295,7 +295,7 @@
         <directory>${project.basedir}/src/main/resources</directory>
       </resource>
       <resource>
-        <directory>${project.basedir}/..</directory>
+        <directory>${maven.multiModuleProjectDirectory}</directory>
         <targetPath>META-INF</targetPath>
         <includes>
           <include>LICENSE</include>
@@ -500,7 +500,7 @@
         <activeByDefault>true</activeByDefault>
       </activation>
       <modules>
-        <module>etcd-benchmarks</module>
+        <module>testing/etcd-benchmarks</module>
       </modules>
     </profile>
     <profile>
@@ -511,7 +511,7 @@
         <skipTests>true</skipTests>
       </properties>
       <modules>
-        <module>etcd-races</module>
+        <module>testing/etcd-races</module>
       </modules>
     </profile>
     <profile>
@@ -563,7 +563,7 @@
                   <outputDirectory>${project.build.directory}/reports/apidocs/META-INF</outputDirectory>
                   <resources>
                     <resource>
-                      <directory>${project.basedir}/..</directory>
+                      <directory>${maven.multiModuleProjectDirectory}</directory>
                       <includes>
                         <include>LICENSE</include>
                       </includes>

@@ -135,14 +135,29 @@ has_jdk() {
     [ "${version%%.*}" -ge 17 ]
 }
 
-# build_once MODULE : packages the module and what it needs, unless that was done since the last change of a source.
+# folder_of ARTIFACT : prints the folder of a module.
+folder_of() {
+    local folder
+    for folder in "$root"/{,extensions/,testing/}"$1"; do
+        if [ -f "$folder/pom.xml" ]; then
+            echo "$folder"
+            return
+        fi
+    done
+    echo "there is no module $1 in $root" >&2
+    return 1
+}
+
+# build_once ARTIFACT : packages the module and what it needs, unless that was done since the last change of a source.
 build_once() {
-    local built=$root/$1/target/built-for-bin
+    local module built
+    module=$(folder_of "$1")
+    built=$module/target/built-for-bin
     if [ ! -f "$built" ] || [ -n "$(find "$root" -name target -prune -o \( -path '*/src/main/*' -o -name pom.xml \) -newer "$built" -print -quit)" ]; then
-        need_writable "$root" "$root/$1" "$root/$1/target"
+        need_writable "$root" "$module" "$module/target"
         need jdk maven
         echo 'Building; the first time this fetches dependencies and takes a minute or two …' >&2
-        (cd "$root" && mvn -q -B -Pquick,benchmarks -pl "$1" -am package) >&2
+        (cd "$root" && mvn -q -B -Pquick,benchmarks -pl ":$1" -am package) >&2
         touch "$built"
     fi
 }

@@ -1,0 +1,26 @@
+#!/usr/bin/env bash
+# build.sh DIR : builds the drivers of all clients, and the tools of faults.py, into DIR. Needs Go and Maven.
+set -euo pipefail
+here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
+root=$here/../../..
+. "$root/bin/toolchain.sh"
+build_once etcd-benchmarks
+mkdir -p "$1"
+build=$(cd "$1" && pwd)
+for variant in jdk apache okhttp jetty raw-apache raw-okhttp raw-jetty; do
+    ln -sf "$here/pinwheel.sh" "$build/$variant"
+done
+
+(cd "$here/tools" && go build -o "$build/fault-tools" .)
+(cd "$here/../peers/clientv3" && go build -o "$build/clientv3" .)
+
+jetcd=$here/../peers/jetcd
+if [ ! -x "$build/jetcd" ] || [ -n "$(find "$jetcd" "$here/../src/main" -newer "$build/jetcd" -print -quit)" ]; then
+    mvn -q -B -ntp -f "$jetcd/pom.xml" dependency:copy-dependencies -DincludeScope=runtime -DoutputDirectory="$build/jetcd-lib" >&2
+    javac -sourcepath "$here/../src/main/java" -cp "$build/jetcd-lib/*" -d "$build/jetcd-classes" "$jetcd"/*.java
+    cat >"$build/jetcd" <<SCRIPT
+#!/bin/sh
+exec java -cp "$build/jetcd-classes:$build/jetcd-lib/*" dev.pinwheel.etcd.benchmarks.driver.JetcdDriver "\$@"
+SCRIPT
+    chmod +x "$build/jetcd"
+fi

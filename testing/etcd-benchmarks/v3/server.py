@@ -1,0 +1,37 @@
+"""A real etcd for measurements of speed, and the CPU time of processes. Needs Linux."""
+import collections
+import contextlib
+import os
+import subprocess
+import tempfile
+
+from cluster import BUILD, HERE
+
+Server = collections.namedtuple("Server", "client_options pids")
+
+
+@contextlib.contextmanager
+def running_server(members, has_tls, is_on_disk, version="3.6"):
+    """Runs a new cluster. Gives the options with which a driver reaches it, and the process ids of its members."""
+    with tempfile.TemporaryDirectory(dir=BUILD if is_on_disk else "/dev/shm") as data:
+        command = [f"{HERE}/../../../bin/real-etcd", version, "--members", str(members), *(["--tls", data] if has_tls else [])]
+        with subprocess.Popen(command, env={**os.environ, "TMPDIR": data}, stdout=subprocess.PIPE, text=True) as process:
+            try:
+                ready = process.stdout.readline().split()
+                if not ready:
+                    raise SystemExit("etcd has not started")
+                with open(f"/proc/{process.pid}/task/{process.pid}/children") as children:
+                    pids = children.read().split()
+                yield Server(["--endpoints", ready[1], *(["--cacert", f"{data}/ca.pem"] if has_tls else [])], pids)
+            finally:
+                process.terminate()
+
+
+def cpu_micros(*pids):
+    """Returns the CPU time of processes. Asking etcd for its metrics would add to it."""
+    ticks = 0
+    for pid in pids:
+        with open(f"/proc/{pid}/stat") as stat:
+            user, system = stat.read().rpartition(")")[2].split()[11:13]
+        ticks += int(user) + int(system)
+    return ticks * 1e6 / os.sysconf("SC_CLK_TCK")
