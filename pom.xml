@@ -44,6 +44,7 @@
     <module>extensions/etcd-dagger</module>
     <module>etcd-examples</module>
     <module>testing/etcd-test-support</module>
+    <module>testing/etcd-simulation</module>
     <module>testing/etcd-tests</module>
   </modules>
 
@@ -629,6 +630,7 @@
                 <excludeArtifact>etcd-examples</excludeArtifact>
                 <excludeArtifact>etcd-test-support</excludeArtifact>
                 <excludeArtifact>etcd-tests</excludeArtifact>
+                <excludeArtifact>etcd-simulation</excludeArtifact>
                 <excludeArtifact>etcd-benchmarks</excludeArtifact>
               </excludeArtifacts>
             </configuration>
