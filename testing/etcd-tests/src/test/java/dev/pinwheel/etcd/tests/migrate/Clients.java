@@ -2,7 +2,7 @@ package dev.pinwheel.etcd.tests.migrate;
 
 import dev.pinwheel.etcd.ClientBuilder;
 import dev.pinwheel.etcd.testing.RealEtcd;
-import dev.pinwheel.etcd.tests.Timeouts;
+import dev.pinwheel.etcd.tests.support.Timeouts;
 import dev.pinwheel.etcd.v2.EtcdV2Client;
 import dev.pinwheel.etcd.v3.EtcdClient;
 

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.pinwheel.etcd.testing.Ports;
 import dev.pinwheel.etcd.testing.Programs;
 import dev.pinwheel.etcd.testing.RealEtcd;
-import dev.pinwheel.etcd.tests.v3.V3Clients;
+import dev.pinwheel.etcd.tests.support.V3Clients;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;

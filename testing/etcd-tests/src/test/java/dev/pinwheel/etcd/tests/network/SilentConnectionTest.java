@@ -2,7 +2,7 @@ package dev.pinwheel.etcd.tests.network;
 
 import dev.pinwheel.etcd.testing.Relay;
 import dev.pinwheel.etcd.embedded.EmbeddedEtcd;
-import dev.pinwheel.etcd.tests.v3.V3Clients;
+import dev.pinwheel.etcd.tests.support.V3Clients;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import java.net.URI;
 import java.util.List;

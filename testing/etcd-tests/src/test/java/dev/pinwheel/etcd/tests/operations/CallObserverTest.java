@@ -1,6 +1,6 @@
 package dev.pinwheel.etcd.tests.operations;
 
-import static dev.pinwheel.etcd.tests.Timeouts.await;
+import static dev.pinwheel.etcd.tests.support.Timeouts.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -13,7 +13,7 @@ import dev.pinwheel.etcd.DeadlineExceededException;
 import dev.pinwheel.etcd.EtcdException;
 import dev.pinwheel.etcd.embedded.EmbeddedEtcd;
 import dev.pinwheel.etcd.embedded.EmbeddedMember;
-import dev.pinwheel.etcd.tests.Timeouts;
+import dev.pinwheel.etcd.tests.support.Timeouts;
 import dev.pinwheel.etcd.v2.EtcdV2Client;
 import dev.pinwheel.etcd.v2.keys.SetOptions;
 import dev.pinwheel.etcd.v3.EtcdClient;

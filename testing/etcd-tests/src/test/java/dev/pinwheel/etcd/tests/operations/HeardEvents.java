@@ -1,6 +1,6 @@
 package dev.pinwheel.etcd.tests.operations;
 
-import static dev.pinwheel.etcd.tests.Timeouts.await;
+import static dev.pinwheel.etcd.tests.support.Timeouts.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pinwheel.etcd.ClientListener;

@@ -8,7 +8,7 @@ import dev.pinwheel.etcd.LockLostException;
 import dev.pinwheel.etcd.RefusedException;
 import dev.pinwheel.etcd.embedded.EmbeddedEtcd;
 import dev.pinwheel.etcd.embedded.EmbeddedMember;
-import dev.pinwheel.etcd.tests.Timeouts;
+import dev.pinwheel.etcd.tests.support.Timeouts;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import dev.pinwheel.etcd.v3.kv.Put;
 import dev.pinwheel.etcd.v3.lease.Lease;

@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 import dev.pinwheel.etcd.recipes.Recipes;
 import dev.pinwheel.etcd.recipes.Worker;
 import dev.pinwheel.etcd.testing.RealEtcd;
-import dev.pinwheel.etcd.tests.v3.V3Clients;
+import dev.pinwheel.etcd.tests.support.V3Clients;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import java.time.Duration;
 import java.util.Collections;

@@ -8,7 +8,7 @@ import dev.pinwheel.etcd.recipes.Recipes;
 import dev.pinwheel.etcd.testing.Programs;
 import dev.pinwheel.etcd.testing.Project;
 import dev.pinwheel.etcd.testing.RealEtcd;
-import dev.pinwheel.etcd.tests.v3.V3Clients;
+import dev.pinwheel.etcd.tests.support.V3Clients;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import dev.pinwheel.etcd.v3.kv.Get;
 import dev.pinwheel.etcd.v3.lock.Lock;

@@ -1,6 +1,6 @@
 package dev.pinwheel.etcd.tests.shedlock;
 
-import static dev.pinwheel.etcd.tests.Timeouts.await;
+import static dev.pinwheel.etcd.tests.support.Timeouts.await;
 import static java.time.Duration.ZERO;
 import static java.time.Duration.ofMinutes;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -11,7 +11,7 @@ import dev.pinwheel.etcd.embedded.EmbeddedEtcd;
 import dev.pinwheel.etcd.embedded.fault.Fault;
 import dev.pinwheel.etcd.embedded.request.Requests;
 import dev.pinwheel.etcd.spring.EtcdLockProvider;
-import dev.pinwheel.etcd.tests.v3.V3Clients;
+import dev.pinwheel.etcd.tests.support.V3Clients;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import dev.pinwheel.etcd.v3.kv.KeyValue;
 import dev.pinwheel.etcd.v3.kv.Put;

@@ -1,7 +1,7 @@
 package dev.pinwheel.etcd.tests.shedlock;
 
 import dev.pinwheel.etcd.testing.RealEtcdCommand;
-import dev.pinwheel.etcd.tests.v3.V3Clients;
+import dev.pinwheel.etcd.tests.support.V3Clients;
 import java.net.URI;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.pinwheel.etcd.EtcdException;
+import dev.pinwheel.etcd.testing.EtcdVersions;
 import dev.pinwheel.etcd.testing.RealEtcd;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import dev.pinwheel.etcd.v3.kv.Get;
@@ -35,7 +36,7 @@ class ProcessesUnderFaultsTest {
     private static final int GROUPS = 8;
 
     @AutoClose
-    private final RealEtcd cluster = RealEtcd.startVersion(V3Clients.VERSION, 3);
+    private final RealEtcd cluster = RealEtcd.startVersion(EtcdVersions.V3, 3);
 
     @AutoClose
     private final EtcdClient etcd =
@@ -125,7 +126,6 @@ class ProcessesUnderFaultsTest {
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-XX:TieredStopAtLevel=1",
                 "-XX:+UseSerialGC",
-                "-Detcd.v3.transport=" + V3Clients.TRANSPORT,
                 "-Dgroups=" + GROUPS,
                 "-cp",
                 System.getProperty("java.class.path"),

@@ -1,0 +1,57 @@
+package dev.pinwheel.etcd.tests.admin;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.pinwheel.etcd.RefusedException;
+import dev.pinwheel.etcd.RefusedException.Reason;
+import dev.pinwheel.etcd.testing.RealEtcd;
+import dev.pinwheel.etcd.v3.EtcdClient;
+import dev.pinwheel.etcd.v3.kv.Get;
+import dev.pinwheel.etcd.v3.kv.Kv;
+import dev.pinwheel.etcd.v3.kv.Put;
+import dev.pinwheel.etcd.v3.kv.Txn;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** The servers decide how many operations a transaction can have. */
+@Tag("real-etcd")
+class TransactionLimitsTest {
+
+    @Test
+    void serverThatAcceptsMore_appliesThemAll() {
+        try (RealEtcd cluster = RealEtcd.startVersion(AdministrationTest.VERSION, 1, "--max-txn-ops=300");
+                EtcdClient etcd = AdministrationTest.client(cluster.endpoints()).build()) {
+            for (Kv kv : List.of(etcd.kv(), etcd.kv().exactlyOnce())) {
+                assertThat(kv.commit(Txn.when().then(puts(299))).results()).hasSize(299);
+            }
+            assertRefused(etcd.kv(), 301);
+            assertRefused(etcd.kv().exactlyOnce(), 300);
+        }
+    }
+
+    @Test
+    void serverThatAcceptsFewer_getsSmallerBatches() {
+        try (RealEtcd cluster = RealEtcd.startVersion(AdministrationTest.VERSION, 1, "--max-txn-ops=50");
+                EtcdClient etcd = AdministrationTest.client(cluster.endpoints()).build()) {
+            assertRefused(etcd.kv(), 51);
+            etcd.kv().putAll(List.of(puts(200)));
+            etcd.kv().exactlyOnce().putAll(List.of(puts(300)));
+            assertThat(etcd.kv().get(Get.prefix("key").countOnly()).count()).isEqualTo(300);
+        }
+    }
+
+    private static void assertRefused(Kv kv, int operations) {
+        assertThatThrownBy(() -> kv.commit(Txn.when().then(puts(operations))))
+                .isInstanceOfSatisfying(
+                        RefusedException.class,
+                        refused -> assertThat(refused.reason()).isEqualTo(Reason.TOO_LARGE))
+                .hasMessageContaining("raise --max-txn-ops of the servers");
+    }
+
+    private static Put[] puts(int count) {
+        return IntStream.range(0, count).mapToObj(i -> Put.of("key" + i, "1")).toArray(Put[]::new);
+    }
+}

@@ -1,0 +1,216 @@
+package dev.pinwheel.etcd.tests.docs;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pinwheel.etcd.testing.Project;
+import java.io.File;
+import java.io.IOException;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import javax.tools.JavaCompiler;
+import javax.tools.StandardJavaFileManager;
+import javax.tools.ToolProvider;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.FieldSource;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Every Java code block of the documentation compiles, if the variables exist that it uses. */
+class CodeBlocksTest {
+    private static final List<Path> SPRING_PAGES =
+            List.of(Project.file("docs/start/spring-boot.md"), Project.file("docs/start/spring-cloud.md"));
+    private static final JavaCompiler COMPILER = ToolProvider.getSystemJavaCompiler();
+    // Shared, because each one would read all jars again.
+    private static final StandardJavaFileManager FILES = COMPILER.getStandardFileManager(null, null, null);
+    private static final Pattern BLOCK = Pattern.compile("```java\n(.*?)```", Pattern.DOTALL);
+    private static final Pattern LAST_COLUMN = Pattern.compile("`([^`]+)` \\|\n");
+
+    /** How many Java blocks each page has, so that none loses an example unnoticed. Other pages have none. */
+    private static final Map<String, Integer> BLOCKS = Map.ofEntries(
+            Map.entry("README.md", 1),
+            Map.entry("docs/migration/from-jetcd.md", 1),
+            Map.entry("docs/migration/v2-to-v3.md", 1),
+            Map.entry("docs/migration/v2.md", 2),
+            Map.entry("docs/production/administration.md", 2),
+            Map.entry("docs/production/operations.md", 1),
+            Map.entry("docs/production/tls.md", 2),
+            Map.entry("docs/programming/exactly-once.md", 2),
+            Map.entry("docs/programming/keys-and-values.md", 2),
+            Map.entry("docs/programming/leases-and-locks.md", 2),
+            Map.entry("docs/programming/recipes.md", 5),
+            Map.entry("docs/programming/watches.md", 3),
+            Map.entry("docs/start/embedded.md", 3),
+            Map.entry("docs/start/reactive.md", 1),
+            Map.entry("docs/start/spring-boot.md", 4),
+            Map.entry("docs/start/spring-cloud.md", 1),
+            Map.entry("docs/transports/tck.md", 1));
+
+    /** What the blocks are about, with the variables that they use. */
+    private enum Subject {
+        V3(
+                "EtcdClient etcd; String[] endpoints; String endpoint; URI member; Path file, stored, dir;"
+                        + " interface Balancer { void use(List<KeyValue> entries); } Balancer balancer;"
+                        + " Mirror workers; List<String> log;"
+                        + " interface Printer { void print(String page, long token); } Printer printer;",
+                "recipes",
+                "v3",
+                "v3.admin",
+                "v3.admin.Members",
+                "v3.kv",
+                "v3.lease",
+                "v3.lease.Leases",
+                "v3.lock",
+                "v3.watch"),
+        V2("EtcdV2Client etcd; String[] endpoints; Path stored;", "v2", "v2.keys"),
+        EMBEDDED(
+                "EmbeddedEtcd etcd;",
+                "embedded",
+                "embedded.fault",
+                "embedded.journal",
+                "embedded.junit",
+                "embedded.request",
+                "v3",
+                "v3.kv"),
+        TRANSPORT(
+                "static class MyTransportFactory implements TransportFactory {"
+                        + " public Transport create(TransportConfig config) { throw new IllegalStateException(); }"
+                        + " public String name() { return \"mine\"; }"
+                        + " public Set<Capability> capabilities() { return Set.of(); } }",
+                "spi",
+                "tck");
+
+        private final String head;
+
+        Subject(String members, String... packages) {
+            head = Stream.concat(
+                                    Stream.of(
+                                            "java.io",
+                                            "java.net",
+                                            "java.time",
+                                            "java.util",
+                                            "java.util.concurrent",
+                                            "java.util.stream"),
+                                    Stream.concat(
+                                                    Stream.of(""),
+                                                    Arrays.stream(packages).map(name -> "." + name))
+                                            .map(name -> "dev.pinwheel.etcd" + name))
+                            .map(name -> "import " + name + ".*;\n")
+                            .collect(Collectors.joining())
+                    + "import java.nio.file.Files;\nimport java.nio.file.Path;\n"
+                    + "import static org.assertj.core.api.Assertions.*;\nimport org.junit.jupiter.api.*;\n"
+                    + "import org.junit.jupiter.api.extension.*;\nclass Block {\n"
+                    + members + "\n";
+        }
+
+        static Subject of(Path page) {
+            return switch (page.getFileName().toString()) {
+                case "v2.md" -> V2;
+                case "embedded.md" -> EMBEDDED;
+                case "tck.md" -> TRANSPORT;
+                default -> V3;
+            };
+        }
+
+        String program(String block) {
+            if (block.startsWith("import ")) {
+                return block.replace("public class", "class");
+            }
+            boolean hasMembers = block.startsWith("@") || block.startsWith("class ");
+            return head + (hasMembers ? block : "void run() throws Exception {\n" + block + "}\n") + "}\n";
+        }
+    }
+
+    @TempDir
+    private Path dir;
+
+    @Test
+    void everyPage_hasItsExamples() throws IOException {
+        Map<String, Integer> found = new HashMap<>();
+        for (Path page : PagesTest.pages()) {
+            String name = Project.ROOT.relativize(page).toString().replace(File.separatorChar, '/');
+            blocks(page).forEach(block -> found.merge(name, 1, Integer::sum));
+        }
+
+        assertThat(found).containsExactlyInAnyOrderEntriesOf(BLOCKS);
+    }
+
+    static Stream<Path> pagesWithoutSpring() {
+        return BLOCKS.keySet().stream().sorted().map(Project::file).filter(page -> !SPRING_PAGES.contains(page));
+    }
+
+    @ParameterizedTest
+    @MethodSource("pagesWithoutSpring")
+    void everyBlock_compiles(Path page) throws IOException {
+        assertCompiles(blocks(page).stream()
+                // The test of these belongs to the embedded cluster.
+                .filter(block -> !block.contains("jetcd") && !block.contains("ByteSequence"))
+                .map(Subject.of(page)::program)
+                .toList());
+    }
+
+    /** These blocks need Spring, so bin/consumers compiles and runs them. */
+    @ParameterizedTest
+    @FieldSource("SPRING_PAGES")
+    void everyBlockForSpringBoot_isCodeThatRuns(Path page) throws IOException {
+        StringBuilder sources = new StringBuilder();
+        for (Path folder : List.of(
+                Project.module("etcd-examples").resolve("spring-boot/src"), Project.file("testing/consumers/spring-boot"))) {
+            try (Stream<Path> files = Files.walk(folder)) {
+                for (Path file : files.filter(Files::isRegularFile).toList()) {
+                    sources.append(Files.readString(file));
+                }
+            }
+        }
+
+        assertThat(blocks(page))
+                .isNotEmpty()
+                .allSatisfy(block -> assertThat(sources).containsIgnoringWhitespaces(block));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"from-v3-clients.md", "from-jetcd.md"})
+    void everyCallInTheTableOfOtherClients_compiles(String page) throws IOException {
+        Matcher calls = LAST_COLUMN.matcher(Files.readString(Project.file("docs/migration/" + page)));
+        String statements = calls.results().map(call -> call.group(1) + ";\n").collect(Collectors.joining());
+
+        assertThat(statements).contains("kv.put(");
+        assertCompiles(List.of(Subject.V3.program("Kv kv = etcd.kv();\n" + statements)));
+    }
+
+    private static List<String> blocks(Path page) throws IOException {
+        return BLOCK.matcher(Files.readString(page))
+                .results()
+                .map(block -> block.group(1))
+                .toList();
+    }
+
+    /** Compiles the programs together, each in a package of its own. */
+    private void assertCompiles(List<String> programs) throws IOException {
+        assertThat(programs).isNotEmpty();
+        List<Path> sources = new ArrayList<>();
+        for (String program : programs) {
+            String name = "block" + sources.size();
+            sources.add(Files.writeString(dir.resolve(name + ".java"), "package " + name + ";" + program));
+        }
+        StringWriter errors = new StringWriter();
+        List<String> options = List.of("-proc:none", "-nowarn", "-d", dir.toString());
+
+        boolean isCompiled = COMPILER.getTask(
+                        errors, FILES, null, options, null, FILES.getJavaFileObjectsFromPaths(sources))
+                .call();
+
+        assertThat(isCompiled).as("%s", errors).isTrue();
+    }
+}

@@ -1,0 +1,63 @@
+package dev.pinwheel.etcd.tests.docs;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pinwheel.etcd.testing.Project;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class DocumentationTest {
+
+    @ParameterizedTest
+    @CsvSource({
+        "docs/production/administration.md, administration.md, AdministrationExample",
+        "docs/programming/exactly-once.md, exactly-once.md, ExactlyOnceExample",
+        "docs/programming/keys-and-values.md, keys-and-values.md, KeysAndValuesExample",
+        "docs/programming/keys-and-values.md, keys-and-values.md, JoinedCallsExample",
+        "docs/programming/leases-and-locks.md, leases-and-locks.md, LocksExample",
+        "docs/production/tls.md, tls.md, TlsExample",
+        "docs/migration/v2.md, v2.md, V2Example",
+        "docs/migration/v2.md, watches.md, WatchesExample",
+        "docs/programming/watches.md, watches.md, WatchesV3Example"
+    })
+    void document_containsExampleThatRuns(String document, String marker, String example) throws IOException {
+        assertContains(
+                Project.file(document),
+                marker,
+                Project.module("etcd-examples")
+                        .resolve("src/main/java/dev/pinwheel/etcd/examples/" + example + ".java"));
+    }
+
+    @Test
+    void guideToEmbeddedCluster_containsTestThatRuns() throws IOException {
+        Path test = Project.module("etcd-embedded")
+                .resolve("src/test/java/dev/pinwheel/etcd/embedded/api/v3/JetcdTest.java");
+        assertContains(Project.file("docs/start/embedded.md"), "embedded.md", test);
+    }
+
+    @Test
+    void guideToKeyChanges_containsTestThatRuns() throws IOException {
+        Path test = Path.of("src/test/java/dev/pinwheel/etcd/tests/v3/watches/KeyChangesTest.java");
+        assertContains(Project.file("docs/programming/watches.md"), "watches.md", test);
+    }
+
+    private static void assertContains(Path document, String marker, Path program) throws IOException {
+        String source = Files.readString(program);
+        String begin = "// " + marker + " begins";
+        String code =
+                source.substring(source.indexOf(begin) + begin.length(), source.indexOf("// " + marker + " ends"));
+
+        assertThat(document).content().contains("```java\n" + code.stripIndent().strip() + "\n```");
+    }
+
+    @Test
+    void readme_beginsWithAProgramThatRuns() throws IOException {
+        String program = Files.readString(Path.of("src/test/resources/v3-programs/Hello.java"));
+
+        assertThat(Project.file("README.md")).content().contains("```java\n" + program + "```");
+    }
+}

@@ -1,0 +1,84 @@
+package dev.pinwheel.etcd.tests.docs;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pinwheel.etcd.embedded.EmbeddedEtcd;
+import dev.pinwheel.etcd.testing.Project;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Compiles and runs the programs for Reactor and Kotlin, as they stand in their guides. */
+@Tag("programs")
+class GuideProgramsTest {
+    /** Has only the transport of the README, because the programs name none. */
+    private static final String CLASS_PATH = Stream.of(
+                    System.getProperty("java.class.path").split(File.pathSeparator))
+            .filter(entry -> !entry.matches(".*etcd-(transport-(?!jdk)|tests).*"))
+            .collect(Collectors.joining(File.pathSeparator));
+
+    @TempDir
+    private Path dir;
+
+    @Test
+    void reactorProgram_writesAndWatches() throws Exception {
+        assertSeesChange(save("start/reactive.md", "Colors.java"));
+    }
+
+    @Test
+    @Tag("slow")
+    void kotlinProgram_writesAndWatches() throws Exception {
+        String source = save("start/kotlin.md", "Colors.kt");
+        java(
+                "org.jetbrains.kotlin.cli.jvm.K2JVMCompiler",
+                "-no-stdlib",
+                "-cp",
+                CLASS_PATH,
+                "-d",
+                dir.toString(),
+                source);
+
+        assertSeesChange("ColorsKt");
+    }
+
+    private void assertSeesChange(String program) throws Exception {
+        try (EmbeddedEtcd cluster = EmbeddedEtcd.start(1)) {
+            assertThat(java(program, cluster.endpoints().get(0).toString())).contains("changed to green");
+        }
+    }
+
+    private String save(String page, String file) throws IOException {
+        Matcher block =
+                Pattern.compile("(?s)```\\w+\n(.*?)```").matcher(Files.readString(Project.file("docs/" + page)));
+        assertThat(block.find()).as("%s has a program", page).isTrue();
+        return Files.writeString(dir.resolve(file), block.group(1)).toString();
+    }
+
+    private String java(String... arguments) throws Exception {
+        String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+        List<String> command =
+                new ArrayList<>(List.of(java, "-XX:TieredStopAtLevel=1", "-cp", dir + File.pathSeparator + CLASS_PATH));
+        command.addAll(List.of(arguments));
+        Path output = dir.resolve("output");
+        Process process = new ProcessBuilder(command)
+                .redirectErrorStream(true)
+                .redirectOutput(output.toFile())
+                .start();
+        try {
+            assertThat(process.waitFor()).as(Files.readString(output)).isZero();
+            return Files.readString(output);
+        } finally {
+            process.destroyForcibly();
+        }
+    }
+}

@@ -1,0 +1,103 @@
+package dev.pinwheel.etcd.tests.docs;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pinwheel.etcd.testing.Project;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Queue;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** The links and the line lengths of the documentation. */
+class PagesTest {
+    private static final Path ROOT = Project.ROOT;
+    private static final Path DRIVERS = ROOT.resolve("testing/etcd-benchmarks/v3/drivers.md");
+    private static final int LONGEST_LINE = 160;
+    /** Matches {@code [text](file#anchor)}, and the definition {@code [label]: file#anchor}. */
+    private static final Pattern LOCAL_LINK =
+            Pattern.compile("(?m)(?:]\\(|^\\[[^]\\n]+]: )(?![a-z]+:)([^)#\\s]*)#?([^)\\s]*)(?:\\)|$)");
+
+    private record Link(Path file, String anchor) {}
+
+    static List<Path> pages() throws IOException {
+        try (Stream<Path> top = Files.list(ROOT);
+                Stream<Path> docs = Files.walk(ROOT.resolve("docs"))) {
+            return Stream.concat(Stream.concat(top, docs), Stream.of(DRIVERS))
+                    .filter(file -> file.toString().endsWith(".md"))
+                    .toList();
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("pages")
+    void everyLink_leadsToItsFileAndHeading(Path page) throws IOException {
+        for (Link link : links(page)) {
+            assertThat(link.file()).as("a link in %s", page).exists();
+            if (!link.anchor().isEmpty()) {
+                assertThat(anchors(link.file())).as("%s in %s", link, page).contains(link.anchor());
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("pages")
+    void everyLine_isShortEnoughToReview(Path page) throws IOException {
+        assertThat(Files.readAllLines(page).stream().filter(line -> line.length() > LONGEST_LINE))
+                .as("lines of %s with more than %d characters", page, LONGEST_LINE)
+                .isEmpty();
+    }
+
+    @Test
+    void everyGuide_isReachedFromTheReadme() throws IOException {
+        Set<Path> unreached = new HashSet<>(pages());
+        Queue<Path> next = new ArrayDeque<>(List.of(ROOT.resolve("README.md")));
+        while (!next.isEmpty()) {
+            Path page = next.remove();
+            if (unreached.remove(page)) {
+                links(page).forEach(link -> next.add(link.file()));
+            }
+        }
+        assertThat(unreached).noneMatch(page -> page.startsWith(ROOT.resolve("docs")));
+    }
+
+    private static List<Link> links(Path page) throws IOException {
+        return LOCAL_LINK
+                .matcher(withoutCodeBlocks(page))
+                .results()
+                .map(link -> new Link(
+                        link.group(1).isEmpty()
+                                ? page
+                                : page.resolveSibling(link.group(1)).normalize(),
+                        link.group(2)))
+                .toList();
+    }
+
+    /** Returns the anchors that GitHub's Markdown gives to the headings. */
+    private static Set<String> anchors(Path page) throws IOException {
+        Set<String> anchors = new HashSet<>();
+        withoutCodeBlocks(page).lines().filter(line -> line.startsWith("#")).forEach(heading -> {
+            String name = heading.toLowerCase(Locale.ROOT)
+                    .replaceAll("^#+ |[^\\w -]", "")
+                    .replace(' ', '-');
+            String anchor = name;
+            for (int repetition = 1; !anchors.add(anchor); repetition++) {
+                anchor = name + "-" + repetition;
+            }
+        });
+        return anchors;
+    }
+
+    private static String withoutCodeBlocks(Path page) throws IOException {
+        return Files.readString(page).replaceAll("(?s)```.*?```", "");
+    }
+}

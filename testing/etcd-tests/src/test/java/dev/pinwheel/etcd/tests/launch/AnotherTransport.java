@@ -1,0 +1,29 @@
+package dev.pinwheel.etcd.tests.launch;
+
+import dev.pinwheel.etcd.spi.Capability;
+import dev.pinwheel.etcd.spi.Transport;
+import dev.pinwheel.etcd.spi.TransportConfig;
+import dev.pinwheel.etcd.spi.TransportFactory;
+import java.util.Set;
+
+/** A transport that an application might add. */
+public final class AnotherTransport implements TransportFactory {
+
+    /** For {@link java.util.ServiceLoader}. */
+    public AnotherTransport() {}
+
+    @Override
+    public String name() {
+        return "another";
+    }
+
+    @Override
+    public Set<Capability> capabilities() {
+        return Set.of();
+    }
+
+    @Override
+    public Transport create(TransportConfig config) {
+        throw new IllegalStateException("the test does not use this transport");
+    }
+}

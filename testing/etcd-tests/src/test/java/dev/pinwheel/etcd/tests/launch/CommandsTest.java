@@ -1,0 +1,133 @@
+package dev.pinwheel.etcd.tests.launch;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
+
+import dev.pinwheel.etcd.testing.Programs;
+import dev.pinwheel.etcd.testing.Project;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** What the commands in {@code bin} say before they build anything. */
+class CommandsTest {
+    private static final Path BIN = Project.file("bin");
+
+    static List<Path> commands() throws IOException {
+        try (Stream<Path> files = Files.list(BIN)) {
+            return files.filter(Files::isExecutable).toList();
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("commands")
+    void help_isPrinted(Path command) throws Exception {
+        Run run = runCommand(command, "--help");
+
+        assertThat(run.output()).contains(command.getFileName().toString());
+        assertThat(run.status()).isZero();
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "real-etcd 3.6 --members 0 | --members is \"0\"; give a number from 1 to 9",
+                "real-etcd 3.6 --port=abc | --port is \"abc\"; give a number from 1 to 65535",
+                "real-etcd 3.6 --member 3 | there is no option --member",
+                "real-etcd 3.6 --tls | option --tls has no value",
+                "embedded-etcd --member 3 | there is no option --member",
+                "quickstart --endpoint http://localhost:2379 | there is no option --endpoint",
+                "bench --concurency 8 | there is no option --concurency",
+                "bench-stub abc | an argument is \"abc\"",
+                "bench-figures stubs | there is no part \"stubs\"",
+                "bench-v3 fault | there is no measurement \"fault\"",
+                "bench-compare 3 a=b | give the number of rounds, a driver, and --",
+                "consumers maven-netty | there is no application maven-netty"
+            })
+    void mistake_isNamed(String command, String reason) throws Exception {
+        String[] words = command.split(" ", -1);
+
+        Run run = runCommand(BIN.resolve(words[0]), Arrays.copyOfRange(words, 1, words.length));
+
+        assertThat(run.output()).startsWith(reason);
+        assertThat(run.status()).isBetween(1, 2);
+    }
+
+    @Test
+    void pathWithUmlaut_works_withoutUtf8(@TempDir Path dir) throws Exception {
+        // The shell makes the path, because this JVM may have no UTF-8 either.
+        Path command = command(dir, """
+                link=$root/$(printf '\\303\\274bung')
+                ln -s "$PWD/target/test-classes" "$link"
+                "$1" -cp "$link" "$2"
+                rm "$link"
+                """);
+        String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+
+        assertThat(run("env", "LC_ALL=C", command.toString(), java, Hello.class.getName())
+                        .output())
+                .endsWith("hello\n");
+    }
+
+    /** The program in the folder with the umlaut. */
+    static final class Hello {
+        private Hello() {}
+
+        public static void main(String... none) {
+            System.out.println("hello");
+        }
+    }
+
+    @Test
+    void readOnlyProject_isNamed(@TempDir Path dir) throws Exception {
+        Path project = dir.resolve("project");
+        Path command = command(project, "build_once etcd-core");
+        assertThat(project.toFile().setWritable(false)).isTrue();
+        assumeFalse(Files.isWritable(project), "root can write everywhere");
+
+        assertThat(run(command.toString()).output())
+                .startsWith(project + " is read-only, and this command has to build Pinwheel there.");
+    }
+
+    /** Writes a command that has the tools of the others. */
+    private static Path command(Path folder, String script) throws IOException {
+        Files.createDirectories(folder);
+        Files.copy(BIN.resolve("toolchain.sh"), folder.resolve("toolchain.sh"));
+        Path command = folder.resolve("command");
+        Files.writeString(
+                command,
+                "#!/usr/bin/env bash\nset -euo pipefail\nroot=$(dirname \"$0\")\n. \"$root/toolchain.sh\"\n" + script);
+        assertThat(command.toFile().setExecutable(true)).isTrue();
+        return command;
+    }
+
+    private record Run(int status, String output) {}
+
+    private static Run runCommand(Path command, String... arguments) throws IOException, InterruptedException {
+        if (Files.readString(command).startsWith("#!/usr/bin/env python3")) {
+            Programs.require("python3");
+        }
+        return run(Stream.concat(Stream.of(command.toString()), Stream.of(arguments))
+                .toArray(String[]::new));
+    }
+
+    private static Run run(String... command) throws IOException, InterruptedException {
+        Programs.require("bash");
+        ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
+        builder.environment().putAll(Map.of("PINWHEEL_INSTALL", "no", "PINWHEEL_BUILD", "no"));
+        Process process = builder.start();
+        String output = new String(process.getInputStream().readAllBytes(), UTF_8);
+        return new Run(process.waitFor(), output);
+    }
+}

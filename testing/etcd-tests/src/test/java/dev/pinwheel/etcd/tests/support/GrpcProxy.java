@@ -1,0 +1,50 @@
+package dev.pinwheel.etcd.tests.support;
+
+import static org.awaitility.Awaitility.await;
+
+import dev.pinwheel.etcd.testing.Ports;
+import dev.pinwheel.etcd.testing.Programs;
+import dev.pinwheel.etcd.testing.RealEtcd;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/** A real {@code etcd grpc-proxy}. It merges the watches and the renewals of its clients. */
+public record GrpcProxy(Process process, URI endpoint, Path dir) implements AutoCloseable {
+
+    public static GrpcProxy start(List<URI> members) {
+        try {
+            Path dir = Files.createTempDirectory("grpc-proxy");
+            String address = "127.0.0.1:" + Ports.free(1).get(0);
+            Process process = new ProcessBuilder(
+                            Programs.require("etcd", V3Clients.VERSION),
+                            "grpc-proxy",
+                            "start",
+                            "--endpoints="
+                                    + members.stream().map(URI::getAuthority).collect(Collectors.joining(",")),
+                            "--listen-addr=" + address,
+                            "--advertise-client-url=" + address, // The proxy ends if it cannot reach itself.
+                            "--data-dir=" + dir)
+                    .redirectErrorStream(true)
+                    .redirectOutput(dir.resolve("log").toFile())
+                    .start();
+            GrpcProxy proxy = new GrpcProxy(process, URI.create("http://" + address), dir);
+            await().atMost(Duration.ofMinutes(1)).until(() -> V3Clients.isHealthy(proxy.endpoint()));
+            return proxy;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    @Override
+    public void close() {
+        process.destroyForcibly();
+        process.onExit().join();
+        RealEtcd.delete(dir);
+    }
+}

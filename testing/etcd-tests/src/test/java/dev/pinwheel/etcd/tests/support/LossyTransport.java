@@ -1,0 +1,134 @@
+package dev.pinwheel.etcd.tests.support;
+
+import dev.pinwheel.etcd.spi.Capability;
+import dev.pinwheel.etcd.spi.Exchange;
+import dev.pinwheel.etcd.spi.Headers;
+import dev.pinwheel.etcd.spi.HttpRequest;
+import dev.pinwheel.etcd.spi.ResponseHead;
+import dev.pinwheel.etcd.spi.ResponseListener;
+import dev.pinwheel.etcd.spi.Transport;
+import dev.pinwheel.etcd.spi.TransportConfig;
+import dev.pinwheel.etcd.spi.TransportException;
+import dev.pinwheel.etcd.spi.TransportFactory;
+import java.nio.ByteBuffer;
+import java.util.ServiceLoader;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
+
+/** Loses responses to transactions when a test wants it, as if a connection had broken. */
+public final class LossyTransport implements TransportFactory {
+    private static final int ONE_IN = 3;
+
+    private final TransportFactory real;
+    private final AtomicReference<Runnable> next = new AtomicReference<>();
+    private final AtomicInteger transactions = new AtomicInteger();
+    private volatile boolean hasBrokenProxy;
+
+    public LossyTransport(String name) {
+        this.real = ServiceLoader.load(TransportFactory.class).stream()
+                .map(ServiceLoader.Provider::get)
+                .filter(factory -> factory.name().equals(name))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    /** Loses the next response to a transaction, and does something else before the client notices. */
+    public void loseResponse(Runnable meanwhile) {
+        next.set(meanwhile);
+    }
+
+    /**
+     * Until this is switched off, replaces one response in three by that of a proxy whose connection has broken after
+     * etcd had received the transaction.
+     */
+    public void breakProxy(boolean isBroken) {
+        hasBrokenProxy = isBroken;
+    }
+
+    @Override
+    public String name() {
+        return "lossy";
+    }
+
+    @Override
+    public Set<Capability> capabilities() {
+        return real.capabilities();
+    }
+
+    @Override
+    public Transport create(TransportConfig config) {
+        Transport transport = real.create(config);
+        return new Transport() {
+            @Override
+            public void execute(HttpRequest request, ResponseListener listener) {
+                transport.execute(request, listenerFor(request, listener));
+            }
+
+            @Override
+            public void executeOnCaller(HttpRequest request, ResponseListener listener) {
+                transport.executeOnCaller(request, listenerFor(request, listener));
+            }
+
+            @Override
+            public void close() {
+                transport.close();
+            }
+        };
+    }
+
+    private ResponseListener listenerFor(HttpRequest request, ResponseListener listener) {
+        if (!request.uri().getPath().endsWith("KV/Txn")) {
+            return listener;
+        }
+        Runnable meanwhile = next.getAndSet(null);
+        if (meanwhile != null) {
+            return new Losing(listener, () -> reportLoss(listener, meanwhile));
+        }
+        boolean isReplaced = hasBrokenProxy && transactions.incrementAndGet() % ONE_IN == 0;
+        return isReplaced ? new Losing(listener, () -> answerAsProxy(listener)) : listener;
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // The listener gets the failure.
+    private static void reportLoss(ResponseListener listener, Runnable meanwhile) {
+        CompletableFuture.runAsync(meanwhile)
+                .whenComplete((done, failure) -> listener.onFailure(new TransportException(
+                        TransportException.Kind.CONNECTION_LOST, false, "lost by the test", failure)));
+    }
+
+    private static void answerAsProxy(ResponseListener listener) {
+        listener.onHeaders(new ResponseHead(200, "HTTP/2", Headers.of("Content-Type", "application/grpc")));
+        listener.onTrailers(Headers.of("grpc-status", "13", "grpc-message", "stream terminated by RST_STREAM"));
+        listener.onComplete();
+    }
+
+    /** Reads the whole response, and then does something else. */
+    private record Losing(ResponseListener listener, Runnable ending) implements ResponseListener {
+        @Override
+        public void onStart(Exchange exchange) {
+            listener.onStart(exchange);
+            exchange.request(Long.MAX_VALUE);
+        }
+
+        @Override
+        public void onHeaders(ResponseHead head) {
+            // Is lost.
+        }
+
+        @Override
+        public void onData(ByteBuffer chunk) {
+            // Is lost.
+        }
+
+        @Override
+        public void onComplete() {
+            ending.run();
+        }
+
+        @Override
+        public void onFailure(TransportException failure) {
+            listener.onFailure(failure);
+        }
+    }
+}

@@ -1,0 +1,57 @@
+package dev.pinwheel.etcd.tests.support;
+
+import static org.awaitility.Awaitility.await;
+
+import dev.pinwheel.etcd.testing.RealEtcdCommand;
+import dev.pinwheel.etcd.v3.EtcdClient;
+import java.util.List;
+import org.junit.jupiter.api.extension.AfterAllCallback;
+import org.junit.jupiter.api.extension.AfterEachCallback;
+import org.junit.jupiter.api.extension.BeforeAllCallback;
+import org.junit.jupiter.api.extension.BeforeEachCallback;
+import org.junit.jupiter.api.extension.ExtensionContext;
+
+/** A real etcd for the tests of a class, with a client for each test. No test may leave a lease behind. */
+public final class SharedEtcd implements BeforeAllCallback, BeforeEachCallback, AfterEachCallback, AfterAllCallback {
+    private RealEtcdCommand etcd;
+    private EtcdClient client;
+
+    /** The client of the current test. */
+    public EtcdClient client() {
+        return client;
+    }
+
+    /** Makes another client, which the test closes. */
+    public EtcdClient newClient() {
+        return V3Clients.of(etcd);
+    }
+
+    public RealEtcdCommand command() {
+        return etcd;
+    }
+
+    @Override
+    public void beforeAll(ExtensionContext context) {
+        etcd = RealEtcdCommand.start(V3Clients.VERSION);
+    }
+
+    @Override
+    public void beforeEach(ExtensionContext context) {
+        client = newClient();
+    }
+
+    @Override
+    public void afterEach(ExtensionContext context) {
+        client.close();
+        try (EtcdClient other = newClient()) {
+            await().until(() -> other.leases().list(), List::isEmpty);
+        }
+    }
+
+    @Override
+    public void afterAll(ExtensionContext context) {
+        if (etcd != null) { // Without an etcd, the tests were skipped.
+            etcd.close();
+        }
+    }
+}

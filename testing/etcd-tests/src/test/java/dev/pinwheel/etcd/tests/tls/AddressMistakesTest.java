@@ -1,0 +1,262 @@
+package dev.pinwheel.etcd.tests.tls;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
+
+import dev.pinwheel.etcd.tests.support.Face;
+import dev.pinwheel.etcd.tests.support.Responder;
+import dev.pinwheel.etcd.tests.support.Timeouts;
+import dev.pinwheel.etcd.tests.support.Transports;
+import dev.pinwheel.etcd.ClientBuilder;
+import dev.pinwheel.etcd.EtcdException;
+import dev.pinwheel.etcd.Tls;
+import dev.pinwheel.etcd.embedded.tls.CertificateAuthority;
+import dev.pinwheel.etcd.embedded.tls.CertificateSpec;
+import dev.pinwheel.etcd.embedded.tls.Identity;
+import dev.pinwheel.etcd.embedded.tls.ServerTls.ClientAuth;
+import dev.pinwheel.etcd.testing.EtcdVersions;
+import dev.pinwheel.etcd.testing.RealEtcd;
+import dev.pinwheel.etcd.tests.support.V3Clients;
+import dev.pinwheel.etcd.v2.EtcdV2Client;
+import dev.pinwheel.etcd.v3.EtcdClient;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.Pattern;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManager;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/**
+ * The messages for common mistakes with addresses and certificates (C8, E11). They are the same with each transport and
+ * with a real and an embedded etcd, and address-mistakes.md contains them.
+ */
+@Tag("real-etcd")
+@Timeout(180)
+class AddressMistakesTest {
+    private static final CertificateAuthority AUTHORITY = CertificateAuthority.create();
+    private static final Tls CONTEXT = tls(AUTHORITY.clientContext());
+
+    @TempDir
+    private static Path dir;
+
+    private static Tls trusting;
+
+    @BeforeAll
+    static void writeFiles() throws IOException {
+        trusting = Tls.trusting(Files.writeString(dir.resolve("ca.pem"), AUTHORITY.certificatePem()));
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void httpOnTlsPort_andUnknownAuthority_areExplained(TlsEtcd.Kind kind) throws Exception {
+        try (TlsEtcd etcd = kind.start(AUTHORITY, AUTHORITY.issue(CertificateSpec.server()), ClientAuth.NONE)) {
+            assertExplained(
+                    client -> client.endpoints(withScheme("http", etcd.endpoint())),
+                    "http on a TLS port",
+                    "http on a TLS port, v3");
+
+            CertificateAuthority other = CertificateAuthority.create();
+            assertExplained(client -> client.endpoints(etcd.endpoint().toString()), "unknown authority");
+            assertExplained(
+                    client -> client.endpoints(etcd.endpoint().toString())
+                            .tls(Tls.of(other.clientContext(), other.trustManager())),
+                    "unknown authority");
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void expiredCertificate_isExplained(TlsEtcd.Kind kind) throws Exception {
+        try (TlsEtcd etcd =
+                kind.start(AUTHORITY, AUTHORITY.issue(CertificateSpec.server().expired()), ClientAuth.NONE)) {
+            assertExplained(
+                    client -> client.endpoints(etcd.endpoint().toString()).tls(trusting), "expired certificate");
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void certificateForOtherHost_isExplained(TlsEtcd.Kind kind) throws Exception {
+        try (TlsEtcd etcd =
+                kind.start(AUTHORITY, AUTHORITY.issue(CertificateSpec.server("elsewhere.test")), ClientAuth.NONE)) {
+            assertExplained(
+                    client -> client.endpoints(etcd.endpoint().toString()).tls(trusting), "wrong host");
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void refusedClientCertificate_isExplained(TlsEtcd.Kind kind) throws Exception {
+        Identity expired = AUTHORITY.issue(CertificateSpec.client("ann").expired());
+        Identity foreign = CertificateAuthority.create().issue(CertificateSpec.client("bob"));
+        try (TlsEtcd etcd = kind.start(AUTHORITY, AUTHORITY.issue(CertificateSpec.server()), ClientAuth.REQUIRED)) {
+            String endpoint = etcd.endpoint().toString();
+            assertExplained(client -> client.endpoints(endpoint).tls(trusting), "missing client certificate");
+            assertExplained(client -> client.endpoints(endpoint).tls(showing(expired)), "expired client certificate");
+            assertExplained(
+                    client -> client.endpoints(endpoint).tls(showing(foreign)),
+                    "client certificate of another authority");
+        }
+    }
+
+    /** The client does not know the certificates of a context. */
+    @ParameterizedTest
+    @EnumSource
+    void missingClientCertificateInContext_isExplained(TlsEtcd.Kind kind) throws Exception {
+        SSLContext older = SSLContext.getInstance("TLSv1.2");
+        older.init(null, new TrustManager[] {AUTHORITY.trustManager()}, null);
+        try (TlsEtcd etcd = kind.start(AUTHORITY, AUTHORITY.issue(CertificateSpec.server()), ClientAuth.REQUIRED)) {
+            for (Tls tls : List.of(CONTEXT, tls(older))) {
+                // With TLS 1.2, JDK 25 sends no specific alert, and it runs the embedded member.
+                assertExplained(
+                        client -> client.endpoints(etcd.endpoint().toString()).tls(tls),
+                        "reason sent",
+                        "reason not sent",
+                        "reason lost during the handshake",
+                        "reason lost after the handshake");
+            }
+        }
+    }
+
+    @Test
+    void wrongPort_andDisabledV2Api_areExplained() throws Exception {
+        try (RealEtcd etcd = RealEtcd.startVersion(EtcdVersions.V2, 1)) {
+            URI endpoint = etcd.members().get(0).endpoint();
+            assertExplained(
+                    client -> client.endpoints(withScheme("https", endpoint)).tls(trusting), "https on a plain port");
+            assertExplainedByV2(client -> client.endpoints(endpoint.toString()), "v2 switched off");
+            assertExplainedByV2(
+                    client -> client.endpoints(etcd.members().get(0).peer().toString()), "port for peers");
+        }
+    }
+
+    @Test
+    void etcdWithoutV2_andProxy_areExplained() throws Exception {
+        try (Responder etcd = Responder.start(path -> path.equals("/version")
+                ? new Responder.Response(
+                        200, "application/json", "", "{\"etcdserver\":\"3.6.1\",\"etcdcluster\":\"3.6.0\"}")
+                : new Responder.Response(404, "text/plain; charset=utf-8", "", "404 page not found\n"))) {
+            assertExplainedByV2(client -> client.endpoints(etcd.endpoint()), "v2 removed");
+        }
+        try (Responder proxy = Responder.start(
+                path -> new Responder.Response(404, "text/html", "nginx/1.26.0", "<html>Not Found</html>"))) {
+            assertExplainedByV2(client -> client.endpoints(proxy.endpoint()), "a proxy or web server");
+        }
+    }
+
+    @Test
+    void endpointWithPathOfApi_isExplained() throws Exception {
+        assertThatThrownBy(() -> EtcdV2Client.builder().endpoints("http://127.0.0.1:2379/v2/keys"))
+                .isInstanceOf(IllegalArgumentException.class)
+                .message()
+                .satisfies(message -> assertThat(expected("an endpoint with the path of an API"))
+                        .contains(anonymous(message)));
+    }
+
+    @Test
+    void membersWithOnlyHttpUrls_afterHttps_areExplained() throws Exception {
+        try (TlsEtcd etcd = TlsEtcd.advertising("http://127.0.0.1:2379", AUTHORITY);
+                EtcdV2Client client = Transports.client()
+                        .endpoints(etcd.endpoint().toString())
+                        .tls(trusting)
+                        .build()) {
+            assertThatThrownBy(client::sync)
+                    .message()
+                    .satisfies(message -> assertThat(expected("only http endpoints after https"))
+                            .contains(anonymous(message)));
+        }
+    }
+
+    /** Checks the message of each transport with both APIs. It must be below one of these titles. */
+    private static void assertExplained(Mistake mistake, String... titles) throws Exception {
+        assertExplainedByV2(mistake, titles);
+        for (String transport : V3Clients.TRANSPORTS) {
+            EtcdClient.Builder builder = Timeouts.steady(EtcdClient.builder()).transport(transport);
+            mistake.make(builder);
+            try (EtcdClient client = builder.build()) {
+                EtcdException failure = catchThrowableOfType(
+                        EtcdException.class, () -> client.kv().get("foo"));
+
+                assertThat(expected(titles)).as(transport + ", v3").contains(anonymous(message(failure)));
+            }
+        }
+    }
+
+    /** The same with the v2 API only, blocking and asynchronous. */
+    private static void assertExplainedByV2(Mistake mistake, String... titles) throws Exception {
+        for (String transport : Transports.ALL) {
+            for (Face face : Face.values()) {
+                if (!Transports.EVERY_COMBINATION && (face == Face.BLOCKING) != transport.equals("jetty")) {
+                    continue; // By default, one transport makes a blocking call and the others asynchronous ones.
+                }
+                EtcdV2Client.Builder builder = Transports.client().transport(transport);
+                mistake.make(builder);
+                try (EtcdV2Client client = builder.build()) {
+                    EtcdException failure = catchThrowableOfType(
+                            EtcdException.class, () -> face.keys(client).get("/foo"));
+
+                    assertThat(expected(titles)).as(transport + ", " + face).contains(anonymous(message(failure)));
+                }
+            }
+        }
+    }
+
+    /** Returns the messages below these titles. */
+    private static List<String> expected(String... titles) throws Exception {
+        String page = Files.readString(Path.of("src/test/resources/address-mistakes.md"));
+        return List.of(titles).stream()
+                .map(title -> {
+                    var block = Pattern.compile(
+                                    Pattern.quote("**" + title + "**") + "\\s+```\\n(.*?)\\n```", Pattern.DOTALL)
+                            .matcher(page);
+                    return block.find() ? anonymous(block.group(1)) : "nothing about " + title;
+                })
+                .toList();
+    }
+
+    private static String message(EtcdException failure) {
+        return String.valueOf(failure.getMessage());
+    }
+
+    /** Removes ports, dates and the installed version, which differ, and what the API calls a get. */
+    private static String anonymous(String message) {
+        return message.replace("GET /v2/keys/foo", "get \"foo\"")
+                .replaceAll("127\\.0\\.0\\.1:\\d+", "127.0.0.1")
+                .replaceAll("\\d{4}-\\d\\d-\\d\\dT[\\d:]+Z", "DATE")
+                .replaceAll("this etcd 3[.\\d]+", "this etcd");
+    }
+
+    private static String withScheme(String scheme, URI endpoint) {
+        return scheme + "://" + endpoint.getRawAuthority();
+    }
+
+    private static Tls tls(SSLContext context) {
+        return Tls.of(context, AUTHORITY.trustManager());
+    }
+
+    private static Tls showing(Identity identity) {
+        try {
+            Path file = Files.writeString(
+                    Files.createTempFile(dir, "client", ".pem"), identity.certificatePem() + identity.privateKeyPem());
+            return trusting.withClientCertificate(file, file);
+        } catch (IOException failure) {
+            throw new UncheckedIOException(failure);
+        }
+    }
+
+    /** Configures a client with a user's mistake. */
+    private interface Mistake {
+        void make(ClientBuilder<?, ?> client);
+    }
+}

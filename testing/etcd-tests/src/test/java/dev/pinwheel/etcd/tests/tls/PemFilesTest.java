@@ -1,0 +1,82 @@
+package dev.pinwheel.etcd.tests.tls;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.pinwheel.etcd.testing.EtcdVersions;
+import dev.pinwheel.etcd.tests.support.Timeouts;
+import dev.pinwheel.etcd.tests.support.Transports;
+import dev.pinwheel.etcd.ClusterException;
+import dev.pinwheel.etcd.Tls;
+import dev.pinwheel.etcd.embedded.EmbeddedEtcd;
+import dev.pinwheel.etcd.embedded.tls.CertificateAuthority;
+import dev.pinwheel.etcd.embedded.tls.CertificateSpec;
+import dev.pinwheel.etcd.embedded.tls.Identity;
+import dev.pinwheel.etcd.embedded.tls.PemFiles;
+import dev.pinwheel.etcd.examples.TlsExample;
+import dev.pinwheel.etcd.testing.RealEtcdCommand;
+import dev.pinwheel.etcd.tests.support.V3Clients;
+import dev.pinwheel.etcd.v2.EtcdV2Client;
+import dev.pinwheel.etcd.v3.EtcdClient;
+import dev.pinwheel.etcd.v3.kv.KeyValue;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Clients whose certificates come from PEM files. */
+class PemFilesTest {
+    private final CertificateAuthority authority = CertificateAuthority.create();
+
+    @TempDir
+    private Path dir;
+
+    @Test
+    void renewedCertificate_isUsedForNewConnections() throws IOException {
+        Identity expired = authority.issue(CertificateSpec.client("ann").expired());
+        PemFiles files = PemFiles.write(dir, authority, expired);
+        Tls tls = Tls.trusting(files.authority()).withClientCertificate(files.certificate(), files.privateKey());
+        try (EmbeddedEtcd cluster =
+                        EmbeddedEtcd.builder().tls(authority.mutualTls()).start();
+                EtcdV2Client etcd = Transports.client()
+                        .endpoints(cluster.endpoints())
+                        .tls(tls)
+                        .build()) {
+            assertThatThrownBy(() -> etcd.keys().get("/")).isInstanceOf(ClusterException.class);
+
+            Identity renewed = authority.issue(CertificateSpec.client("ann"));
+            Files.writeString(files.certificate(), renewed.certificatePem());
+            assertThatThrownBy(() -> etcd.keys().get("/")).isInstanceOf(ClusterException.class);
+            Files.writeString(files.privateKey(), renewed.privateKeyPem());
+            assertThat(etcd.keys().get("/").node()).isNotNull();
+        }
+    }
+
+    @Test
+    void keyOfAnotherCertificate_isRefused() throws IOException {
+        PemFiles files = PemFiles.write(dir, authority, authority.issue(CertificateSpec.client("ann")));
+        Path other = Files.writeString(
+                dir.resolve("other.pem"),
+                authority.issue(CertificateSpec.client("bob")).privateKeyPem());
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> Tls.trusting(files.authority()).withClientCertificate(files.certificate(), other))
+                .withMessageContaining("other.pem does not belong to the certificate");
+    }
+
+    @Test
+    @Tag("real-etcd")
+    void exampleOfTheDocumentation_usesFilesOfOpenSsl() {
+        try (RealEtcdCommand cluster = RealEtcdCommand.start(
+                        EtcdVersions.V3, "--tls", dir.toString(), "--client-cert-auth");
+                EtcdClient etcd = Timeouts.steady(
+                                TlsExample.client(cluster.endpoints().get(0).toString(), dir))
+                        .transport(V3Clients.TRANSPORT)
+                        .build()) {
+            etcd.kv().put("color", "blue");
+            assertThat(etcd.kv().get("color").map(KeyValue::value)).contains("blue");
+        }
+    }
+}

@@ -1,0 +1,86 @@
+package dev.pinwheel.etcd.tests.v2;
+
+import dev.pinwheel.etcd.tests.support.Face;
+import dev.pinwheel.etcd.tests.support.Transports;
+import dev.pinwheel.etcd.Credentials;
+import dev.pinwheel.etcd.v2.EtcdV2Client;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** A combination of server, transport and API (blocking or asynchronous) for tests that run with several. */
+record Setup(Cluster.Kind servers, String transport, Face face) {
+    /** By default, each kind of server and each API once. */
+    private static final List<Setup> SELECTED = List.of(
+            new Setup(Cluster.Kind.EMBEDDED, "okhttp", Face.BLOCKING),
+            new Setup(Cluster.Kind.REAL, "jetty", Face.ASYNCHRONOUS));
+
+    /** Returns the setups, each with a cluster of one member. JUnit closes the cluster after the tests. */
+    static Stream<Running> ofOne() {
+        return all().map(setup -> new Running(setup, 1));
+    }
+
+    /** Returns the setups, each with a cluster of three members. */
+    static Stream<Running> ofThree() {
+        return all().map(setup -> new Running(setup, 3));
+    }
+
+    private static Stream<Setup> all() {
+        List<Setup> setups = new ArrayList<>();
+        for (Cluster.Kind servers : Cluster.Kind.all()) {
+            for (String transport : Transports.ALL) {
+                for (Face face : Face.values()) {
+                    setups.add(new Setup(servers, transport, face));
+                }
+            }
+        }
+        return setups.stream().filter(setup -> Transports.EVERY_COMBINATION || SELECTED.contains(setup));
+    }
+
+    /** A setup and its cluster. The test class starts it, because a source of arguments cannot skip one of them. */
+    static final class Running implements AutoCloseable {
+        private final Setup setup;
+        private final int members;
+        private Optional<Cluster> cluster = Optional.empty();
+
+        private Running(Setup setup, int members) {
+            this.setup = setup;
+            this.members = members;
+        }
+
+        void start() {
+            cluster = Optional.of(setup.servers().start(members));
+        }
+
+        Cluster.Kind servers() {
+            return setup.servers();
+        }
+
+        Face face() {
+            return setup.face();
+        }
+
+        String[] endpoints() {
+            return cluster.orElseThrow().endpoints();
+        }
+
+        EtcdV2Client.Builder client() {
+            return Transports.client().endpoints(endpoints()).transport(setup.transport());
+        }
+
+        EtcdV2Client client(String userName, String password) {
+            return client().credentials(new Credentials(userName, password)).build();
+        }
+
+        @Override
+        public void close() {
+            cluster.ifPresent(Cluster::close);
+        }
+
+        @Override
+        public String toString() {
+            return setup.toString();
+        }
+    }
+}

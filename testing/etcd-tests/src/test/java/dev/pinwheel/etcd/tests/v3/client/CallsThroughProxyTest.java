@@ -1,0 +1,50 @@
+package dev.pinwheel.etcd.tests.v3.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.pinwheel.etcd.tests.support.GrpcProxy;
+import dev.pinwheel.etcd.tests.support.V3Clients;
+import dev.pinwheel.etcd.RefusedException;
+import dev.pinwheel.etcd.RefusedException.Reason;
+import dev.pinwheel.etcd.testing.RealEtcdCommand;
+import dev.pinwheel.etcd.v3.EtcdClient;
+import dev.pinwheel.etcd.v3.kv.KeyValue;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Calls behind etcd's own proxy, which passes on only one of the login's headers, and changes the code of errors. */
+@Tag("real-etcd")
+class CallsThroughProxyTest {
+
+    @Test // K2
+    void loginAndRefusals_arePassedOn() {
+        try (RealEtcdCommand etcd = RealEtcdCommand.start(V3Clients.VERSION, "--auth");
+                GrpcProxy proxy = GrpcProxy.start(etcd.endpoints());
+                EtcdClient root = client(proxy, "root", "root")) {
+            root.kv().put("a", "1");
+            assertThat(root.kv().get("a").map(KeyValue::value)).contains("1");
+            root.auth().users().add("ann", "secret");
+            try (EtcdClient ann = client(proxy, "ann", "secret")) {
+                assertRefused(ann, Reason.PERMISSION_DENIED);
+            }
+            try (EtcdClient stranger = client(proxy, "ann", "wrong")) {
+                assertRefused(stranger, Reason.WRONG_PASSWORD);
+            }
+        }
+    }
+
+    private static EtcdClient client(GrpcProxy proxy, String user, String password) {
+        return V3Clients.builder()
+                .endpoints(proxy.endpoint().toString())
+                .credentials(user, password)
+                .build();
+    }
+
+    private static void assertRefused(EtcdClient client, Reason reason) {
+        assertThatThrownBy(() -> client.kv().put("a", "2"))
+                .isInstanceOfSatisfying(
+                        RefusedException.class,
+                        refused -> assertThat(refused.reason()).isEqualTo(reason));
+    }
+}

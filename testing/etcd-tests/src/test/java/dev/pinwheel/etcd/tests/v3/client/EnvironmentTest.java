@@ -1,0 +1,67 @@
+package dev.pinwheel.etcd.tests.v3.client;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pinwheel.etcd.tests.support.V3Clients;
+import dev.pinwheel.etcd.testing.Programs;
+import dev.pinwheel.etcd.testing.RealEtcdCommand;
+import dev.pinwheel.etcd.v3.EtcdClient;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Gives a client and etcdctl the same environment variables. */
+@Tag("real-etcd")
+@Tag("programs")
+class EnvironmentTest {
+
+    @Test
+    void client_usesTheVariablesOfEtcdctl(@TempDir Path dir) throws Exception {
+        try (RealEtcdCommand etcd =
+                RealEtcdCommand.start(V3Clients.VERSION, "--tls", dir.toString(), "--client-cert-auth", "--auth")) {
+            Map<String, String> variables = Map.of(
+                    "ETCDCTL_ENDPOINTS", etcd.endpoints().get(0).getAuthority(),
+                    "ETCDCTL_CACERT", dir.resolve("ca.pem").toString(),
+                    "ETCDCTL_CERT", dir.resolve("client.pem").toString(),
+                    "ETCDCTL_KEY", dir.resolve("client-key.pem").toString(),
+                    "ETCDCTL_USER", "root:root");
+
+            String written =
+                    output(variables, Programs.require("etcdctl", V3Clients.VERSION), "put", "greeting", "hello");
+            String read = output(
+                    variables,
+                    Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                    "-XX:TieredStopAtLevel=1",
+                    "-Detcd.v3.transport=" + V3Clients.TRANSPORT,
+                    "-cp",
+                    System.getProperty("java.class.path"),
+                    EnvironmentTest.class.getName());
+
+            assertThat(written).contains("OK");
+            assertThat(read)
+                    .contains("value: hello")
+                    .contains("fromEnvironment() uses ETCDCTL_ENDPOINTS, ETCDCTL_USER, ETCDCTL_CACERT, ETCDCTL_CERT,"
+                            + " ETCDCTL_KEY\n")
+                    .doesNotContain("root:root");
+        }
+    }
+
+    /** Reads the key with nothing but the environment. */
+    public static void main(String... none) {
+        try (EtcdClient client = V3Clients.builder().fromEnvironment().build()) {
+            System.out.println(
+                    "value: " + client.kv().get("greeting").orElseThrow().value());
+        }
+    }
+
+    private static String output(Map<String, String> variables, String... command) throws IOException {
+        ProcessBuilder process = new ProcessBuilder(List.of(command)).redirectErrorStream(true);
+        process.environment().putAll(variables);
+        return new String(process.start().getInputStream().readAllBytes(), UTF_8);
+    }
+}

@@ -1,0 +1,201 @@
+package dev.pinwheel.etcd.tests.v3.leases;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import dev.pinwheel.etcd.tests.support.V3Clients;
+import dev.pinwheel.etcd.ClientListener;
+import dev.pinwheel.etcd.LockLostException;
+import dev.pinwheel.etcd.RefusedException;
+import dev.pinwheel.etcd.RefusedException.Reason;
+import dev.pinwheel.etcd.auth.PermissionType;
+import dev.pinwheel.etcd.testing.RealEtcdCommand;
+import dev.pinwheel.etcd.v3.EtcdClient;
+import dev.pinwheel.etcd.v3.kv.Delete;
+import dev.pinwheel.etcd.v3.kv.Get;
+import dev.pinwheel.etcd.v3.kv.KeyRange;
+import dev.pinwheel.etcd.v3.kv.Put;
+import dev.pinwheel.etcd.v3.lease.Lease;
+import dev.pinwheel.etcd.v3.lease.Leases.Registration;
+import dev.pinwheel.etcd.v3.lock.Lock;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.logging.Handler;
+import java.util.logging.Level;
+import java.util.logging.LogRecord;
+import java.util.logging.Logger;
+import java.util.logging.StreamHandler;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** What can go wrong with leases and locks, apart from the cluster. */
+@Tag("real-etcd")
+class LeaseMishapsTest {
+    private record Report(String what, Throwable openedHere) {}
+
+    @Test
+    void forgottenLocksAndLeases_areClosedAndReported() {
+        LinkedBlockingQueue<Report> reports = new LinkedBlockingQueue<>();
+        ClientListener listener = new ClientListener() {
+            @Override
+            public void notClosed(String what, Throwable openedHere) {
+                reports.add(new Report(what, openedHere));
+            }
+        };
+        try (RealEtcdCommand etcd = RealEtcdCommand.start(V3Clients.VERSION);
+                EtcdClient client = V3Clients.builder()
+                        .endpoints(etcd.endpoints())
+                        .listener(listener)
+                        .build()) {
+            forget(client);
+            await().until(() -> {
+                System.gc();
+                return reports.size() == 3;
+            });
+            await().until(() -> client.leases().list(), List::isEmpty);
+            assertThat(reports)
+                    .anyMatch(report -> report.what().equals("the lock \"forgotten\""))
+                    .allMatch(report -> Arrays.stream(report.openedHere().getStackTrace())
+                            .anyMatch(frame -> frame.getMethodName().equals("forget")));
+        }
+    }
+
+    /** The callback refers to the lock, as callbacks often do. */
+    private static void forget(EtcdClient client) {
+        Lock lock = client.locks().acquire("forgotten");
+        lock.onLost(() -> System.out.println(lock.isHeld()));
+        Lease lease = client.leases().grant(Duration.ofSeconds(60));
+        lease.onLost(lease::close);
+        client.async().locks().acquire("other").join().onLost(() -> {});
+    }
+
+    @Test // K4
+    void lockWithAuthentication_isRefusedOrWatched() throws InterruptedException {
+        try (RealEtcdCommand etcd = RealEtcdCommand.start(V3Clients.VERSION, "--auth");
+                EtcdClient guest = V3Clients.of(etcd);
+                EtcdClient root = client(etcd, "root", "root")) {
+            assertThatThrownBy(() -> guest.locks().acquire("a").close())
+                    .isInstanceOfSatisfying(
+                            RefusedException.class,
+                            refused -> assertThat(refused.reason()).isEqualTo(Reason.PERMISSION_DENIED));
+            Lock lock = root.locks().acquire("a");
+            CountDownLatch lost = new CountDownLatch(1);
+            lock.onLost(lost::countDown);
+
+            root.kv().delete(Delete.prefix("a/"));
+
+            assertThat(lost.await(10, TimeUnit.SECONDS)).as("lost with its key").isTrue();
+            assertThatThrownBy(lock::close).isInstanceOf(LockLostException.class);
+            await().until(() -> root.leases().list(), List::isEmpty);
+        }
+    }
+
+    @Test // K4
+    @Tag("real-time")
+    void lockWithAuthentication_isRenewed() throws InterruptedException {
+        try (RealEtcdCommand etcd = RealEtcdCommand.start(V3Clients.VERSION, "--auth");
+                EtcdClient root = client(etcd, "root", "root");
+                Lock lock = root.locks().withTtl(Duration.ofSeconds(2)).acquire("a")) {
+            CountDownLatch lost = new CountDownLatch(1);
+            lock.onLost(lost::countDown);
+
+            assertThat(lost.await(3, TimeUnit.SECONDS))
+                    .as("lost although it is renewed")
+                    .isFalse();
+            assertThat(lock.isHeld()).isTrue();
+            assertThat(root.kv().get(Get.prefix("a/").countOnly()).count()).isEqualTo(1);
+        }
+    }
+
+    @Test
+    void leaseWithKeysOfOthers_stillTellsItsTimes() {
+        Duration ttl = Duration.ofSeconds(60);
+        try (RealEtcdCommand etcd = RealEtcdCommand.start(V3Clients.VERSION, "--auth");
+                EtcdClient root = client(etcd, "root", "root");
+                EtcdClient guest = client(etcd, "guest", "guest")) {
+            root.auth().users().add("guest", "guest");
+            long id = root.leases().grantOnce(ttl);
+            root.kv().put(Put.of("secret", "1").withLease(id));
+            if (!V3Clients.VERSION.equals("3.4")) { // 3.4.23 tells the keys to every user.
+                assertThatThrownBy(() -> guest.leases().timeToLive(id))
+                        .isInstanceOfSatisfying(
+                                RefusedException.class,
+                                refused -> assertThat(refused.reason()).isEqualTo(Reason.PERMISSION_DENIED));
+            }
+            assertThat(guest.leases().times(id).granted()).isEqualTo(ttl);
+        }
+    }
+
+    @Test
+    @Tag("real-time")
+    void registrationThatEtcdRefuses_isLoggedOnceAndComesBack() {
+        KeyRange own = KeyRange.prefix("app/");
+        try (RealEtcdCommand etcd = RealEtcdCommand.start(V3Clients.VERSION, "--auth");
+                EtcdClient root = client(etcd, "root", "root");
+                EtcdClient app = client(etcd, "app", "first");
+                Warnings warnings = Warnings.collect("registration of \"app/me\"")) {
+            root.auth().roles().add("app");
+            root.auth().roles().grant("app", PermissionType.READ_WRITE, own);
+            root.auth().users().add("app", "first");
+            root.auth().users().grant("app", "app");
+            try (Registration me = app.leases().register(Put.of("app/me", "here"), Duration.ofSeconds(2))) {
+                root.auth().roles().revoke("app", own);
+                await().until(() -> warnings.texts().size() == 1);
+                assertThat(warnings.texts().get(0)).contains("permission denied");
+                await("the end of the old lease")
+                        .until(() -> root.kv().get("app/me").isEmpty());
+                root.auth().roles().grant("app", PermissionType.READ_WRITE, own);
+                await().until(() -> root.kv().get("app/me").isPresent());
+
+                root.auth().users().changePassword("app", "second");
+                await().until(() -> warnings.texts().size() == 2);
+                assertThat(warnings.texts().get(1)).contains("authentication failed");
+                await("the end of the old lease")
+                        .until(() -> root.kv().get("app/me").isEmpty());
+                root.auth().users().changePassword("app", "first");
+                await().until(() -> root.kv().get("app/me").isPresent());
+                me.update("there");
+            }
+            assertThat(root.kv().get("app/me")).isEmpty();
+            assertThat(warnings.texts()).hasSize(2);
+        }
+    }
+
+    static EtcdClient client(RealEtcdCommand etcd, String user, String password) {
+        return V3Clients.builder()
+                .endpoints(etcd.endpoints())
+                .credentials(user, password)
+                .build();
+    }
+
+    /** The warnings of all clients that contain a text. */
+    record Warnings(Logger logger, Handler handler, List<String> texts) implements AutoCloseable {
+
+        static Warnings collect(String part) {
+            List<String> texts = new CopyOnWriteArrayList<>();
+            Handler handler = new StreamHandler() {
+                @Override
+                public synchronized void publish(LogRecord entry) {
+                    if (entry.getLevel().equals(Level.WARNING)
+                            && entry.getMessage().contains(part)) {
+                        texts.add(entry.getMessage());
+                    }
+                }
+            };
+            Logger logger = Logger.getLogger("dev.pinwheel.etcd");
+            logger.addHandler(handler);
+            return new Warnings(logger, handler, texts);
+        }
+
+        @Override
+        public void close() {
+            logger.removeHandler(handler);
+        }
+    }
+}

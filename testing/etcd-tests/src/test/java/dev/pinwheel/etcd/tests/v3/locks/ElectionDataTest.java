@@ -1,0 +1,83 @@
+package dev.pinwheel.etcd.tests.v3.locks;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.pinwheel.etcd.tests.support.V3Clients;
+import dev.pinwheel.etcd.tests.support.SharedEtcd;
+import dev.pinwheel.etcd.v3.EtcdClient;
+import dev.pinwheel.etcd.v3.kv.Get;
+import dev.pinwheel.etcd.v3.kv.Put;
+import dev.pinwheel.etcd.v3.lock.Elections;
+import dev.pinwheel.etcd.v3.lock.Elections.Leadership;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Data below the name of an election does not disturb it. */
+@Tag("real-etcd")
+@SuppressWarnings("try") // The leader resigns early.
+class ElectionDataTest {
+    @RegisterExtension
+    static final SharedEtcd SERVER = new SharedEtcd();
+
+    @ParameterizedTest
+    @ValueSource(strings = {"day-%d", "%d", "%x", "f%x/part", "%016x"})
+    void manyKeys_beforeAndBetweenCandidates_areSkipped(String format) throws Exception {
+        EtcdClient client = SERVER.client().withNamespace(format);
+        Elections elections = client.elections();
+        write(client, format, 0, 1_100);
+        assertThat(elections.leader("e")).isEmpty();
+        try (Leadership ann = client.async().elections().campaign("e", "ann").get(20, TimeUnit.SECONDS)) {
+            write(client, format, 1_100, 2_200);
+            CompletableFuture<Leadership> bob = client.async().elections().campaign("e", "bob");
+            await().until(() -> client.kv().get(Get.prefix("e/").countOnly()).count() == 2_202);
+            assertThat(elections.leader("e")).contains("ann");
+            assertThat(bob).isNotDone();
+            ann.close();
+            try (Leadership next = bob.get(20, TimeUnit.SECONDS)) {
+                assertThat(elections.leader("e")).contains("bob");
+            }
+        }
+    }
+
+    @Test
+    void keyNamedZeroWithoutALease_isNoCandidate() {
+        EtcdClient client = SERVER.client();
+        client.kv().put("zero/0", "data");
+        List<Optional<String>> leaders = new CopyOnWriteArrayList<>();
+        client.elections().observe("zero", leaders::add).close();
+        assertThat(leaders).containsExactly(Optional.empty());
+        assertThat(client.elections().leader("zero")).isEmpty();
+    }
+
+    @Test
+    void dataAboveTheBodyLimit_isReadInSmallerPages() throws Exception {
+        for (int i = 1; i <= 20; i++) {
+            SERVER.client().kv().put("large/" + i, "x".repeat(20_000));
+        }
+        try (EtcdClient client = V3Clients.builder()
+                        .endpoints(SERVER.command().endpoints())
+                        .bodyLimit(100_000)
+                        .build();
+                Leadership ann =
+                        client.async().elections().campaign("large", "ann").get(20, TimeUnit.SECONDS)) {
+            assertThat(client.elections().leader("large")).contains("ann");
+        }
+    }
+
+    private static void write(EtcdClient client, String format, int from, int to) {
+        client.kv()
+                .putAll(IntStream.range(from, to)
+                        .mapToObj(i -> Put.of("e/" + format.formatted(i), "data"))
+                        .toList());
+    }
+}

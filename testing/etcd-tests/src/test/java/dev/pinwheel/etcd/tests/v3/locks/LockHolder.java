@@ -1,0 +1,66 @@
+package dev.pinwheel.etcd.tests.v3.locks;
+
+import dev.pinwheel.etcd.tests.support.V3Clients;
+import dev.pinwheel.etcd.v3.EtcdClient;
+import dev.pinwheel.etcd.v3.lock.Lock;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.locks.LockSupport;
+
+/** A process that holds a lock, and prints again and again whether it believes that it does. */
+final class LockHolder {
+    private LockHolder() {}
+
+    static Process start(String lock, String... endpoints) throws IOException {
+        List<String> command = new ArrayList<>(List.of(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-XX:TieredStopAtLevel=1",
+                "-Detcd.v3.transport=" + V3Clients.TRANSPORT,
+                "-cp",
+                System.getProperty("java.class.path"),
+                LockHolder.class.getName(),
+                lock));
+        command.addAll(List.of(endpoints));
+        return new ProcessBuilder(command)
+                .redirectError(ProcessBuilder.Redirect.INHERIT)
+                .start();
+    }
+
+    static void signal(Process process, String signal) throws IOException, InterruptedException {
+        int code = new ProcessBuilder("sh", "-c", "kill -" + signal + " " + process.pid())
+                .start()
+                .waitFor();
+        if (code != 0) {
+            throw new IllegalStateException("kill ended with " + code);
+        }
+    }
+
+    /**
+     * Runs until it has lost the lock.
+     *
+     * @param arguments the name of the lock, and the endpoints
+     */
+    public static void main(String... arguments) {
+        String[] endpoints = Arrays.copyOfRange(arguments, 1, arguments.length);
+        try (EtcdClient client =
+                V3Clients.withDefaultTimes().endpoints(endpoints).build()) {
+            // On a busy machine, a new JVM needs longer for its first lock than the short lease lives.
+            client.locks().withTtl(Duration.ofMinutes(1)).acquire("warm-up").close();
+            hold(client, arguments[0]);
+        }
+    }
+
+    private static void hold(EtcdClient client, String name) {
+        try (Lock lock = client.locks().withTtl(Duration.ofSeconds(3)).acquire(name)) {
+            while (lock.isHeld()) {
+                System.out.println("held");
+                LockSupport.parkNanos(Duration.ofMillis(1).toNanos());
+            }
+            System.out.println("lost");
+        }
+    }
+}

@@ -1,0 +1,151 @@
+package dev.pinwheel.etcd.tests.v3.locks;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.awaitility.Awaitility.await;
+
+import dev.pinwheel.etcd.tests.support.MemberFailure;
+import dev.pinwheel.etcd.tests.support.V3Clients;
+import dev.pinwheel.etcd.testing.RealEtcd;
+import dev.pinwheel.etcd.v3.EtcdClient;
+import dev.pinwheel.etcd.v3.kv.KeyValue;
+import dev.pinwheel.etcd.v3.kv.Put;
+import dev.pinwheel.etcd.v3.lease.Lease;
+import dev.pinwheel.etcd.v3.lock.Lock;
+import java.io.BufferedReader;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Leases and locks while members of a real cluster, or their holder, fail. */
+@Tag("real-etcd")
+@Tag("slow")
+class LocksUnderFaultsTest {
+    private static final Duration TTL = Duration.ofSeconds(5);
+
+    @AutoClose
+    private static RealEtcd etcd;
+
+    @BeforeAll
+    static void start() {
+        etcd = RealEtcd.startWithNetwork(V3Clients.VERSION, 3);
+    }
+
+    private static EtcdClient client() {
+        return V3Clients.withDefaultTimes().endpoints(etcd.endpoints()).build();
+    }
+
+    private static void pass(Duration time) {
+        long begin = System.nanoTime();
+        await().atMost(time.plusSeconds(5)).until(() -> System.nanoTime() - begin > time.toNanos());
+    }
+
+    @ParameterizedTest // L1, L2
+    @EnumSource(MemberFailure.class)
+    @Tag("real-time")
+    void leaseAndLock_surviveTheMemberThatRenewsThem(MemberFailure fault) {
+        List<RealEtcd.Member> failed = new ArrayList<>();
+        try (EtcdClient client = client();
+                Lease lease = client.leases().grant(TTL);
+                Lock lock = client.locks().withTtl(TTL).acquire("survivor")) {
+            client.kv().put(Put.of("kept", "1").withLease(lease));
+            long token = lock.fencingToken();
+            CountDownLatch lost = new CountDownLatch(1);
+            lease.onLost(lost::countDown);
+            lock.onLost(lost::countDown);
+            RealEtcd.Member victim = etcd.member(client.endpoints().get(0));
+
+            failed.add(victim);
+            fault.inject(victim);
+            pass(TTL.plusSeconds(2));
+            assertThat(lost.getCount()).isEqualTo(1);
+            assertThat(lease.isAlive()).isTrue();
+            assertThat(lock.fencingToken()).isEqualTo(token);
+            assertThat(client.kv().get("kept").map(KeyValue::value)).contains("1");
+            client.kv().guardedBy(lock).put("kept", "2");
+        } finally {
+            // After the lock is closed: a leader that goes on after a pause can revoke leases that others have renewed.
+            failed.forEach(fault::repair);
+        }
+    }
+
+    @Test // L1: without a quorum, the client gives up before the server can.
+    @Tag("real-time")
+    void lossOfTheQuorum_isReportedInTime() {
+        try (EtcdClient client = client();
+                EtcdClient other = client()) {
+            Lock lock = client.locks().withTtl(TTL).acquire("quorum");
+            CountDownLatch lost = new CountDownLatch(1);
+            lock.onLost(lost::countDown);
+            long begin = System.nanoTime();
+            List<RealEtcd.Member> stopped = etcd.members().subList(0, 2);
+            stopped.forEach(RealEtcd.Member::pause);
+            try {
+                await().atMost(TTL).until(() -> !lock.isHeld());
+                assertThat(System.nanoTime() - begin).isLessThan(TTL.toNanos());
+                await().until(() -> lost.getCount() == 0);
+            } finally {
+                stopped.forEach(RealEtcd.Member::resume);
+            }
+            // The client revokes the lost lease, so that no contender waits for its end.
+            other.locks().acquire("quorum").close();
+            assertThat(lock.isHeld()).isFalse();
+            assertThatCode(lock::close).doesNotThrowAnyException();
+        }
+    }
+
+    @Test // L6
+    void membersKilledWhileALockChangesHands_holdersNeverOverlap() {
+        try (EtcdClient one = client();
+                EtcdClient two = client()) {
+            AtomicInteger holders = new AtomicInteger();
+            CompletableFuture<?>[] contenders = IntStream.range(0, 20)
+                    .mapToObj(i -> (i % 2 == 0 ? one : two).async().call(client -> {
+                        try (Lock lock = client.locks().acquire("contended")) {
+                            assertThat(holders.incrementAndGet()).isEqualTo(1);
+                            assertThat(lock.isHeld()).isTrue();
+                            assertThat(holders.decrementAndGet()).isZero();
+                            return i;
+                        }
+                    }))
+                    .toArray(CompletableFuture[]::new);
+            for (RealEtcd.Member member : etcd.members()) {
+                member.kill();
+                member.restart();
+                await().until(() -> V3Clients.isHealthy(member.endpoint()));
+            }
+            CompletableFuture.allOf(contenders).join();
+        }
+    }
+
+    @Test // L1: the holder looks at the clock before it does anything else.
+    @Tag("real-time")
+    void jvmStoppedForLongerThanTheTtl_knowsItsLoss() throws Exception {
+        Process holder = LockHolder.start("sleepy", etcd.endpoints());
+        try (EtcdClient client = client();
+                BufferedReader lines = holder.inputReader(UTF_8)) {
+            assertThat(lines.readLine()).isEqualTo("held");
+            LockHolder.signal(holder, "STOP");
+            client.locks().acquire("sleepy").close();
+            while (lines.ready()) {
+                assertThat(lines.readLine()).isEqualTo("held"); // Before the stop.
+            }
+            LockHolder.signal(holder, "CONT");
+            String first = lines.readLine(); // It may have been stopped between its look at the lock and this line.
+            assertThat(first.equals("held") ? lines.readLine() : first).isEqualTo("lost");
+        } finally {
+            holder.destroyForcibly();
+        }
+    }
+}

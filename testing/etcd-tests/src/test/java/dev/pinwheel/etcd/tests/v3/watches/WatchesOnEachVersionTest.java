@@ -1,0 +1,150 @@
+package dev.pinwheel.etcd.tests.v3.watches;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pinwheel.etcd.tests.support.V3Clients;
+import dev.pinwheel.etcd.WatchPosition;
+import dev.pinwheel.etcd.testing.EtcdVersions;
+import dev.pinwheel.etcd.testing.RealEtcdCommand;
+import dev.pinwheel.etcd.v3.EtcdClient;
+import dev.pinwheel.etcd.v3.kv.Delete;
+import dev.pinwheel.etcd.v3.kv.KeyRange;
+import dev.pinwheel.etcd.v3.kv.Kv;
+import dev.pinwheel.etcd.v3.watch.Mirror;
+import dev.pinwheel.etcd.v3.watch.WatchEvent;
+import dev.pinwheel.etcd.v3.watch.WatchOptions;
+import dev.pinwheel.etcd.v3.watch.Watcher;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.AfterParameterizedClassInvocation;
+import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.FieldSource;
+
+/** Watches and mirrors where the versions of etcd differ. Authentication is on, so recent ones hide their version. */
+@Tag("real-etcd")
+@ParameterizedClass
+@FieldSource(EtcdVersions.EACH_VERSION)
+class WatchesOnEachVersionTest {
+    private static final Duration SOON = Duration.ofSeconds(10);
+    private static RealEtcdCommand etcd;
+
+    @Parameter
+    String version;
+
+    private EtcdClient client;
+    private Kv kv;
+
+    @BeforeParameterizedClassInvocation
+    static void start(String version) {
+        etcd = RealEtcdCommand.start(version, "--auth");
+    }
+
+    @AfterParameterizedClassInvocation
+    static void stop() {
+        if (etcd != null) { // Without this version, the tests were skipped.
+            etcd.close();
+            etcd = null;
+        }
+    }
+
+    @BeforeEach
+    void connect() {
+        client = V3Clients.builder()
+                .endpoints(etcd.endpoints())
+                .credentials("root", "root")
+                .build();
+        kv = client.withDeadline(SOON).kv();
+    }
+
+    @AfterEach
+    void close() {
+        client.close();
+    }
+
+    private static WatchEvent next(Watcher watcher) {
+        return watcher.next(SOON).orElseThrow();
+    }
+
+    @Test // V5
+    void gapOfAnotherWatch_doesNotDelayAMirror() {
+        try (Mirror mirror = kv.mirror(KeyRange.key("quiet"))) {
+            WatchPosition old = kv.put("other", "0").position();
+            kv.put("other", "1");
+            client.maintenance().compact(kv.put("other", "2").position().revision());
+            try (Watcher watcher =
+                    kv.watch(KeyRange.key("other"), WatchOptions.from(old).snapshotAfterGap())) {
+                assertThat(next(watcher)).isInstanceOf(WatchEvent.Snapshot.class);
+            }
+            mirror.await(kv.put("other", "3").position());
+        }
+    }
+
+    @Test // V5
+    void watchAtThePresent_doesNotDelayAMirror() {
+        try (Mirror first = kv.mirror(KeyRange.key("quiet"))) {
+            WatchPosition written = kv.put("other", "0").position();
+            try (Mirror second = kv.mirror(KeyRange.key("other"))) {
+                first.await(written);
+                assertThat(second.entries()).hasSize(1);
+            }
+        }
+    }
+
+    @Test // V5
+    void revisionThatEndsWithAGuard_isComplete() {
+        kv.delete(Delete.range(KeyRange.all())); // Some keys of other tests come after the guards.
+        kv.exactlyOnce().put("a", "1");
+        kv.put("b", "1");
+        try (Mirror mirror = kv.mirror(KeyRange.all());
+                Watcher watcher = kv.watch(KeyRange.all())) {
+            WatchPosition deleted = kv.delete(Delete.range(KeyRange.all())).position();
+            mirror.await(deleted);
+            assertThat(mirror.entries()).isEmpty();
+            assertThat(next(watcher).position().revision()).isEqualTo(deleted.revision() - 1);
+            assertThat(next(watcher).position()).isEqualTo(deleted);
+        }
+    }
+
+    @Test // V1
+    void deletionAtACompaction_isDeliveredOrAGap() {
+        assertThat(eventAfterCompactedDeletion()).isInstanceOfAny(WatchEvent.Delete.class, WatchEvent.Snapshot.class);
+    }
+
+    @Test // V1.2: The client waits only a second for the member's version.
+    @Tag("real-time")
+    void deletionAtACompaction_isAGapOnlyOnAnOldMember() {
+        assertThat(eventAfterCompactedDeletion())
+                .isInstanceOf(version.equals("3.4") ? WatchEvent.Snapshot.class : WatchEvent.Delete.class);
+    }
+
+    private WatchEvent eventAfterCompactedDeletion() {
+        WatchPosition stored = kv.put("services/a", "1").position();
+        long deleted = kv.delete(Delete.key("services/a")).position().revision();
+        client.maintenance().compact(deleted);
+        kv.put("services/b", "2");
+
+        try (Watcher watcher =
+                kv.watch(KeyRange.prefix("services/"), WatchOptions.from(stored).snapshotAfterGap())) {
+            return next(watcher);
+        }
+    }
+
+    @Test // W11
+    void newWatcherOfABusyKey_knowsItsPosition() {
+        for (int i = 0; i < 50; i++) {
+            WatchPosition before = kv.put("busy", "").position();
+            CompletableFuture<?> write = client.async().kv().put("busy", "");
+            try (Watcher watcher = kv.watch(KeyRange.key("busy"))) {
+                assertThat(watcher.position().clusterId()).isEqualTo(before.clusterId());
+                assertThat(watcher.position().revision()).isBetween(before.revision(), before.revision() + 1);
+            }
+            write.join();
+        }
+    }
+}

@@ -1,0 +1,135 @@
+package dev.pinwheel.etcd.tests.v3.writes;
+
+import static org.awaitility.Awaitility.await;
+
+import dev.pinwheel.etcd.tests.support.LossyTransport;
+import dev.pinwheel.etcd.tests.support.V3Clients;
+import dev.pinwheel.etcd.testing.RealEtcd;
+import dev.pinwheel.etcd.v3.EtcdClient;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Consumer;
+
+/** What happens to a real cluster, or to the way there, while clients use it. */
+enum ClusterFault {
+    KILLED,
+    STOPPED,
+    ISOLATED,
+    TERMINATED,
+    ALL_RESTARTED,
+    STOPPED_DURING_COMPACTION,
+    NO_QUORUM,
+    CUT_OFF_FROM_CLIENTS,
+    CONNECTIONS_RESET,
+    OUT_OF_SPACE,
+    PROXY_BROKEN;
+
+    /** Those of which each build tries some. */
+    static final List<ClusterFault> QUICK = List.of(KILLED, STOPPED, ISOLATED, OUT_OF_SPACE, PROXY_BROKEN);
+
+    private static final int RESETS = 5;
+
+    /**
+     * What can fail.
+     *
+     * @param observer reaches the members directly
+     * @param compact deletes the history until its last call, over this member
+     */
+    record Setup(
+            RealEtcd etcd,
+            ClientNetwork network,
+            LossyTransport transport,
+            EtcdClient observer,
+            Consumer<RealEtcd.Member> compact) {
+
+        private RealEtcd.Member other(RealEtcd.Member victim) {
+            return etcd.members().stream()
+                    .filter(member -> member != victim)
+                    .findFirst()
+                    .orElseThrow();
+        }
+    }
+
+    /** Lets it happen, and repairs it after some time. */
+    void happen(Setup setup, RealEtcd.Member victim, Duration time) {
+        RealEtcd etcd = setup.etcd();
+        ClientNetwork network = setup.network();
+        switch (this) {
+            case KILLED -> {
+                victim.kill();
+                pass(time);
+                victim.restart();
+            }
+            case STOPPED -> stop(List.of(victim), time);
+            case ISOLATED -> {
+                victim.isolate();
+                pass(time);
+                victim.heal();
+            }
+            case TERMINATED -> {
+                victim.terminate();
+                pass(time);
+                victim.restart();
+            }
+            case ALL_RESTARTED ->
+                etcd.members().forEach(member -> {
+                    member.terminate();
+                    member.restart();
+                    awaitHealth(member);
+                });
+            case STOPPED_DURING_COMPACTION -> {
+                victim.pause();
+                pass(time);
+                setup.compact().accept(setup.other(victim));
+                victim.resume();
+            }
+            case NO_QUORUM ->
+                stop(
+                        etcd.members().stream()
+                                .filter(member -> member != etcd.members().get(0))
+                                .toList(),
+                        time);
+            case CUT_OFF_FROM_CLIENTS -> {
+                network.cut(victim.endpoint());
+                pass(time);
+                network.heal();
+            }
+            case CONNECTIONS_RESET -> {
+                for (int i = 0; i < RESETS; i++) {
+                    network.reset();
+                    pass(time.dividedBy(RESETS));
+                }
+            }
+            case OUT_OF_SPACE -> {
+                Quota.reach(setup.observer());
+                pass(time);
+                Quota.clear(setup.observer(), () -> {
+                    setup.compact().accept(victim);
+                    pass(time); // Clients may still need the history that the next call deletes.
+                    setup.compact().accept(victim);
+                });
+            }
+            case PROXY_BROKEN -> {
+                setup.transport().breakProxy(true);
+                pass(time);
+                setup.transport().breakProxy(false);
+            }
+        }
+        awaitHealth(victim);
+    }
+
+    private static void stop(List<RealEtcd.Member> members, Duration time) {
+        members.forEach(RealEtcd.Member::pause);
+        pass(time);
+        members.forEach(RealEtcd.Member::resume);
+    }
+
+    private static void awaitHealth(RealEtcd.Member member) {
+        await().atMost(Duration.ofSeconds(30)).until(() -> V3Clients.isHealthy(member.endpoint()));
+    }
+
+    static void pass(Duration time) {
+        long begin = System.nanoTime();
+        await().atMost(time.plusSeconds(5)).until(() -> System.nanoTime() - begin > time.toNanos());
+    }
+}

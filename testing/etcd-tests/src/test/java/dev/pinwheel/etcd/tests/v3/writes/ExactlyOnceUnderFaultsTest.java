@@ -1,0 +1,91 @@
+package dev.pinwheel.etcd.tests.v3.writes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assumptions.assumeThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.pinwheel.etcd.tests.support.LossyTransport;
+import dev.pinwheel.etcd.tests.support.V3Clients;
+import dev.pinwheel.etcd.testing.RealEtcd;
+import dev.pinwheel.etcd.v3.EtcdClient;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Exactly-once writes while members of a real cluster fail. */
+@Tag("real-etcd")
+@Tag("slow")
+class ExactlyOnceUnderFaultsTest {
+    /** How many writes each transport has to make in the long test. */
+    private static final int WRITES = Integer.getInteger("once.writes", 100_000);
+
+    /** How long it may take for that. */
+    private static final Duration LONGEST = Duration.ofMinutes(Integer.getInteger("once.minutes", 10));
+
+    /** The only transport to test; empty for all. */
+    private static final String TRANSPORT = System.getProperty("once.transport", "");
+
+    @Test
+    void historyAgreesWithWhatTheWritersWereTold() {
+        run(V3Clients.TRANSPORT, V3Clients.VERSION, 8, 0, 16, ClusterFault.QUICK, Duration.ofSeconds(1));
+    }
+
+    @ParameterizedTest
+    @Tag("full")
+    @Timeout(value = 1, unit = TimeUnit.HOURS)
+    @CsvSource({"apache, 3.5", "okhttp, 3.6", "jetty, 3.7", "jdk, 3.6"})
+    void historyAgrees_afterManyWrites(String transport, String version) {
+        assumeThat(TRANSPORT).isIn("", transport);
+        run(transport, version, 32, WRITES, 96, List.of(ClusterFault.values()), Duration.ofSeconds(3));
+    }
+
+    /**
+     * Lets each fault happen, again and again, until the writers have made enough writes.
+     *
+     * @param quota in MiB
+     */
+    private static void run(
+            String transport,
+            String version,
+            int threads,
+            int writes,
+            int quota,
+            List<ClusterFault> all,
+            Duration eachFault) {
+        long begin = System.nanoTime();
+        LossyTransport lossy = new LossyTransport(transport);
+        try (RealEtcd etcd = RealEtcd.startWithNetwork(version, 3, Quota.option(quota));
+                ClientNetwork network = new ClientNetwork(etcd);
+                EtcdClient observer =
+                        V3Clients.withDefaultTimes().endpoints(etcd.endpoints()).build();
+                EtcdClient client = EtcdClient.builder()
+                        .transport(lossy)
+                        .endpoints(network.endpoints())
+                        .build()) {
+            OnceWriters writers = new OnceWriters(client, observer);
+            ClusterFault.Setup setup = new ClusterFault.Setup(
+                    etcd, network, lossy, observer, member -> writers.compact(member.endpoint()));
+            writers.start(threads);
+            await().atMost(Duration.ofSeconds(30)).until(() -> writers.count() > 10 * threads);
+            int faults = 0;
+            while (faults < all.size() || writers.count() < writes) {
+                assertThat(Duration.ofNanos(System.nanoTime() - begin))
+                        .as("the time for %d of %d writes", writers.count(), writes)
+                        .isLessThan(LONGEST);
+                RealEtcd.Member victim =
+                        etcd.member(network.member(client.endpoints().get(0)));
+                all.get(faults++ % all.size()).happen(setup, victim, eachFault);
+                ClusterFault.pass(eachFault);
+            }
+            writers.stop();
+            System.out.println(transport + " on etcd " + version + ", " + faults + " faults in "
+                    + Duration.ofNanos(System.nanoTime() - begin).toSeconds() + " s");
+            writers.check();
+        }
+    }
+}

@@ -1,0 +1,172 @@
+package dev.pinwheel.etcd.tests.v3.writes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pinwheel.etcd.tests.support.History;
+import dev.pinwheel.etcd.EtcdException;
+import dev.pinwheel.etcd.tests.v3.writes.ToldWrites.Step;
+import dev.pinwheel.etcd.v3.EtcdClient;
+import dev.pinwheel.etcd.v3.kv.AsyncKv;
+import dev.pinwheel.etcd.v3.kv.Condition;
+import dev.pinwheel.etcd.v3.kv.Get;
+import dev.pinwheel.etcd.v3.kv.KeyValue;
+import dev.pinwheel.etcd.v3.kv.Kv;
+import dev.pinwheel.etcd.v3.kv.OnceOption;
+import dev.pinwheel.etcd.v3.kv.Put;
+import dev.pinwheel.etcd.v3.kv.Txn;
+import java.net.URI;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.stream.IntStream;
+
+/** Threads that write exactly once, and a check whether the history of the cluster agrees with what they were told. */
+final class OnceWriters {
+    private static final String DATA = "data/";
+    private static final String COUNTS = DATA + "count/";
+    private static final String COUNTER = "counter";
+    private static final int JOINED = 10;
+
+    private final EtcdClient client;
+    private final EtcdClient observer;
+    private final ToldWrites told = new ToldWrites();
+    private final PlainPuts plain = new PlainPuts();
+    private final ValueHistory history;
+    private final ValueHistory plainHistory;
+    private final List<CompletableFuture<?>> threads = new ArrayList<>();
+    private volatile boolean isOver;
+    private long compactable;
+    private long compacted;
+
+    /** Writes nothing yet. The observer reads what the client has written. */
+    OnceWriters(EtcdClient client, EtcdClient observer) {
+        this.client = client;
+        this.observer = observer;
+        this.history = new ValueHistory(observer, DATA);
+        this.plainHistory = new ValueHistory(observer, PlainPuts.KEYS);
+    }
+
+    /** Starts the writers. Half of them give up soon. One in four writes in the ordinary way instead. */
+    void start(int writers) {
+        for (int i = 0; i < writers; i++) {
+            int writer = i;
+            threads.add(client.async().call(any -> {
+                EtcdClient limited = client.withDeadline(Duration.ofMillis(writer % 2 == 0 ? 10_000 : 800));
+                for (int number = 0; !isOver; number++) {
+                    if (writer % 4 == 3) {
+                        plain.put(limited, observer, writer + "-" + number);
+                    } else {
+                        write(limited, new Step(writer, number));
+                    }
+                }
+                return writer;
+            }));
+        }
+    }
+
+    int count() {
+        return told.count();
+    }
+
+    void stop() {
+        isOver = true;
+        threads.forEach(CompletableFuture::join);
+    }
+
+    private void write(EtcdClient limited, Step step) {
+        Kv once = limited.kv().exactlyOnce();
+        String value = step.writer() + "-" + step.number();
+        String shared = DATA + "shared/" + step.number() % 3;
+        switch (step.number() % 6) {
+            case 0 -> told.write(step, value, () -> revision(once.put(shared, value)));
+            case 1 ->
+                told.write(
+                        step,
+                        value,
+                        () -> once.putIfAbsent(DATA + "new/" + step.number(), value)
+                                ? ToldWrites.APPLIED
+                                : ToldWrites.NOT_APPLIED);
+            case 2 -> told.write(step, value, () -> eitherBranch(once, value));
+            case 3 -> told.write(step, value, () -> increment(once, value));
+            case 4 -> joined(limited.async().kv().exactlyOnce(OnceOption.JOIN_PUTS), step, value);
+            default -> {
+                limited.async().kv().exactlyOnce().put(shared, value).cancel(true);
+                told.cancelled(step, value);
+            }
+        }
+    }
+
+    private static long revision(Put.Result written) {
+        return written.header().revision();
+    }
+
+    private static long eitherBranch(Kv once, String value) {
+        return once.commit(Txn.when(Condition.valueIs("switch", "on"))
+                        .then(Put.of("switch", "off"), Put.of(DATA + "on", value))
+                        .otherwise(Put.of("switch", "on"), Put.of(DATA + "off", value)))
+                .header()
+                .revision();
+    }
+
+    private static long increment(Kv once, String value) {
+        once.transact(tx -> {
+            int count =
+                    tx.get(COUNTER).map(KeyValue::value).map(Integer::parseInt).orElse(0);
+            return tx.put(COUNTER, Integer.toString(count + 1)).put(COUNTS + value, value);
+        });
+        return ToldWrites.APPLIED;
+    }
+
+    private void joined(AsyncKv joining, Step step, String value) {
+        List<CompletableFuture<Put.Result>> puts = IntStream.range(0, JOINED)
+                .mapToObj(i -> joining.put(DATA + "joined/" + step.writer() + "/" + i, value + "-" + i))
+                .toList();
+        for (int i = 0; i < JOINED; i++) {
+            CompletableFuture<Put.Result> put = puts.get(i);
+            told.write(step, value + "-" + i, () -> revision(join(put)));
+        }
+    }
+
+    private static Put.Result join(CompletableFuture<Put.Result> put) {
+        try {
+            return put.join();
+        } catch (CompletionException failed) {
+            throw failed.getCause() instanceof EtcdException failure ? failure : failed;
+        }
+    }
+
+    /**
+     * Deletes the history until the last call of this method, so that clients can still settle what they have written
+     * since.
+     */
+    void compact(URI endpoint) {
+        long before = compactable;
+        compactable = readHistory();
+        if (before > compacted) { // etcd refuses to compact twice.
+            History.compact(endpoint, before);
+            compacted = before;
+        }
+    }
+
+    private long readHistory() {
+        long end = observer.kv().get(Get.key("end")).header().revision();
+        plainHistory.readTo(end);
+        history.readTo(end);
+        return end;
+    }
+
+    /** Compares the whole history with what the writers were told. */
+    void check() {
+        long end = readHistory();
+        plain.report(plainHistory.readTo(end));
+        told.check(history.readTo(end));
+        int counted = observer.kv()
+                .get(COUNTER)
+                .map(KeyValue::value)
+                .map(Integer::parseInt)
+                .orElse(0);
+        assertThat(observer.kv().scan(Get.prefix(COUNTS)).stream()).hasSize(counted);
+    }
+}

@@ -1,0 +1,45 @@
+package dev.pinwheel.etcd.tests.v3.writes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pinwheel.etcd.RefusedException;
+import dev.pinwheel.etcd.RefusedException.Reason;
+import dev.pinwheel.etcd.v3.EtcdClient;
+import dev.pinwheel.etcd.v3.kv.Delete;
+
+/** Lets a real cluster reach the quota of its database. */
+final class Quota {
+    private static final String KEYS = "fill/";
+    private static final String VALUE = "x".repeat(1 << 20);
+
+    private Quota() {}
+
+    /** Returns the option of etcd for a quota in MiB. */
+    static String option(int size) {
+        return "--quota-backend-bytes=" + ((long) size << 20);
+    }
+
+    /** Writes until the cluster has no space left. */
+    static void reach(EtcdClient client) {
+        for (int i = 0; ; i++) {
+            try {
+                client.kv().put(KEYS + i, VALUE);
+            } catch (RefusedException full) {
+                assertThat(full.reason()).isEqualTo(Reason.OUT_OF_SPACE);
+                return;
+            }
+        }
+    }
+
+    /**
+     * Frees the space, and ends the alarm.
+     *
+     * @param compact deletes the history
+     */
+    static void clear(EtcdClient client, Runnable compact) {
+        client.kv().delete(Delete.prefix(KEYS));
+        compact.run();
+        client.endpoints().forEach(client.maintenance()::defragment);
+        client.maintenance().alarms().forEach(client.maintenance()::disarm);
+    }
+}

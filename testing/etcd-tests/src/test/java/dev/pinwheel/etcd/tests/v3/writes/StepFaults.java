@@ -1,0 +1,220 @@
+package dev.pinwheel.etcd.tests.v3.writes;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.pinwheel.etcd.tests.support.LossyTransport;
+import dev.pinwheel.etcd.tests.support.V3Clients;
+import dev.pinwheel.etcd.spi.Capability;
+import dev.pinwheel.etcd.spi.Exchange;
+import dev.pinwheel.etcd.spi.HttpRequest;
+import dev.pinwheel.etcd.spi.ResponseHead;
+import dev.pinwheel.etcd.spi.ResponseListener;
+import dev.pinwheel.etcd.spi.Transport;
+import dev.pinwheel.etcd.spi.TransportConfig;
+import dev.pinwheel.etcd.spi.TransportException;
+import dev.pinwheel.etcd.spi.TransportFactory;
+import dev.pinwheel.etcd.testing.RealEtcdCommand;
+import dev.pinwheel.etcd.v3.EtcdClient;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
+
+/** A transport that lets one chosen request of a call fail, and can refuse all later ones. */
+final class StepFaults implements TransportFactory {
+
+    /** What happens to the chosen request. The client sees a lost connection. */
+    enum Fault {
+        LOST_RESPONSE,
+        LATE_REQUEST,
+        LOST_RESPONSE_THEN_OUTAGE,
+        LATE_REQUEST_THEN_OUTAGE;
+
+        boolean isLate() {
+            return this == LATE_REQUEST || this == LATE_REQUEST_THEN_OUTAGE;
+        }
+
+        boolean hasOutage() {
+            return this == LOST_RESPONSE_THEN_OUTAGE || this == LATE_REQUEST_THEN_OUTAGE;
+        }
+    }
+
+    /** One fault, from the time at which a test has planned it. */
+    static final class Plan {
+        private final Fault fault;
+        private final String keys;
+        private final AtomicInteger requestsBefore;
+        private final CompletableFuture<Void> retried = new CompletableFuture<>();
+        private volatile String method = "";
+        private volatile Supplier<CompletableFuture<Void>> late = () -> CompletableFuture.completedFuture(null);
+
+        private Plan(Fault fault, String keys, int requestsBefore) {
+            this.keys = keys;
+            this.fault = fault;
+            this.requestsBefore = new AtomicInteger(requestsBefore);
+        }
+
+        /** Returns the gRPC method that has failed; empty if the call had fewer requests. */
+        String method() {
+            return method;
+        }
+
+        /** Completes when the client sends a request during the outage. */
+        CompletableFuture<Void> retried() {
+            return retried;
+        }
+
+        /** Lets the late request arrive, if there is one, and waits until etcd has answered it. */
+        void deliver() {
+            late.get().join();
+        }
+    }
+
+    private static final Set<String> STEPS = Set.of("Range", "Put", "DeleteRange", "Txn", "LeaseGrant");
+
+    private final TransportFactory real = new LossyTransport(V3Clients.TRANSPORT);
+    private final AtomicReference<Plan> plan = new AtomicReference<>();
+    private final AtomicReference<Runnable> beforeNext = new AtomicReference<>();
+
+    /** Returns a client that knows the server under two names, so that it can repeat a request. */
+    EtcdClient client(RealEtcdCommand etcd) {
+        String url = etcd.endpoints().get(0).toString();
+        return V3Clients.builder()
+                .transport(this)
+                .endpoints(url, url.replace("127.0.0.1", "localhost"))
+                .livenessProbeAfter(Duration.ZERO)
+                .quorumProbeInterval(Duration.ZERO)
+                .build();
+    }
+
+    /** Plans a fault for a call that uses the keys below a prefix. */
+    Plan plan(Fault fault, String keys, int requestsBefore) {
+        plan.set(new Plan(fault, keys, requestsBefore));
+        return plan.get();
+    }
+
+    /** Runs an action after the client has made its next request, and before etcd gets it. */
+    void beforeNext(Runnable action) {
+        beforeNext.set(action);
+    }
+
+    void heal() {
+        plan.set(null);
+    }
+
+    @Override
+    public String name() {
+        return "step-faults";
+    }
+
+    @Override
+    public Set<Capability> capabilities() {
+        return real.capabilities();
+    }
+
+    @Override
+    public Transport create(TransportConfig config) {
+        Transport transport = real.create(config);
+        return new Transport() {
+            @Override
+            public void execute(HttpRequest request, ResponseListener listener) {
+                if (!intercept(transport, request, listener)) {
+                    transport.execute(request, listener);
+                }
+            }
+
+            @Override
+            public void executeOnCaller(HttpRequest request, ResponseListener listener) {
+                if (!intercept(transport, request, listener)) {
+                    transport.executeOnCaller(request, listener);
+                }
+            }
+
+            @Override
+            public void close() {
+                transport.close();
+            }
+        };
+    }
+
+    /** Returns false if the request is to be sent as usual. */
+    private boolean intercept(Transport transport, HttpRequest request, ResponseListener listener) {
+        String method = request.uri().getPath().replaceAll(".*/", "");
+        Plan now = STEPS.contains(method) ? plan.get() : null;
+        Runnable action = STEPS.contains(method) ? beforeNext.getAndSet(null) : null;
+        if (action != null) {
+            action.run();
+        }
+        // An earlier call that was given up may still read its result.
+        if (now == null
+                || (method.equals("Range") && !new String(request.body().orElseThrow(), UTF_8).contains(now.keys))) {
+            return false;
+        }
+        int before = now.requestsBefore.getAndDecrement();
+        if (before == 0) {
+            now.method = method;
+            if (now.fault.isLate()) {
+                now.late = () -> sendUnheard(transport, request);
+            }
+            fail(
+                    listener,
+                    now.fault.isLate() ? CompletableFuture.completedFuture(null) : sendUnheard(transport, request));
+        } else if (before < 0 && now.fault.hasOutage()) {
+            fail(listener, CompletableFuture.completedFuture(null));
+            now.retried.complete(null);
+        } else {
+            return false;
+        }
+        return true;
+    }
+
+    private static void fail(ResponseListener listener, CompletableFuture<Void> after) {
+        listener.onStart(new Exchange() {
+            @Override
+            public void request(long chunks) {
+                // There is no response.
+            }
+
+            @Override
+            public void cancel() {
+                // The failure comes in any case.
+            }
+        });
+        var unused = after.whenCompleteAsync((done, failure) -> listener.onFailure(
+                new TransportException(TransportException.Kind.CONNECTION_LOST, false, "lost by the test", failure)));
+    }
+
+    private static CompletableFuture<Void> sendUnheard(Transport transport, HttpRequest request) {
+        CompletableFuture<Void> answered = new CompletableFuture<>();
+        transport.execute(request, new ResponseListener() {
+            @Override
+            public void onStart(Exchange exchange) {
+                exchange.request(Long.MAX_VALUE);
+            }
+
+            @Override
+            public void onHeaders(ResponseHead head) {
+                // Is lost.
+            }
+
+            @Override
+            public void onData(ByteBuffer chunk) {
+                // Is lost.
+            }
+
+            @Override
+            public void onComplete() {
+                answered.complete(null);
+            }
+
+            @Override
+            public void onFailure(TransportException failure) {
+                answered.completeExceptionally(failure);
+            }
+        });
+        return answered;
+    }
+}
