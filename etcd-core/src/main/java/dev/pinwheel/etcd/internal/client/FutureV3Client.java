@@ -70,6 +70,6 @@ final class FutureV3Client implements AsyncEtcdClient {
 
     private <T> CompletableFuture<T> onSeparateThread(Supplier<T> work) {
         return calls.start(BackgroundWork.of(
-                "the call", () -> SeparateThread.run(calls.engine().runtime(), work), Outcome.UNKNOWN));
+                "the call", () -> SeparateThread.run(calls.runtime(), work), Outcome.UNKNOWN));
     }
 }

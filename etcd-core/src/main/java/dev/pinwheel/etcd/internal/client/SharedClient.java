@@ -77,13 +77,13 @@ abstract class SharedClient implements ClusterClient {
 
     @Override
     public void addListener(ClientListener listener) {
-        calls.engine().requireOpen();
-        calls.engine().events().add(requireNonNull(listener, "listener"));
+        calls.options().requireOpen();
+        calls.events().add(requireNonNull(listener, "listener"));
     }
 
     @Override
     public void removeListener(ClientListener listener) {
-        calls.engine().events().remove(requireNonNull(listener, "listener"));
+        calls.events().remove(requireNonNull(listener, "listener"));
     }
 
     @Override

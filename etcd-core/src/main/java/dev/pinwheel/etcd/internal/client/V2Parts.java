@@ -2,6 +2,7 @@ package dev.pinwheel.etcd.internal.client;
 
 import dev.pinwheel.etcd.ClientStats;
 import dev.pinwheel.etcd.internal.cluster.Cluster;
+import dev.pinwheel.etcd.internal.engine.CallOptions;
 import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.engine.Engine;
 import dev.pinwheel.etcd.internal.failover.CallKind;
@@ -19,6 +20,7 @@ import tools.jackson.core.json.JsonFactory;
 
 /** The parts that all views of one v2 client share. Its calls have no deadline. Thread-safe. */
 record V2Parts(
+        Engine engine,
         Calls calls,
         Cluster cluster,
         KeysOperations keys,
@@ -39,12 +41,14 @@ record V2Parts(
                 .build();
         MembersOperations members = new MembersOperations(json);
         Redirects redirects = new Redirects(policy, config.rings());
-        Engine engine = config.newEngine(transport, new V2Protocol(json, members, redirects));
+        V2Protocol protocol = new V2Protocol(json, members, redirects);
+        Engine engine = config.newEngine(transport, protocol);
         return new V2Parts(
+                engine,
                 new Calls(engine),
-                new Cluster(engine, config.cluster()),
+                new Cluster(engine, protocol, config.cluster()),
                 KeysOperations.of(json, unconditionalSets),
-                new OpenWatches(engine),
+                new OpenWatches(CallOptions.of(engine)),
                 members,
                 new AuthOperations(json),
                 new StatsOperations(json));
@@ -52,10 +56,10 @@ record V2Parts(
 
     void close() {
         watches.close(); // Before the engine, so that the watches report the right reason.
-        calls.engine().close();
+        engine.close();
     }
 
     ClientStats clientStats() {
-        return calls.engine().stats(watches.lags(), 0, 0, 0);
+        return engine.stats(watches.lags(), 0, 0, 0);
     }
 }

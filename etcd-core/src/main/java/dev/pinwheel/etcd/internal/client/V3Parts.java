@@ -24,6 +24,7 @@ import java.util.random.RandomGenerator;
 
 /** The parts that all views of one v3 client share. Its calls have no deadline. Thread-safe. */
 record V3Parts(
+        Engine engine,
         Calls calls,
         Cluster cluster,
         Transport streamTransport,
@@ -35,39 +36,41 @@ record V3Parts(
 
     /** Creates the parts of one client. Its streams have a transport of their own. */
     static V3Parts create(ClientConfig config, GuardKeys guards) {
-        Engine engine = config.newEngine(config.newTransport(), new V3Protocol());
+        V3Protocol protocol = new V3Protocol();
+        Engine engine = config.newEngine(config.newTransport(), protocol);
         Calls calls = new Calls(engine);
         RandomGenerator random = config.settings().random();
         Transport streamTransport = new LazyTransport(config::newTransport);
         GrpcStreams streams = new GrpcStreams(
                 CallOptions.of(engine.over(streamTransport)), config.settings().bodyLimit());
-        UnclosedResources unclosed = new UnclosedResources(engine.timer(), calls.callbacks(), engine.events());
-        KeptLeases kept = new KeptLeases(streams, calls, engine.timer(), random);
-        engine.onNewCluster(() -> kept.loseAll("the client uses another cluster now"));
-        Watches watches = new Watches(streams, unclosed);
+        UnclosedResources unclosed = new UnclosedResources(calls.timer(), calls.callbacks(), calls.events());
+        KeptLeases kept = new KeptLeases(streams, calls, calls.timer(), random);
+        engine.membership().onNewCluster(() -> kept.loseAll("the client uses another cluster now"));
+        Watches watches = new Watches(streams, unclosed, engine.writes());
         LeaseServices leases = new LeaseServices(
                 kept,
                 watches,
-                engine.timer(),
-                new LossNotices(engine.events(), engine.runtime()),
+                calls.timer(),
+                new LossNotices(calls.events(), calls.runtime()),
                 unclosed,
                 random,
                 guards);
         ExactlyOnce once = new ExactlyOnce(kept, watches, calls, guards);
         return new V3Parts(
+                engine,
                 calls,
-                new Cluster(engine, config.cluster()),
+                new Cluster(engine, protocol, config.cluster()),
                 streamTransport,
                 streams,
                 leases,
-                new LockServices(leases, new OpenLocks(engine.events())),
+                new LockServices(leases, new OpenLocks(calls.events())),
                 new KvServices(
                         kept,
                         watches,
                         once,
-                        new KvJoins(engine.timer(), engine.settings().bodyLimit()),
+                        new KvJoins(calls.timer(), engine.settings().bodyLimit()),
                         guards,
-                        new Turns(engine.runtime())),
+                        new Turns(calls.runtime())),
                 once);
     }
 
@@ -77,18 +80,18 @@ record V3Parts(
      * @param last limits the time for the writes and leases
      */
     void close(Calls last) {
-        calls.engine().events().closing();
+        calls.events().closing();
         leases.notices().close(); // The application knows that it closes the client.
         Calls together = last.asOne();
         once.close(together);
         leases.leases().close(together); // Also keeps writes from being applied that are not settled.
         kv.watches().close(); // Before the engine, so that the watches report the right reason.
-        calls.engine().close();
+        engine.close();
         streamTransport.close();
     }
 
     ClientStats clientStats() {
         OpenLocks open = locks.open();
-        return calls.engine().stats(kv.watches().lags(), leases.leases().count(), open.held(), open.waiting());
+        return engine.stats(kv.watches().lags(), leases.leases().count(), open.held(), open.waiting());
     }
 }

@@ -1,7 +1,7 @@
 package dev.pinwheel.etcd.internal.cluster;
 
 import dev.pinwheel.etcd.AutoSync;
-import dev.pinwheel.etcd.internal.engine.Engine;
+import dev.pinwheel.etcd.internal.engine.Environment;
 import dev.pinwheel.etcd.internal.runtime.Futures;
 import dev.pinwheel.etcd.internal.runtime.Timer;
 import java.time.Duration;
@@ -11,15 +11,15 @@ public final class AutoSyncLoop implements AutoSync {
     private static final double JITTER = 0.1;
 
     private final ClusterSync sync;
-    private final Engine engine;
+    private final Environment environment;
     private final Duration interval;
 
     private volatile boolean closed;
     private volatile Timer.Task next = Timer.Task.NEVER;
 
-    private AutoSyncLoop(ClusterSync sync, Engine engine, Duration interval) {
+    private AutoSyncLoop(ClusterSync sync, Environment environment, Duration interval) {
         this.sync = sync;
-        this.engine = engine;
+        this.environment = environment;
         this.interval = interval;
     }
 
@@ -28,11 +28,11 @@ public final class AutoSyncLoop implements AutoSync {
      *
      * @throws IllegalArgumentException if the interval is not above zero
      */
-    static AutoSyncLoop start(ClusterSync sync, Engine engine, Duration interval) {
+    static AutoSyncLoop start(ClusterSync sync, Environment environment, Duration interval) {
         if (interval.isNegative() || interval.isZero()) {
             throw new IllegalArgumentException("interval is " + interval + "; give a time above zero, such as 1 min");
         }
-        AutoSyncLoop loop = new AutoSyncLoop(sync, engine, interval);
+        AutoSyncLoop loop = new AutoSyncLoop(sync, environment, interval);
         loop.round();
         return loop;
     }
@@ -45,16 +45,16 @@ public final class AutoSyncLoop implements AutoSync {
                         return;
                     }
                     if (failure != null) {
-                        engine.events().syncFailed(Futures.unchecked(failure));
+                        environment.events().syncFailed(Futures.unchecked(failure));
                     }
-                    next = engine.timer().after(jittered(), this::roundUnlessClosed);
+                    next = environment.timer().after(jittered(), this::roundUnlessClosed);
                     if (closed) {
                         next.cancel();
                     }
                 },
                 thrown -> {
-                    engine.events().syncFailed(Futures.unchecked(thrown));
-                    next = engine.timer().after(interval, this::roundUnlessClosed);
+                    environment.events().syncFailed(Futures.unchecked(thrown));
+                    next = environment.timer().after(interval, this::roundUnlessClosed);
                 });
     }
 
@@ -69,7 +69,7 @@ public final class AutoSyncLoop implements AutoSync {
     }
 
     private Duration jittered() {
-        double factor = 1 + JITTER * (2 * engine.settings().random().nextDouble() - 1);
+        double factor = 1 + JITTER * (2 * environment.random().nextDouble() - 1);
         return Duration.ofNanos((long) (Timer.nanos(interval) * factor));
     }
 

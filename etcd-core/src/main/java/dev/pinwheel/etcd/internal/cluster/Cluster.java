@@ -27,19 +27,21 @@ public final class Cluster {
     public static final String SYNC = "Cluster/Sync";
 
     private final Engine engine;
+    private final Calls calls;
     private final ClusterSync sync;
     private final HealthCheck health;
     private final ClusterSettings settings;
     private volatile boolean hasGivenEndpoints;
 
     /** Uses the same engine as the calls of the client. */
-    public Cluster(Engine engine, ClusterSettings settings) {
-        Calls calls = new Calls(engine).onEngine();
+    public Cluster(Engine engine, ClusterProtocol protocol, ClusterSettings settings) {
+        Probes probes = new Probes(engine);
         this.engine = engine;
-        this.sync = new ClusterSync(calls, settings);
-        this.health = new HealthCheck(calls, engine.protocol(), new Probes(engine));
+        this.calls = new Calls(engine).onEngine();
+        this.sync = new ClusterSync(calls, protocol, probes, engine.lookups(), settings);
+        this.health = new HealthCheck(calls, protocol, probes, engine::prepare);
         this.settings = settings;
-        engine.discoverWith(settings.discovery().map(search -> () -> rediscover(search)));
+        engine.lookups().discoverWith(settings.discovery().map(search -> () -> rediscover(search)));
     }
 
     /** The endpoints in the order in which calls try them. */
@@ -52,11 +54,11 @@ public final class Cluster {
         engine.requireOpen();
         EndpointRing next = EndpointRing.shuffled(Endpoints.parse(endpoints, settings.usesTls()), settings.random());
         hasGivenEndpoints = true;
-        engine.discoverWith(Optional.empty());
+        engine.lookups().discoverWith(Optional.empty());
         boolean isNew = engine.rings().replace(next);
         engine.forgetCluster();
         if (isNew) {
-            engine.events().endpointsChanged(endpoints());
+            calls.events().endpointsChanged(endpoints());
         }
     }
 
@@ -66,13 +68,13 @@ public final class Cluster {
         try {
             found = search.get();
         } catch (DiscoveryException failed) {
-            engine.events().syncFailed(failed);
+            calls.events().syncFailed(failed);
             return;
         }
         if (!hasGivenEndpoints
                 && sync.useBootstrap(found)
                 && engine.rings().replace(new EndpointRing(found, 0, Set.of()))) {
-            engine.events().endpointsChanged(endpoints());
+            calls.events().endpointsChanged(endpoints());
         }
     }
 
@@ -88,7 +90,7 @@ public final class Cluster {
 
     /** Syncs until closed. */
     public AutoSync autoSync(Duration interval) {
-        return AutoSyncLoop.start(sync, engine, interval);
+        return AutoSyncLoop.start(sync, engine.environment(), interval);
     }
 
     /** Checks the health of every endpoint, all at the same time. Ends before the deadline passes. */

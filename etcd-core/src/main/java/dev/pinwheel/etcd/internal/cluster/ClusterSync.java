@@ -7,7 +7,7 @@ import dev.pinwheel.etcd.MemberAddress;
 import dev.pinwheel.etcd.NoLeaderException;
 import dev.pinwheel.etcd.Outcome;
 import dev.pinwheel.etcd.internal.engine.Calls;
-import dev.pinwheel.etcd.internal.engine.Protocol;
+import dev.pinwheel.etcd.internal.engine.Lookups;
 import dev.pinwheel.etcd.internal.engine.Steps;
 import dev.pinwheel.etcd.internal.failover.EndpointRing;
 import dev.pinwheel.etcd.internal.failover.Probe;
@@ -31,21 +31,23 @@ import org.jspecify.annotations.Nullable;
 /** Makes the cluster's members the endpoints of the client (C1 to C3, C5, C6). Thread-safe. */
 public final class ClusterSync {
     private final Calls calls;
-    private final Protocol protocol;
+    private final ClusterProtocol protocol;
     private final Probes probes;
+    private final Lookups lookups;
     private final Rings rings;
     private final ClusterSettings settings;
     private final ClientEvents events;
     private final AtomicReference<@Nullable CompletableFuture<List<URI>>> running = new AtomicReference<>();
     private volatile List<URI> bootstrap;
 
-    ClusterSync(Calls calls, ClusterSettings settings) {
+    ClusterSync(Calls calls, ClusterProtocol protocol, Probes probes, Lookups lookups, ClusterSettings settings) {
         this.calls = calls;
-        this.protocol = calls.engine().protocol();
-        this.probes = new Probes(calls.engine());
-        this.rings = calls.engine().rings();
+        this.protocol = protocol;
+        this.probes = probes;
+        this.lookups = lookups;
+        this.rings = calls.options().rings();
         this.settings = settings;
-        this.events = calls.engine().events();
+        this.events = calls.events();
         this.bootstrap = settings.bootstrap();
     }
 
@@ -66,7 +68,7 @@ public final class ClusterSync {
      * @return the endpoints afterwards; completing it by hand, or cancelling it, does not end the sync
      */
     public CompletableFuture<List<URI>> run() {
-        calls.engine().requireOpen();
+        calls.options().requireOpen();
         CompletableFuture<List<URI>> mine = new CompletableFuture<>();
         CompletableFuture<List<URI>> first = running.compareAndExchange(null, mine);
         if (first != null) {
@@ -105,7 +107,7 @@ public final class ClusterSync {
 
     /** Probes new endpoints before the client uses them. Those that do not respond become suspect (C5). */
     private Steps<List<URI>> probe(List<MemberAddress> members, SyncPlan plan) {
-        long askedAt = calls.engine().runtime().nanoTime();
+        long askedAt = calls.runtime().nanoTime();
         Steps<Set<URI>> responding = options -> probes.responding(plan.endpoints());
         return responding.then(reached -> {
             if (reached.isEmpty()) {
@@ -121,12 +123,12 @@ public final class ClusterSync {
                 boolean isNew = rings.replace(leader.map(found::pinnedTo).orElse(found));
                 if (isNew) {
                     events.endpointsChanged(endpoints());
-                    Duration waited = Duration.ofNanos(calls.engine().runtime().nanoTime() - askedAt);
+                    Duration waited = Duration.ofNanos(calls.runtime().nanoTime() - askedAt);
                     String call = protocol.probe(Probe.LIVENESS).toString();
                     silent.stream()
                             .flatMap(endpoint -> rings.current().targetsOf(endpoint).stream())
                             .forEach(target -> events.suspected(target, call, waited, "did not answer " + call));
-                    calls.engine().lookUpAddresses();
+                    var unused = lookups.lookUp();
                 }
                 return endpoints();
             });

@@ -4,7 +4,6 @@ import dev.pinwheel.etcd.EndpointHealth;
 import dev.pinwheel.etcd.EndpointHealth.Status;
 import dev.pinwheel.etcd.internal.engine.ApiCall;
 import dev.pinwheel.etcd.internal.engine.Calls;
-import dev.pinwheel.etcd.internal.engine.Protocol;
 import dev.pinwheel.etcd.internal.health.Probes;
 import dev.pinwheel.etcd.internal.runtime.Deadline;
 import dev.pinwheel.etcd.internal.runtime.Futures;
@@ -15,14 +14,16 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /**
  * Finds out whether reads and writes work at an endpoint: whether it reaches a quorum, and then whether there is an
  * alarm, as {@code etcdctl endpoint health} does. Thread-safe.
  *
  * @param calls have no deadline
+ * @param prepare finds the addresses of the endpoints, and perhaps their cluster
  */
-record HealthCheck(Calls calls, Protocol protocol, Probes probes) {
+record HealthCheck(Calls calls, ClusterProtocol protocol, Probes probes, Supplier<CompletableFuture<?>> prepare) {
 
     /** Checks endpoints at the same time. */
     CompletableFuture<List<EndpointHealth>> check(List<URI> endpoints, Optional<Deadline> deadline) {
@@ -38,10 +39,10 @@ record HealthCheck(Calls calls, Protocol protocol, Probes probes) {
 
     /** Waits for the addresses and the identity of the cluster, but leaves most of the time to the checks. */
     private CompletableFuture<?> prepared(Optional<Deadline> until) {
-        CompletableFuture<?> ready = calls.engine().prepare();
+        CompletableFuture<?> ready = prepare.get();
         if (!ready.isDone() && until.isPresent()) {
             Timer.Task limit =
-                    calls.engine().timer().after(until.get().left().dividedBy(4), () -> ready.complete(null));
+                    calls.timer().after(until.get().left().dividedBy(4), () -> ready.complete(null));
             Futures.whenDone(ready, (value, failure) -> limit.cancel());
         }
         return ready;
@@ -49,7 +50,7 @@ record HealthCheck(Calls calls, Protocol protocol, Probes probes) {
 
     /** Checks an endpoint, which is healthy as soon as one of its addresses is. Otherwise one that responds counts. */
     private CompletableFuture<EndpointHealth> check(URI endpoint, Optional<Deadline> until) {
-        List<CompletableFuture<EndpointHealth>> asked = calls.engine().rings().current().targetsOf(endpoint).stream()
+        List<CompletableFuture<EndpointHealth>> asked = calls.options().rings().current().targetsOf(endpoint).stream()
                 .map(target -> checkTarget(target, until))
                 .toList();
         CompletableFuture<EndpointHealth> best = new CompletableFuture<>();

@@ -38,7 +38,7 @@ public final class QuorumWait {
                     "atMost is " + atMost + "; give a time above zero, or use health() to ask once");
         }
         this.calls = calls;
-        this.deadline = Deadline.in(calls.engine().runtime(), atMost);
+        this.deadline = Deadline.in(calls.runtime(), atMost);
     }
 
     /** Returns when a quorum has answered. */
@@ -54,7 +54,7 @@ public final class QuorumWait {
     }
 
     private boolean isAnswered() {
-        Protocol protocol = calls.engine().protocol();
+        Protocol protocol = calls.options().protocol();
         ApiCall<EndpointHealth> probe =
                 new ApiCall<>(protocol.probe(Probe.QUORUM), (request, response) -> protocol.health(response));
         Deadline until = calls.newDeadline()
@@ -82,7 +82,7 @@ public final class QuorumWait {
                 "the wait for the cluster",
                 () -> {
                     CompletableFuture<Boolean> end = new CompletableFuture<>();
-                    Timer.Task task = calls.engine().pauses().after(time, () -> end.complete(true));
+                    Timer.Task task = calls.options().environment().pauses().after(time, () -> end.complete(true));
                     Futures.whenDone(end, (value, failure) -> task.cancel());
                     return end;
                 },

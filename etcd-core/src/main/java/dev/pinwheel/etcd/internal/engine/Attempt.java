@@ -35,21 +35,6 @@ abstract class Attempt implements ResponseListener {
 
     private static final Duration ABORT_GRACE = Duration.ofMillis(250);
 
-    /** Why the client ends an attempt early. */
-    enum Abort {
-        RESPONSE_TIMEOUT,
-        BODY_STALLED,
-        BODY_TOO_LONG,
-        /** The endpoint has become suspect, and another one can be asked. */
-        SUSPECT,
-        /** The connection is silent, and a new one works (F19). */
-        DEAD_CONNECTION,
-        /** The cluster has elected a leader that has not applied the write (F20). */
-        NEW_TERM,
-        /** The caller, its deadline, the closing of the client, or a {@link Cutoff}. */
-        CALL_ENDED
-    }
-
     private final Engine engine;
     private final CallOptions options;
     private final Connection connection;
@@ -86,7 +71,7 @@ abstract class Attempt implements ResponseListener {
         this.request = request;
         this.leavesSuspect = leavesSuspect;
         this.token = options.authorization().value();
-        this.timeout = new AttemptTimeout(options, connection, request, alternatives, this::abort);
+        this.timeout = new AttemptTimeout(options, engine.shared().first(), engine.membership(), connection, request, alternatives, this::abort);
         this.sent =
                 connection.carry(request, token, options.deadline(), options.purpose() == CallOptions.Purpose.IDENTITY);
         this.body = new BodyBuffer(engine.settings().bodyLimit());
@@ -97,7 +82,7 @@ abstract class Attempt implements ResponseListener {
 
     void start() {
         timeout.start();
-        engine.execute(sent, this, options.caller(), this::broken);
+        engine.connections().execute(sent, this, options.caller(), this::broken);
         timeout.handedOver();
     }
 
@@ -203,7 +188,7 @@ abstract class Attempt implements ResponseListener {
             sent = next.request().toBuilder().route(Route.DEFAULT).build(); // It may be for another server.
             head = null;
             body = new BodyBuffer(engine.settings().bodyLimit());
-            engine.execute(sent, this, options.caller(), this::broken);
+            engine.connections().execute(sent, this, options.caller(), this::broken);
         }
     }
 
@@ -267,7 +252,7 @@ abstract class Attempt implements ResponseListener {
             return;
         }
         withExchange(Exchange::cancel);
-        grace = engine.timer()
+        grace = options.timer()
                 .after(
                         ABORT_GRACE,
                         () -> onFailure(new TransportException(

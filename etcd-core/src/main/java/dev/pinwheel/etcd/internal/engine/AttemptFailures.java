@@ -1,7 +1,6 @@
 package dev.pinwheel.etcd.internal.engine;
 
 import dev.pinwheel.etcd.EndpointFailure;
-import dev.pinwheel.etcd.internal.engine.Attempt.Abort;
 import dev.pinwheel.etcd.internal.explain.ConnectionFailures;
 import dev.pinwheel.etcd.internal.failover.Targets;
 import dev.pinwheel.etcd.spi.TransportException;
@@ -23,13 +22,12 @@ record AttemptFailures(CallOptions options, Connection connection, Request reque
         if (error.kind() == Kind.PROTOCOL && !isUnsent(error)) {
             return InvalidResponse.notHttp(connection.endpoint(), error);
         }
-        Engine engine = options.engine();
-        Settings settings = engine.settings();
-        boolean hasResponded = engine.shared().first().isReceived();
+        Settings settings = options.settings();
+        boolean hasResponded = options.hasResponse();
         boolean isSecure = asked.getScheme().equalsIgnoreCase("https");
         String description =
                 ConnectionFailures.explain(asked, error, hasResponded, settings.tls(), settings.serverName())
-                        + (hasResponded || isSecure ? "" : engine.protocol().suggestionAfter(error));
+                        + (hasResponded || isSecure ? "" : options.protocol().suggestionAfter(error));
         return new FailedAttempt(failure(description, error), false);
     }
 
@@ -47,7 +45,7 @@ record AttemptFailures(CallOptions options, Connection connection, Request reque
             case BODY_STALLED -> "the body of the response paused for " + DurationText.of(options.responseTimeout());
             case BODY_TOO_LONG ->
                 "the response is longer than the body limit of "
-                        + options.engine().settings().bodyLimit()
+                        + options.settings().bodyLimit()
                         + " bytes; raise it in the builder if such a response is right";
             case CALL_ENDED ->
                 isUnsent(error) ? "the call ended before the request was sent" : "the call ended without a response";

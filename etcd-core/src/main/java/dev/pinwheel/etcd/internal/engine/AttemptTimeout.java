@@ -1,6 +1,5 @@
 package dev.pinwheel.etcd.internal.engine;
 
-import dev.pinwheel.etcd.internal.engine.Attempt.Abort;
 import dev.pinwheel.etcd.internal.engine.SilenceCheck.Waiting;
 import dev.pinwheel.etcd.internal.engine.SlowWrite.Prospect;
 import dev.pinwheel.etcd.internal.runtime.Deadline;
@@ -22,6 +21,7 @@ final class AttemptTimeout {
 
     private final CallOptions options;
     private final FirstResponse first;
+    private final Health.Membership membership;
     private final Connection connection;
     private final Request request;
     private final int alternatives;
@@ -47,18 +47,19 @@ final class AttemptTimeout {
 
     /** A timeout that begins now. It leaves their part of the deadline to the alternatives, the other endpoints. */
     AttemptTimeout(
-            CallOptions options, Connection connection, Request request, int alternatives, Consumer<Abort> abort) {
+            CallOptions options, FirstResponse first, Health.Membership membership, Connection connection, Request request, int alternatives, Consumer<Abort> abort) {
         Optional<Deadline> deadline = options.deadline();
         this.options = options;
-        this.first = options.engine().shared().first();
+        this.first = first;
+        this.membership = membership;
         this.connection = connection;
         this.request = request;
         this.alternatives = alternatives;
-        this.termBefore = options.engine().membership().term();
+        this.termBefore = membership.term();
         this.usual = options.responseTimeout();
         this.share = alternatives > 0 && deadline.isPresent() ? deadline.get().share(alternatives + 1) : Duration.ZERO;
         this.abort = abort;
-        this.startedAt = options.engine().runtime().nanoTime();
+        this.startedAt = options.runtime().nanoTime();
         this.progressedAt = startedAt;
         this.reportedPause = startedAt - 1;
     }
@@ -95,7 +96,7 @@ final class AttemptTimeout {
 
     /** A part of a response has arrived. */
     void progressed() {
-        progressedAt = options.engine().runtime().nanoTime();
+        progressedAt = options.runtime().nanoTime();
     }
 
     void stop() {
@@ -111,7 +112,7 @@ final class AttemptTimeout {
 
     /** Returns how long ago the attempt began. */
     Duration elapsed() {
-        return Duration.ofNanos(options.engine().runtime().nanoTime() - startedAt);
+        return Duration.ofNanos(options.runtime().nanoTime() - startedAt);
     }
 
     /** Returns how long the attempt may wait for the head of its response, once the transport has the request. */
@@ -152,7 +153,7 @@ final class AttemptTimeout {
 
     private void checkBody() {
         long since = progressedAt;
-        Duration pause = Duration.ofNanos(options.engine().runtime().nanoTime() - since);
+        Duration pause = Duration.ofNanos(options.runtime().nanoTime() - since);
         if (!usual.isZero() && pause.compareTo(usual) >= 0) {
             abort.accept(Abort.BODY_STALLED);
         } else if (probesPauses()) {
@@ -181,7 +182,7 @@ final class AttemptTimeout {
     }
 
     private Duration probeAfter() {
-        return options.engine().settings().probes().livenessAfter();
+        return options.settings().probes().livenessAfter();
     }
 
     private static Duration shorter(Duration one, Duration other) {
@@ -211,7 +212,7 @@ final class AttemptTimeout {
 
     private void reportWait() {
         isWaitReported = true;
-        write = SlowWrite.of(options, connection, request.kind(), startedAt, termBefore, alternatives);
+        write = SlowWrite.of(options, membership, connection, request.kind(), startedAt, termBefore, alternatives);
         Health.Use ofEndpoint = options.monitor()
                 .map(monitor -> monitor.callWaits(connection.target(), () -> abort.accept(Abort.SUSPECT)))
                 .orElse(Health.Use.ENDED);
@@ -227,7 +228,7 @@ final class AttemptTimeout {
     }
 
     private void checkAfter(Duration delay) {
-        check = options.engine().timer().after(delay, this::check);
+        check = options.timer().after(delay, this::check);
         if (isStopped) {
             check.cancel();
         }

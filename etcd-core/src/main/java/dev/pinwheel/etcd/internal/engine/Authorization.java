@@ -2,15 +2,13 @@ package dev.pinwheel.etcd.internal.engine;
 
 import dev.pinwheel.etcd.EtcdException;
 import dev.pinwheel.etcd.Outcome;
-import dev.pinwheel.etcd.internal.failover.Rings;
-import dev.pinwheel.etcd.internal.runtime.Deadline;
 import dev.pinwheel.etcd.internal.runtime.Futures;
 import java.net.URI;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -20,16 +18,14 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Authorization {
 
-    private static final Duration LOGIN_TIMEOUT = Duration.ofSeconds(10);
-
     /** No credentials. */
     static final Authorization NONE = new Authorization("", Optional.empty());
 
-    private final Optional<ApiCall<String>> login;
+    private final Optional<Login> login;
     private final AtomicReference<@Nullable CompletableFuture<Optional<CallResult>>> running = new AtomicReference<>();
     private volatile String value;
 
-    private Authorization(String value, Optional<ApiCall<String>> login) {
+    private Authorization(String value, Optional<Login> login) {
         this.value = value;
         this.login = login;
     }
@@ -59,7 +55,7 @@ public final class Authorization {
     /**
      * Replaces a refused token, unless that has happened already. The result is the reason if there is no new token.
      */
-    CompletableFuture<Optional<CallResult>> renew(String refused, CallOptions options) {
+    CompletableFuture<Optional<CallResult>> renew(String refused, BiConsumer<Request, Consumer<CallResult>> send) {
         if (!value.equals(refused)) {
             return CompletableFuture.completedFuture(Optional.empty());
         }
@@ -73,32 +69,16 @@ public final class Authorization {
             mine.complete(failure);
         };
         Consumer<Throwable> broken = thrown -> end.accept(Optional.of(new BrokenStep(thrown, Outcome.NOT_APPLIED)));
-        Futures.guard(() -> logIn(options, end, broken), broken);
+        Consumer<CallResult> ended = result -> Futures.guard(() -> end.accept(loggedIn(result)), broken);
+        Futures.guard(() -> send.accept(login.orElseThrow().request(), ended), broken);
         return mine;
     }
 
-    /**
-     * Asks the client's endpoints, also for a call to one member: a learner has the tokens, but makes none. That member
-     * is first if it is one of them, because another may belong to another cluster.
-     */
-    private void logIn(CallOptions options, Consumer<Optional<CallResult>> end, Consumer<Throwable> broken) {
-        ApiCall<String> operation = login.orElseThrow();
-        Rings all = options.engine().rings();
-        Rings endpoints = options.purpose() == CallOptions.Purpose.CLUSTER
-                ? all
-                : new Rings(all.current().pinnedTo(options.rings().current().first()));
-        CallOptions forAll = options.to(CallOptions.Purpose.LOGIN, endpoints)
-                .until(Optional.of(Deadline.in(options.engine().runtime(), LOGIN_TIMEOUT)))
-                .withUsualResponseTimeout()
-                .on(Runnable::run, Optional.empty()); // Other callers wait for it, too.
-        new Call(forAll, operation.request())
-                .start(result -> Futures.guard(() -> end.accept(loggedIn(operation, result)), broken));
-    }
-
-    private Optional<CallResult> loggedIn(ApiCall<String> operation, CallResult result) {
+    private Optional<CallResult> loggedIn(CallResult result) {
         if (!(result instanceof Response response)) {
             return Optional.of(result);
         }
+        Login operation = login.orElseThrow();
         try {
             value = operation.reader().read(operation.request(), response);
             return Optional.empty();

@@ -58,7 +58,7 @@ public record BackgroundWork<A, R, T>(
                         + until.allowed().toMillis() + " ms";
                 Runnable fail =
                         () -> started.completeExceptionally(new DeadlineExceededException(text, Outcome.NOT_APPLIED));
-                Timer.Task late = options.engine().timer().after(until.left(), fail);
+                Timer.Task late = options.timer().after(until.left(), fail);
                 Futures.whenDone(started, (value, failure) -> late.cancel());
             });
             return of(what, () -> started, Outcome.NOT_APPLIED).start(options);

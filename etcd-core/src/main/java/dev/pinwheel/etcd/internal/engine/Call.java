@@ -7,6 +7,7 @@ import dev.pinwheel.etcd.internal.failover.EndpointRing;
 import dev.pinwheel.etcd.internal.failover.FailoverCall;
 import dev.pinwheel.etcd.internal.failover.FailoverCall.Reason;
 import dev.pinwheel.etcd.internal.failover.RingChange;
+import dev.pinwheel.etcd.internal.failover.Rings;
 import dev.pinwheel.etcd.internal.failover.Targets;
 import dev.pinwheel.etcd.internal.runtime.Caller;
 import dev.pinwheel.etcd.internal.runtime.Deadline;
@@ -16,6 +17,7 @@ import dev.pinwheel.etcd.spi.TransportException.Kind;
 import java.net.URI;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
@@ -28,6 +30,8 @@ import org.jspecify.annotations.Nullable;
  * <p>The thread that reports the end of an attempt starts the next one. Any thread may end the call at any time.
  */
 public final class Call {
+    private static final Duration LOGIN_TIMEOUT = Duration.ofSeconds(10);
+
 
     /**
      * Why a call has to end early (F12).
@@ -72,7 +76,7 @@ public final class Call {
     /** Starts as soon as there is a permit. The consumer gets the result once, and must not block (TC1). */
     public void start(Consumer<CallResult> consumer) {
         whenEnded = consumer;
-        options.deadline().ifPresent(until -> deadlineTask = engine.timer().after(until.left(), () -> expire(until)));
+        options.deadline().ifPresent(until -> deadlineTask = options.timer().after(until.left(), () -> expire(until)));
         Gate reads = engine.writes().current();
         if (request.kind().isWrite() && !reads.isOpen()) {
             waitAt(reads, () -> acquire(this::beginAfterWait)); // Without a permit, which those reads may need.
@@ -115,7 +119,7 @@ public final class Call {
                 }
             }
             startedFrom = options.rings().current(); // The ring may have changed while the call waited.
-            startedAt = engine.runtime().nanoTime();
+            startedAt = options.runtime().nanoTime();
             attempt(FailoverCall.on(startedFrom, request.kind()));
         } catch (Throwable thrown) {
             broken(thrown);
@@ -145,7 +149,7 @@ public final class Call {
         };
         running = next;
         if (earlyEnd.get() != null) {
-            next.abort(Attempt.Abort.CALL_ENDED); // Its exchange is cancelled before it is sent.
+            next.abort(Abort.CALL_ENDED); // Its exchange is cancelled before it is sent.
         }
         mayBeApplied = true;
         next.start();
@@ -161,10 +165,16 @@ public final class Call {
     }
 
     private AttemptResult checkRevision(URI target, AttemptResult result, long seenBefore) {
-        boolean isChecked = engine.settings().isMonotonic() && !options.isInternal();
-        return isChecked && result instanceof Response response
-                ? engine.shared().highest().check(request, target, response, seenBefore)
-                : result;
+        if (!engine.settings().isMonotonic() || options.isInternal() || !(result instanceof Response response)) {
+            return result;
+        }
+        HighestRevision highest = engine.shared().highest();
+        AttemptResult checked = highest.check(request, response, seenBefore);
+        if (checked instanceof FailedAttempt) {
+            DirectCalls direct = new DirectCalls(engine);
+            highest.probe(request, (read, then) -> direct.askAsUser(target, read, HighestRevision.PROBE_TIMEOUT, then));
+        }
+        return checked;
     }
 
     private void attemptEnded(FailoverCall failover, Attempt attempt, AttemptResult result) {
@@ -239,11 +249,11 @@ public final class Call {
     private void finish(CallResult result, FailoverCall failover, UnaryOperator<EndpointRing> change) {
         Optional<RingChange> made = options.rings().report(startedFrom, change);
         if (result instanceof Response && !failover.failures().isEmpty()) {
-            engine.events()
+            options.events()
                     .failedOver(request, Targets.endpointOf(failover.endpoint()), sinceStart(), failover.failures());
         }
         if (made.isPresent()) {
-            engine.events().ringChanged(made.get(), request, sinceStart(), failover.failures());
+            options.events().ringChanged(made.get(), request, sinceStart(), failover.failures());
         }
         end(result);
     }
@@ -280,7 +290,7 @@ public final class Call {
             if (current == null) {
                 stopWaiting();
             } else {
-                current.abort(Attempt.Abort.CALL_ENDED);
+                current.abort(Abort.CALL_ENDED);
             }
             endPause();
         }
@@ -317,6 +327,26 @@ public final class Call {
     }
 
     private Duration sinceStart() {
-        return Duration.ofNanos(engine.runtime().nanoTime() - startedAt);
+        return Duration.ofNanos(options.runtime().nanoTime() - startedAt);
+    }
+
+    /**
+     * Replaces a token that was refused in a call or stream with these options; see {@link Authorization#renew}.
+     *
+     * <p>Asks the client's endpoints, also for a call to one member: a learner has the tokens, but makes none. That
+     * member is first if it is one of them, because another may belong to another cluster.
+     */
+    static CompletableFuture<Optional<CallResult>> renewToken(String refused, CallOptions options) {
+        return options.authorization().renew(refused, (login, then) -> {
+            Rings all = options.engine().rings();
+            Rings endpoints = options.purpose() == CallOptions.Purpose.CLUSTER
+                    ? all
+                    : new Rings(all.current().pinnedTo(options.rings().current().first()));
+            CallOptions forAll = options.to(CallOptions.Purpose.LOGIN, endpoints)
+                    .within(LOGIN_TIMEOUT)
+                    .withUsualResponseTimeout()
+                    .on(Runnable::run, Optional.empty()); // Other callers wait for it, too.
+            new Call(forAll, login).start(then);
+        });
     }
 }

@@ -4,10 +4,13 @@ import dev.pinwheel.etcd.EndpointFailure;
 import dev.pinwheel.etcd.internal.failover.EndpointRing;
 import dev.pinwheel.etcd.internal.failover.Rings;
 import dev.pinwheel.etcd.internal.failover.Targets;
+import dev.pinwheel.etcd.internal.observe.ClientEvents;
 import dev.pinwheel.etcd.internal.observe.ObservedCall;
 import dev.pinwheel.etcd.internal.runtime.Caller;
+import dev.pinwheel.etcd.internal.runtime.ClientRuntime;
 import dev.pinwheel.etcd.internal.runtime.Deadline;
 import dev.pinwheel.etcd.internal.runtime.Interruptible;
+import dev.pinwheel.etcd.internal.runtime.Timer;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
@@ -77,6 +80,10 @@ public record CallOptions(
         return new CallOptions(engine, purpose, rings, responseTimeout, other, callbacks, caller, observed);
     }
 
+    CallOptions within(Duration allowed) {
+        return until(Optional.of(Deadline.in(runtime(), allowed)));
+    }
+
     CallOptions withoutResponseTimeout() {
         return new CallOptions(engine, purpose, rings, Duration.ZERO, deadline, callbacks, caller, observed);
     }
@@ -93,6 +100,49 @@ public record CallOptions(
 
     CallOptions observedAs(List<ObservedCall> calls) {
         return new CallOptions(engine, purpose, rings, responseTimeout, deadline, callbacks, caller, calls);
+    }
+
+    public Environment environment() {
+        return engine.environment();
+    }
+
+    public ClientRuntime runtime() {
+        return environment().runtime();
+    }
+
+    public Timer timer() {
+        return environment().timer();
+    }
+
+    public ClientEvents events() {
+        return environment().events();
+    }
+
+    public Protocol protocol() {
+        return engine.protocol();
+    }
+
+    public Settings settings() {
+        return engine.settings();
+    }
+
+    public StreamTargets streamTargets() {
+        return engine.streamTargets();
+    }
+
+    /** Returns the optional requests that the client does without. */
+    public UnservedPaths unserved() {
+        return engine.shared().unserved();
+    }
+
+    /** Whether the client has received any response. Until then, it may still be loading classes (F11). */
+    public boolean hasResponse() {
+        return engine.shared().first().isReceived();
+    }
+
+    /** Checks that the client is not closed. */
+    public void requireOpen() {
+        engine.requireOpen();
     }
 
     /** Checks that the client is open, and that every endpoint can read the request. */
@@ -141,10 +191,10 @@ public record CallOptions(
     /** Tells the log, the listeners and the {@link Health.Outages} why an attempt has failed (F17). */
     void reportFailure(Request request, URI target, Duration took, String reason) {
         if (!isProbe()) {
-            engine.events().attemptFailed(request, Targets.endpointOf(target), took, reason);
+            events().attemptFailed(request, Targets.endpointOf(target), took, reason);
         }
         if (purpose == Purpose.CLUSTER || purpose == Purpose.LOGIN) {
-            engine.outages().failed(engine, target, reason);
+            engine.outages().failed(target, reason);
         }
     }
 

@@ -8,10 +8,13 @@ import dev.pinwheel.etcd.internal.callback.Completions;
 import dev.pinwheel.etcd.internal.failover.EndpointRing;
 import dev.pinwheel.etcd.internal.failover.Rings;
 import dev.pinwheel.etcd.internal.failover.Targets;
+import dev.pinwheel.etcd.internal.observe.ClientEvents;
 import dev.pinwheel.etcd.internal.observe.ObservedCall;
 import dev.pinwheel.etcd.internal.observe.Observers;
 import dev.pinwheel.etcd.internal.runtime.Caller;
+import dev.pinwheel.etcd.internal.runtime.ClientRuntime;
 import dev.pinwheel.etcd.internal.runtime.Deadline;
+import dev.pinwheel.etcd.internal.runtime.Timer;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
@@ -54,8 +57,8 @@ public record Calls(CallOptions options, Supplier<Optional<Deadline>> deadlines,
 
     /** Starts an operation in the same way, and waits for its result. This thread does the work meanwhile. */
     public <T> T await(Steps<T> operation) {
-        Caller caller = new Caller(options.callbacks(), engine().runtime());
-        Optional<Caller> forExchanges = engine().settings().callerRuns() ? Optional.of(caller) : Optional.empty();
+        Caller caller = new Caller(options.callbacks(), runtime());
+        Optional<Caller> forExchanges = options.settings().callerRuns() ? Optional.of(caller) : Optional.empty();
         return caller.await(with(options.on(caller, forExchanges)).start(operation));
     }
 
@@ -67,7 +70,7 @@ public record Calls(CallOptions options, Supplier<Optional<Deadline>> deadlines,
      * @param work makes its requests with the view that it gets
      */
     public <T> T observe(String name, Object subject, Function<Calls, T> work) {
-        Observers observers = engine().shared().observers();
+        Observers observers = options.engine().shared().observers();
         if (observers.isEmpty()) {
             return work.apply(this);
         }
@@ -93,7 +96,7 @@ public record Calls(CallOptions options, Supplier<Optional<Deadline>> deadlines,
     /** Starts a call of the application as one observation, which ends before the future does. */
     public <T> CompletableFuture<T> observeFuture(
             String name, Object subject, Function<Calls, CompletableFuture<T>> work) {
-        Observers observers = engine().shared().observers();
+        Observers observers = options.engine().shared().observers();
         if (observers.isEmpty()) {
             return work.apply(this);
         }
@@ -119,7 +122,7 @@ public record Calls(CallOptions options, Supplier<Optional<Deadline>> deadlines,
     /** Starts work in the same way. If this is the thread that waits for it, it runs the first exchange (T2.8). */
     public <T> CompletableFuture<T> startInBackground(Steps<T> work, Optional<Caller> waiting) {
         try {
-            Optional<Caller> forExchanges = engine().settings().callerRuns() ? waiting : Optional.empty();
+            Optional<Caller> forExchanges = options.settings().callerRuns() ? waiting : Optional.empty();
             return with(options.on(Runnable::run, forExchanges)).start(work);
         } catch (IllegalStateException closed) {
             return CompletableFuture.failedFuture(closed);
@@ -133,7 +136,7 @@ public record Calls(CallOptions options, Supplier<Optional<Deadline>> deadlines,
 
     /** Returns a view with a deadline for each operation. */
     public Calls within(Duration allowed) {
-        return new Calls(options, () -> Optional.of(Deadline.in(engine().runtime(), allowed)), false);
+        return new Calls(options, () -> Optional.of(Deadline.in(runtime(), allowed)), false);
     }
 
     /**
@@ -142,10 +145,9 @@ public record Calls(CallOptions options, Supplier<Optional<Deadline>> deadlines,
      * @param first the deadline of operations that begin before the client's first response (F11)
      */
     public Calls withinByDefault(Duration allowed, Duration first) {
-        FirstResponse response = engine().shared().first();
         return new Calls(
                 options,
-                () -> Optional.of(Deadline.in(engine().runtime(), response.isReceived() ? allowed : first)),
+                () -> Optional.of(Deadline.in(runtime(), options.hasResponse() ? allowed : first)),
                 true);
     }
 
@@ -185,7 +187,7 @@ public record Calls(CallOptions options, Supplier<Optional<Deadline>> deadlines,
 
     /** Whether the client may send all that it has to this endpoint without a look at the cluster's members (F10). */
     public boolean trusts(URI endpoint) {
-        return engine().settings().credentials().isEmpty()
+        return options.settings().credentials().isEmpty()
                 || Targets.endpointsOf(options.rings().current().all()).contains(Targets.endpointOf(endpoint));
     }
 
@@ -194,16 +196,19 @@ public record Calls(CallOptions options, Supplier<Optional<Deadline>> deadlines,
         boolean isUnanswered = failure instanceof ClusterException
                 || failure instanceof DeadlineExceededException
                 || failure instanceof InvalidResponseException; // Of a proxy that reaches no member.
-        return isUnanswered && engine().shared().first().isAnsweredByEtcd();
+        return isUnanswered && options.engine().shared().first().isAnsweredByEtcd();
     }
 
-    /** Whether the client has received any response. Until then, it may still be loading classes (F11). */
-    public boolean hasResponse() {
-        return engine().shared().first().isReceived();
+    public ClientRuntime runtime() {
+        return options.runtime();
     }
 
-    public Engine engine() {
-        return options.engine();
+    public Timer timer() {
+        return options.timer();
+    }
+
+    public ClientEvents events() {
+        return options.events();
     }
 
     /** The executor for callbacks. Futures that the application gets come from {@link #start}. */

@@ -2,6 +2,7 @@ package dev.pinwheel.etcd.internal.engine;
 
 import dev.pinwheel.etcd.internal.failover.ConnectionLimits;
 import dev.pinwheel.etcd.internal.failover.Targets;
+import dev.pinwheel.etcd.internal.runtime.ClientRuntime;
 import dev.pinwheel.etcd.internal.runtime.Deadline;
 import dev.pinwheel.etcd.spi.HttpRequest;
 import dev.pinwheel.etcd.spi.Route;
@@ -16,7 +17,9 @@ import java.util.Optional;
  * and opens another one by itself if that is closed. Thread-safe.
  */
 final class Connection {
-    private final Engine engine;
+    private final Connections connections;
+    private final Protocol protocol;
+    private final ClientRuntime runtime;
     private final URI target;
     private final URI endpoint;
     private final Route route;
@@ -28,16 +31,18 @@ final class Connection {
     private volatile boolean isRefusing;
     private volatile long refusingSince;
 
-    Connection(Engine engine, URI target, long generation, ConnectionLimits limits) {
-        this.engine = engine;
+    Connection(Connections connections, Protocol protocol, ClientRuntime runtime, URI target, long generation, ConnectionLimits limits) {
+        this.connections = connections;
+        this.protocol = protocol;
+        this.runtime = runtime;
         this.target = target;
         this.endpoint = Targets.endpointOf(target);
         this.route = new Route(Targets.addressOf(target).flatMap(Connection::parse), generation);
         this.hasDefaultRoute = route.equals(Route.DEFAULT);
         this.limits = limits;
-        this.silence = new SilenceCheck(engine, this);
-        this.term = new TermCheck(engine, target);
-        this.createdAt = engine.runtime().nanoTime();
+        this.silence = connections.newSilenceCheck(this);
+        this.term = new TermCheck(runtime, target);
+        this.createdAt = runtime.nanoTime();
     }
 
     /** Asks no name server, because the text is an IP address. */
@@ -50,13 +55,9 @@ final class Connection {
         }
     }
 
-    /** Returns the connection that replaces this one. */
-    Connection next(long generation) {
-        return new Connection(
-                engine,
-                target,
-                generation,
-                limits.next(Duration.ofNanos(engine.runtime().nanoTime() - createdAt)));
+    /** Returns the limits of the connection that replaces this one. */
+    ConnectionLimits nextLimits() {
+        return limits.next(Duration.ofNanos(runtime.nanoTime() - createdAt));
     }
 
     /**
@@ -65,7 +66,7 @@ final class Connection {
      * @param isMarked whether it says that it is a probe, so that the embedded cluster's counted faults spare it
      */
     HttpRequest carry(Request request, String authorization, Optional<Deadline> deadline, boolean isMarked) {
-        HttpRequest http = engine.protocol().httpRequest(endpoint, request, authorization, deadline);
+        HttpRequest http = protocol.httpRequest(endpoint, request, authorization, deadline);
         if (hasDefaultRoute && !isMarked) {
             return http;
         }
@@ -73,6 +74,15 @@ final class Connection {
                 .route(route)
                 .headers(isMarked ? http.headers().with("pinwheel-probe", "1") : http.headers())
                 .build();
+    }
+
+    /** Returns a request over this connection that each running member answers at once. */
+    HttpRequest localProbe() {
+        return carry(protocol.localProbe(), "", Optional.empty(), true);
+    }
+
+    boolean isCurrent() {
+        return connections.isCurrent(this);
     }
 
     /** The member has served a request that needs a leader. */
@@ -87,12 +97,12 @@ final class Connection {
      * connection is the way to another member behind a balancer. Other targets may all be down.
      */
     void refused() {
-        long now = engine.runtime().nanoTime();
+        long now = runtime.nanoTime();
         if (!isRefusing) {
             refusingSince = now;
             isRefusing = true;
         } else if (now - refusingSince >= limits.refusals().toNanos()) {
-            engine.connections().replace(this);
+            connections.replace(this);
         }
     }
 

@@ -1,22 +1,43 @@
 package dev.pinwheel.etcd.internal.engine;
 
 import dev.pinwheel.etcd.internal.failover.ConnectionLimits;
+import dev.pinwheel.etcd.internal.failover.Rings;
+import dev.pinwheel.etcd.internal.runtime.Caller;
+import dev.pinwheel.etcd.internal.runtime.Futures;
+import dev.pinwheel.etcd.internal.runtime.Timer;
+import dev.pinwheel.etcd.spi.HttpRequest;
+import dev.pinwheel.etcd.spi.ResponseListener;
+import dev.pinwheel.etcd.spi.Transport;
 import java.net.URI;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 
 /** Holds the connection that takes the requests for each target of one engine, and replaces it (F19). Thread-safe. */
-final class Connections {
+public final class Connections {
     private static final int MOST_UNUSED = 100;
 
-    private final Engine engine;
+    private final Transport transport;
+    private final Protocol protocol;
+    private final Settings settings;
+    private final Rings rings;
+    private final Timer timer;
+    private final FirstResponse first;
     private final Map<URI, Connection> current = new ConcurrentHashMap<>();
     private final AtomicLong generations = new AtomicLong();
 
-    Connections(Engine engine) {
-        this.engine = engine;
+    Connections(
+            Transport transport, Protocol protocol, Settings settings, Rings rings, Timer timer, FirstResponse first) {
+        this.transport = transport;
+        this.protocol = protocol;
+        this.settings = settings;
+        this.rings = rings;
+        this.timer = timer;
+        this.first = first;
     }
 
     /** Returns the connection for the next request. */
@@ -25,24 +46,56 @@ final class Connections {
         if (known != null) {
             return known;
         }
-        List<URI> used = engine.rings().current().all();
+        List<URI> used = rings.current().all();
         if (current.size() > used.size() + MOST_UNUSED) { // Members and addresses come and go.
             current.keySet().retainAll(used);
         }
-        ConnectionLimits limits = ConnectionLimits.first(engine.settings().responseTimeout());
-        return current.computeIfAbsent(target, first -> new Connection(engine, first, generations.get(), limits));
+        ConnectionLimits limits = ConnectionLimits.first(settings.responseTimeout());
+        return current.computeIfAbsent(target, absent -> create(target, generations.get(), limits));
+    }
+
+    private Connection create(URI target, long generation, ConnectionLimits limits) {
+        return new Connection(this, protocol, timer.runtime(), target, generation, limits);
+    }
+
+    SilenceCheck newSilenceCheck(Connection connection) {
+        Duration firstWait = settings.hasRoutes() ? settings.probes().livenessAfter() : Duration.ZERO;
+        return new SilenceCheck(this, connection, timer, first, firstWait);
+    }
+
+    /**
+     * Runs an exchange on the thread that waits for it, if that is free, or else on the threads of the transport.
+     *
+     * @param broken gets what the transport throws, although it must not
+     */
+    void execute(HttpRequest request, ResponseListener listener, Optional<Caller> caller, Consumer<Throwable> broken) {
+        if (caller.isPresent()
+                && caller.get()
+                        .accepts(() -> Futures.guard(() -> transport.executeOnCaller(request, listener), broken))) {
+            return;
+        }
+        boolean isInterrupted = Thread.interrupted(); // Or else some HTTP stacks refuse to connect.
+        Futures.guard(() -> transport.execute(request, listener), broken);
+        if (isInterrupted) {
+            Thread.currentThread().interrupt();
+        }
     }
 
     /** Lets later requests take a new connection, unless they do already. Those on the old one go on. */
     void replace(Connection old) {
-        if (engine.settings().hasRoutes() && isCurrent(old)) {
-            current.replace(old.target(), old, old.next(generations.incrementAndGet()));
+        if (settings.hasRoutes() && isCurrent(old)) {
+            current.replace(old.target(), old, create(old.target(), generations.incrementAndGet(), old.nextLimits()));
         }
     }
 
+    /** Lets later requests to a target take a new connection. */
+    public void replace(URI target) {
+        replace(to(target));
+    }
+
     /** Returns the targets of the ring to which this engine has sent requests. */
-    List<URI> used() {
-        return engine.rings().current().all().stream()
+    public List<URI> used() {
+        return rings.current().all().stream()
                 .filter(current::containsKey)
                 .toList();
     }

@@ -19,7 +19,7 @@ final class Diagnosis {
     /** Describes the response, after further questions to its server if it looks as if it lacked the API. */
     static CompletableFuture<InvalidResponse> of(
             Response response, UnreadableResponseException unreadable, CallOptions options) {
-        Protocol protocol = options.engine().protocol();
+        Protocol protocol = options.protocol();
         List<Request> questions = protocol.questionsAbout(response);
         if (questions.isEmpty()) {
             String hint = OtherServers.hint(response.endpoint(), response.headers(), response.bodyStart());
@@ -27,13 +27,12 @@ final class Diagnosis {
                     InvalidResponse.of(response, unreadable.fault() + hint, unreadable.getCause()));
         }
         Optional<Deadline> deadline = options.deadline()
-                .or(() -> Optional.of(Deadline.in(options.engine().runtime(), TIMEOUT)));
+                .or(() -> Optional.of(Deadline.in(options.runtime(), TIMEOUT)));
         List<CompletableFuture<String>> answers = new ArrayList<>();
         for (Request question : questions) {
             CompletableFuture<String> answer = new CompletableFuture<>();
             answers.add(answer);
-            options.engine()
-                    .direct()
+            new DirectCalls(options)
                     .ask(response.endpoint(), question, deadline, result -> answer.complete(text(result)));
         }
         return CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new))

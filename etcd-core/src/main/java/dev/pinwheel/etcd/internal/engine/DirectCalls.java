@@ -1,5 +1,6 @@
 package dev.pinwheel.etcd.internal.engine;
 
+import dev.pinwheel.etcd.internal.engine.CallOptions.Purpose;
 import dev.pinwheel.etcd.internal.failover.EndpointRing;
 import dev.pinwheel.etcd.internal.failover.Rings;
 import dev.pinwheel.etcd.internal.runtime.Deadline;
@@ -13,31 +14,25 @@ import java.util.function.Consumer;
  * permit, their responses never change the ring, and the endpoint monitor ignores them. Thread-safe.
  */
 public record DirectCalls(Engine engine) {
+    /** Sends over the same connections as calls with these options. */
+    public DirectCalls(CallOptions options) {
+        this(options.engine());
+    }
+
 
     /** Sends a request with the client's response timeout. */
     public void ask(URI endpoint, Request request, Optional<Deadline> deadline, Consumer<CallResult> then) {
-        new Call(options(endpoint, deadline), request).start(then);
-    }
-
-    private CallOptions options(URI endpoint, Optional<Deadline> deadline) {
-        return CallOptions.of(engine)
-                .to(CallOptions.Purpose.PROBE, new Rings(EndpointRing.of(endpoint)))
-                .until(deadline);
+        new Call(options(Purpose.PROBE, endpoint).until(deadline), request).start(then);
     }
 
     /** Sends a request with a timeout of its own. */
     public void askWithin(URI endpoint, Request request, Duration timeout, Consumer<CallResult> then) {
-        Optional<Deadline> deadline = Optional.of(Deadline.in(engine.runtime(), timeout));
-        new Call(options(endpoint, deadline).withoutResponseTimeout(), request).start(then);
+        new Call(options(Purpose.PROBE, endpoint).within(timeout).withoutResponseTimeout(), request).start(then);
     }
 
     /** Sends a probe with credentials to a target of the ring. */
     void askAsUser(URI target, Request probe, Duration timeout, Consumer<CallResult> then) {
-        CallOptions options = CallOptions.of(engine)
-                .to(CallOptions.Purpose.IDENTITY, new Rings(EndpointRing.of(target)))
-                .until(Optional.of(Deadline.in(engine.runtime(), timeout)))
-                .withoutResponseTimeout();
-        new Call(options, probe).start(then);
+        new Call(options(Purpose.IDENTITY, target).within(timeout).withoutResponseTimeout(), probe).start(then);
     }
 
     /** Asks a target of the ring where it belongs. The result is empty if it has not answered. */
@@ -49,5 +44,9 @@ public record DirectCalls(Engine engine) {
                 then.accept(result instanceof RefusedLogin ? Optional.of(Origin.UNKNOWN) : Optional.empty());
             }
         });
+    }
+
+    private CallOptions options(Purpose purpose, URI endpoint) {
+        return CallOptions.of(engine).to(purpose, new Rings(EndpointRing.of(endpoint)));
     }
 }

@@ -6,14 +6,9 @@ import dev.pinwheel.etcd.internal.failover.Targets;
 import dev.pinwheel.etcd.internal.observe.ClientEvents;
 import dev.pinwheel.etcd.internal.observe.Observers;
 import dev.pinwheel.etcd.internal.observe.Stats;
-import dev.pinwheel.etcd.internal.runtime.Caller;
 import dev.pinwheel.etcd.internal.runtime.ClientClosed;
-import dev.pinwheel.etcd.internal.runtime.ClientRuntime;
-import dev.pinwheel.etcd.internal.runtime.Futures;
 import dev.pinwheel.etcd.internal.runtime.Pauses;
 import dev.pinwheel.etcd.internal.runtime.Timer;
-import dev.pinwheel.etcd.spi.HttpRequest;
-import dev.pinwheel.etcd.spi.ResponseListener;
 import dev.pinwheel.etcd.spi.Transport;
 import java.net.URI;
 import java.time.Duration;
@@ -22,25 +17,25 @@ import java.util.LongSummaryStatistics;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.LongStream;
 
-/** The parts that all calls and streams over one transport share. Thread-safe. */
+/**
+ * Creates and holds the parts that all calls and streams over one transport share. Each part gets what it uses, and
+ * none knows the engine. Thread-safe.
+ */
 public final class Engine implements AutoCloseable {
 
     private final Transport transport;
     private final Protocol protocol;
     private final Settings settings;
     private final Rings rings;
-    private final Timer timer;
+    private final Environment environment;
     private final Shared shared;
     private final StreamTargets streamTargets;
-    private final Health health;
-    private final DirectCalls direct = new DirectCalls(this);
-    private final Connections connections = new Connections(this);
+    private final Checks health;
+    private final Connections connections;
 
-    private volatile Optional<Engine> sibling = Optional.empty();
 
     /** The state that a client has once, also if it has two engines. */
     record Shared(
@@ -49,14 +44,24 @@ public final class Engine implements AutoCloseable {
             CallLimit limit,
             WriteGate writes,
             FirstResponse first,
-            Pauses pauses,
-            ClientEvents events,
             Observers observers,
 
             Lookups lookups,
             Preparation preparation,
             UnservedPaths unserved,
             AtomicBoolean isClosed) {}
+
+    /** The health checks of one engine. */
+    public interface Checks {
+        Health.Monitor monitor();
+
+        Health.Outages outages();
+
+        Health.Membership membership();
+
+        /** Returns the checks for the client's second engine, which has other connections. */
+        Checks over(Engine engine);
+    }
 
     /** An engine that closes its transport, its timer and the client's own threads for callbacks. */
     public Engine(
@@ -65,31 +70,31 @@ public final class Engine implements AutoCloseable {
             Settings settings,
             Rings rings,
             Timer timer,
-            Function<Engine, Health> checks) {
+            Function<Engine, Checks> checks) {
         this.transport = transport;
         this.protocol = protocol;
         this.settings = settings;
         this.rings = rings;
-        this.timer = timer;
         this.streamTargets = new StreamTargets(rings);
         ClientEvents events = new ClientEvents(
                 settings.listeners(),
                 settings.callbacks(),
                 () -> rings.current().all(),
                 settings.runtime());
+        this.environment = new Environment(settings.runtime(), timer, new Pauses(timer), settings.random(), events);
+        Lookups lookups = new Lookups(settings, rings, timer);
         this.shared = new Shared(
                 Authorization.of(protocol, settings, rings.current().all()),
-                new HighestRevision(this),
+                new HighestRevision(protocol, settings),
                 new CallLimit(settings.mostCalls()),
                 new WriteGate(),
                 new FirstResponse(settings.runtime()),
-                new Pauses(timer),
-                events,
                 new Observers(settings.observers()),
-                new Lookups(settings, rings, timer),
-                new Preparation(this),
+                lookups,
+                new Preparation(lookups, environment.pauses(), () -> membership().askTargets()),
                 new UnservedPaths(settings.runtime()),
                 new AtomicBoolean());
+        this.connections = new Connections(transport, protocol, settings, rings, timer, shared.first());
         this.health = checks.apply(this);
         rings.whenChanged(() -> {
             events.targetsChanged();
@@ -102,9 +107,10 @@ public final class Engine implements AutoCloseable {
         this.protocol = ofCalls.protocol;
         this.settings = ofCalls.settings;
         this.rings = ofCalls.rings.newFollower();
-        this.timer = ofCalls.timer;
+        this.environment = ofCalls.environment;
         this.shared = ofCalls.shared;
         this.streamTargets = new StreamTargets(rings);
+        this.connections = new Connections(transport, protocol, settings, rings, environment.timer(), shared.first());
         this.health = ofCalls.health.over(this);
         rings.whenChanged(health.monitor()::targetsChanged);
     }
@@ -116,33 +122,7 @@ public final class Engine implements AutoCloseable {
      * @param other closed by the caller
      */
     public Engine over(Transport other) {
-        Engine ofStreams = new Engine(other, this);
-        ofStreams.sibling = Optional.of(this);
-        sibling = Optional.of(ofStreams);
-        return ofStreams;
-    }
-
-    /**
-     * Runs an exchange on the thread that waits for it, if that is free, or else on the threads of the transport.
-     *
-     * @param broken gets what the transport throws, although it must not
-     */
-    void execute(HttpRequest request, ResponseListener listener, Optional<Caller> caller, Consumer<Throwable> broken) {
-        if (caller.isPresent()
-                && caller.get()
-                        .accepts(() -> Futures.guard(() -> transport.executeOnCaller(request, listener), broken))) {
-            return;
-        }
-        boolean isInterrupted = Thread.interrupted(); // Or else some HTTP stacks refuse to connect.
-        Futures.guard(() -> transport.execute(request, listener), broken);
-        if (isInterrupted) {
-            Thread.currentThread().interrupt();
-        }
-    }
-
-    /** Runs code of the application, which must not run on the threads of a transport (TC1). */
-    public void runCallback(Runnable callback) {
-        settings.callbacks().execute(callback);
+        return new Engine(other, this);
     }
 
     public Protocol protocol() {
@@ -153,32 +133,20 @@ public final class Engine implements AutoCloseable {
         return settings;
     }
 
-    public ClientRuntime runtime() {
-        return settings.runtime();
+    public Environment environment() {
+        return environment;
     }
 
     public Rings rings() {
         return rings;
     }
 
-    public Timer timer() {
-        return timer;
-    }
-
-    public StreamTargets streamTargets() {
+    StreamTargets streamTargets() {
         return streamTargets;
-    }
-
-    public DirectCalls direct() {
-        return direct;
     }
 
     public Health.Membership membership() {
         return health.membership();
-    }
-
-    public Pauses pauses() {
-        return shared.pauses();
     }
 
     public Lookups lookups() {
@@ -189,20 +157,8 @@ public final class Engine implements AutoCloseable {
         return shared.authorization();
     }
 
-    public ClientEvents events() {
-        return shared.events();
-    }
-
     public WriteGate writes() {
         return shared.writes();
-    }
-
-    /**
-     * Adds an action that runs when the client begins to use another cluster, before any call goes there (C10). It must
-     * not block.
-     */
-    public void onNewCluster(Runnable action) {
-        membership().onNewCluster(action);
     }
 
     /** Lets the client belong to the cluster that its endpoints name next, because the user has set them. */
@@ -216,37 +172,7 @@ public final class Engine implements AutoCloseable {
         return shared.preparation().begin().end().copy();
     }
 
-    /** Looks the addresses of the endpoints up, in the background. */
-    public void lookUpAddresses() {
-        var unused = shared.lookups().lookUp();
-    }
-
-    /** Sets what looks for other endpoints when all have failed; empty for nothing. It may block. */
-    public void discoverWith(Optional<Runnable> search) {
-        shared.lookups().discoverWith(search);
-    }
-
-    /** Returns the request that asks a member for its cluster; empty if the client does not check that. */
-    public Optional<Request> identityProbe() {
-        return settings.probes().isOff() ? Optional.empty() : protocol.identityProbe();
-    }
-
-    /** Returns the client's other engine, if it has two. */
-    public Optional<Engine> sibling() {
-        return sibling;
-    }
-
-    /** Lets later requests to a target take a new connection. */
-    public void reconnect(URI target) {
-        connections.replace(connections.to(target));
-    }
-
-    /** Returns the targets of the ring to which this engine has sent requests. */
-    public List<URI> usedTargets() {
-        return connections.used();
-    }
-
-    Connections connections() {
+    public Connections connections() {
         return connections;
     }
 
@@ -254,13 +180,8 @@ public final class Engine implements AutoCloseable {
         return health.outages();
     }
 
-    public Health.Monitor monitor() {
+    Health.Monitor monitor() {
         return health.monitor();
-    }
-
-    /** Returns the optional requests that the client does without. */
-    public UnservedPaths unserved() {
-        return shared.unserved();
     }
 
     Shared shared() {
@@ -299,9 +220,9 @@ public final class Engine implements AutoCloseable {
     public void close() {
         if (shared.isClosed().compareAndSet(false, true)) {
             transport.close();
-            shared.pauses().close(); // The next attempt of these calls finds the transport closed.
+            environment.pauses().close(); // The next attempt of these calls finds the transport closed.
             shared.lookups().close();
-            timer.close();
+            environment.timer().close();
             if (settings.callbacks() instanceof Callbacks own) {
                 own.close();
             }

@@ -5,18 +5,10 @@ import java.net.URI;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.LongConsumer;
 
 /** What calls and streams tell the health checks of their engine, and what they ask them. All parts are thread-safe. */
 public interface Health {
-
-    Monitor monitor();
-
-    Outages outages();
-
-    Membership membership();
-
-    /** Returns the checks for the client's second engine, which has other connections. */
-    Health over(Engine engine);
 
     /** The use of an endpoint or a connection by one call or stream. */
     @FunctionalInterface
@@ -45,9 +37,6 @@ public interface Health {
          */
         Use callWaits(URI endpoint, Runnable whenSuspect);
 
-        /** A call of the client's other engine waits for the endpoint, so it may have stopped for this one, too. */
-        void callOfSiblingWaits(URI endpoint);
-
         /**
          * A stream has opened.
          *
@@ -67,8 +56,8 @@ public interface Health {
 
     /** Finds out when the cluster stops serving the client, and when it is back (O3). */
     interface Outages {
-        /** Notes a failed attempt of a call or a stream of that engine. */
-        void failed(Engine engine, URI endpoint, String reason);
+        /** Notes a failed attempt of a call or a stream. */
+        void failed(URI endpoint, String reason);
 
         /** Notes a response of etcd. */
         void answered(Request request);
@@ -93,6 +82,9 @@ public interface Health {
 
         /** Returns the raft term of the last response; 0 if there was none. */
         long term();
+
+        /** Asks a target for its raft term. The result is 0 if it has not told, or belongs to another cluster. */
+        void askTerm(URI target, Request probe, Duration timeout, LongConsumer then);
 
         /** Adds an action that runs before the client uses another cluster. */
         void onNewCluster(Runnable action);

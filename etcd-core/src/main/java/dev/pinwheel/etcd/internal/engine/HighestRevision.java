@@ -3,10 +3,11 @@ package dev.pinwheel.etcd.internal.engine;
 import static java.util.Objects.requireNonNull;
 
 import dev.pinwheel.etcd.EndpointFailure;
-import java.net.URI;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 
 /**
  * The highest index that a client has seen of its cluster, so that a read never returns an older state than an earlier
@@ -22,14 +23,17 @@ final class HighestRevision {
      */
     private static final long LARGEST_STEP = 1_000_000;
 
-    private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(2);
+    /** How long the read of {@link #probe} may take. */
+    static final Duration PROBE_TIMEOUT = Duration.ofSeconds(2);
 
-    private final Engine engine;
+    private final Protocol protocol;
+    private final Settings settings;
     private final AtomicReference<Seen> seen = new AtomicReference<>(new Seen("", 0, 0, 0));
     private final AtomicBoolean isProbing = new AtomicBoolean();
 
-    HighestRevision(Engine engine) {
-        this.engine = engine;
+    HighestRevision(Protocol protocol, Settings settings) {
+        this.protocol = protocol;
+        this.settings = settings;
     }
 
     /**
@@ -72,36 +76,35 @@ final class HighestRevision {
      *
      * @param seenBefore the {@link #index} when the request was sent
      */
-    AttemptResult check(Request request, URI target, Response answer, long seenBefore) {
-        long index = engine.protocol().revision(answer);
+    AttemptResult check(Request request, Response answer, long seenBefore) {
+        long index = protocol.revision(answer);
         if (index <= 0) {
             return answer; // etcd sends 0 when it refuses a request before it has asked its store.
         }
-        if (engine.protocol().isQuorumRead(request)) {
+        if (protocol.isQuorumRead(request)) {
             lowerTo(answer);
         }
-        String cluster = engine.protocol().clusterId(answer);
-        long time = engine.runtime().nanoTime();
+        String cluster = protocol.clusterId(answer);
+        long time = settings.runtime().nanoTime();
         Seen now = requireNonNull(seen.updateAndGet(before -> before.with(cluster, index, time)));
         if (index >= Math.min(seenBefore, now.highest()) || request.kind().isWrite()) {
             return answer;
         }
-        probe(request, target);
         String lag = "lags behind: it is at index " + index + ", and the client has seen " + now.highest();
         return new FailedAttempt(new EndpointFailure.Lagging(answer.endpoint(), lag), false);
     }
 
     private void lowerTo(Response ofQuorum) {
-        String cluster = engine.protocol().clusterId(ofQuorum);
-        long index = engine.protocol().revision(ofQuorum);
-        long now = engine.runtime().nanoTime();
+        String cluster = protocol.clusterId(ofQuorum);
+        long index = protocol.revision(ofQuorum);
+        long now = settings.runtime().nanoTime();
         seen.updateAndGet(before -> before.unlessRestored(cluster, index, ofQuorum.sentAt(), now));
     }
 
     /** Lets a client that only reads without a quorum notice a restore, too. */
-    private void probe(Request lagging, URI target) {
-        if (!engine.settings().probes().isOff() && isProbing.compareAndSet(false, true)) {
-            engine.direct().askAsUser(target, engine.protocol().quorumRead(lagging), PROBE_TIMEOUT, result -> {
+    void probe(Request lagging, BiConsumer<Request, Consumer<CallResult>> send) {
+        if (!settings.probes().isOff() && isProbing.compareAndSet(false, true)) {
+            send.accept(protocol.quorumRead(lagging), result -> {
                 isProbing.set(false);
                 if (result instanceof Response response) {
                     lowerTo(response);

@@ -54,13 +54,13 @@ public final class Lookups {
         this.threads = settings.runtime().threads("etcd-lookup");
     }
 
-    /** Sets what finds the endpoints again. It may block. */
-    void discoverWith(Optional<Runnable> search) {
+    /** Sets what looks for other endpoints when all have failed; empty for nothing. It may block. */
+    public void discoverWith(Optional<Runnable> search) {
         discovery = search;
     }
 
     /** Looks all names up. The future ends when the ring has their addresses. */
-    CompletableFuture<Boolean> lookUp() {
+    public CompletableFuture<Boolean> lookUp() {
         if (isClosed || (names().isEmpty() && !isDiscoveryDue.get())) {
             return CompletableFuture.completedFuture(true);
         }

@@ -49,6 +49,7 @@ public final class MessageStream {
         void ended(MessageStream stream, AttemptResult result);
     }
 
+    private final Engine engine;
     private final CallOptions options;
     private final URI target;
     private final Request request;
@@ -59,8 +60,9 @@ public final class MessageStream {
 
     /** A stream that is not open yet. If the request has no body, {@link #send} sends it part by part. */
     public MessageStream(CallOptions options, URI target, Request request, Listener listener) {
-        options.engine().requireOpen();
-        options.engine().protocol().requireReadable(target, request);
+        this.engine = options.engine();
+        engine.requireOpen();
+        engine.protocol().requireReadable(target, request);
         this.options = options;
         this.target = target;
         this.request = request;
@@ -70,7 +72,7 @@ public final class MessageStream {
 
     /** Sends the request. */
     public void open() {
-        options.engine().shared().preparation().begin(); // Without waiting: the stream moves if its target fails.
+        engine.shared().preparation().begin(); // Without waiting: the stream moves if its target fails.
         attempt.start();
     }
 
@@ -104,7 +106,7 @@ public final class MessageStream {
     /** Ends the stream, if it has not ended. */
     public void close() {
         isClosed = true;
-        attempt.abort(Attempt.Abort.CALL_ENDED);
+        attempt.abort(Abort.CALL_ENDED);
     }
 
     /** Sends a part of the request. Does nothing after the end. */
@@ -135,7 +137,7 @@ public final class MessageStream {
      */
     public void renewToken(Consumer<Optional<Supplier<RuntimeException>>> then) {
         Futures.onSuccess(
-                options.authorization().renew(attempt.token(), options),
+                Call.renewToken(attempt.token(), options),
                 failure -> then.accept(failure.filter(result -> !(result instanceof CallFailure))
                         .map(refused -> () -> CallExceptions.of(request, refused))));
     }
@@ -183,7 +185,7 @@ public final class MessageStream {
             Health.Use ofConnection = head.protocol().startsWith("HTTP/2")
                     ? connection().silence().waits(Waiting.OPEN_STREAM, () -> abort(Abort.DEAD_CONNECTION))
                     : Health.Use.ENDED;
-            monitored = ofConnection.and(options.engine().monitor().streamOpened(target, () -> abort(Abort.SUSPECT)));
+            monitored = ofConnection.and(engine.monitor().streamOpened(target, () -> abort(Abort.SUSPECT)));
             if (hasEnded()) {
                 monitored.end();
             }
@@ -238,7 +240,7 @@ public final class MessageStream {
         }
 
         private void reportChange(RingChange change, List<EndpointFailure> failures) {
-            options.engine().events().ringChanged(change, request, timeout().elapsed(), failures);
+            options.events().ringChanged(change, request, timeout().elapsed(), failures);
         }
     }
 }

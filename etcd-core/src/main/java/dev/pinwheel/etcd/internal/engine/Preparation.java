@@ -1,10 +1,12 @@
 package dev.pinwheel.etcd.internal.engine;
 
 import dev.pinwheel.etcd.internal.runtime.Futures;
+import dev.pinwheel.etcd.internal.runtime.Pauses;
 import dev.pinwheel.etcd.internal.runtime.Timer;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,19 +16,22 @@ import org.jspecify.annotations.Nullable;
 final class Preparation {
     private static final Duration LONGEST_LOOKUP = Duration.ofSeconds(1);
 
-    private final Engine engine;
+    private final Lookups lookups;
+    private final Pauses pauses;
+    private final Supplier<CompletableFuture<Boolean>> askTargets;
     private final AtomicReference<@Nullable Gate> gate = new AtomicReference<>();
 
-    /** Uses the engine of the calls. */
-    Preparation(Engine engine) {
-        this.engine = engine;
+    Preparation(Lookups lookups, Pauses pauses, Supplier<CompletableFuture<Boolean>> askTargets) {
+        this.lookups = lookups;
+        this.pauses = pauses;
+        this.askTargets = askTargets;
     }
 
     /** Begins, if that has not happened yet. The gate opens when calls may begin. */
     Gate begin() {
         Gate known = gate.get();
         if (known != null) {
-            engine.shared().lookups().used();
+            lookups.used();
             return known;
         }
         CompletableFuture<Boolean> mine = new CompletableFuture<>();
@@ -44,15 +49,15 @@ final class Preparation {
     }
 
     private void lookUp(CompletableFuture<Boolean> mine) {
-        CompletableFuture<Boolean> found = engine.shared().lookups().lookUp();
+        CompletableFuture<Boolean> found = lookups.lookUp();
         Timer.Task limit = found.isDone()
                 ? Timer.Task.NEVER
-                : engine.shared().pauses().after(LONGEST_LOOKUP, () -> found.complete(true));
+                : pauses.after(LONGEST_LOOKUP, () -> found.complete(true));
         Futures.whenDone(
                 found,
                 (yes, never) -> {
                     limit.cancel();
-                    Futures.forward(engine.membership().askTargets(), mine);
+                    Futures.forward(askTargets.get(), mine);
                 },
                 thrown -> skip(mine, thrown));
     }

@@ -1,9 +1,7 @@
 package dev.pinwheel.etcd.internal.engine;
 
 import dev.pinwheel.etcd.Credentials;
-import dev.pinwheel.etcd.EndpointFailure;
 import dev.pinwheel.etcd.EndpointHealth;
-import dev.pinwheel.etcd.MemberAddress;
 import dev.pinwheel.etcd.internal.failover.Probe;
 import dev.pinwheel.etcd.internal.runtime.Deadline;
 import dev.pinwheel.etcd.spi.HttpRequest;
@@ -37,8 +35,8 @@ public interface Protocol {
      */
     String authorization(Credentials credentials, boolean usesTls);
 
-    /** Returns the call that logs a user in. Its result is the value of the Authorization header. */
-    Optional<ApiCall<String>> login(Credentials credentials);
+    /** Returns the login of a user; empty if the API has none. */
+    Optional<Login> login(Credentials credentials);
 
     /**
      * Judges a response.
@@ -86,11 +84,6 @@ public interface Protocol {
         return probe(Probe.QUORUM);
     }
 
-    /** Returns the call that lists the alarms which a member knows; empty if its health check has them. */
-    default Optional<ApiCall<List<String>>> alarms() {
-        return Optional.empty();
-    }
-
     /** Returns whether only a member that reaches a quorum answers a liveness probe well. */
     boolean livenessNeedsQuorum();
 
@@ -105,15 +98,6 @@ public interface Protocol {
 
     /** Returns what a response to a quorum probe says about the health of the member. */
     EndpointHealth health(Response response);
-
-    /** Returns the call that lists the cluster's members. */
-    ApiCall<List<MemberAddress>> members();
-
-    /** Returns the call that finds the id of the leader; empty if there is none. */
-    ApiCall<String> leaderId();
-
-    /** Whether a server failed to answer {@link #leaderId} because it knows no leader. */
-    boolean isWithoutLeader(EndpointFailure failure);
 
     /**
      * Returns what to check if no server has responded yet, to follow a description of the failure. Empty if this API

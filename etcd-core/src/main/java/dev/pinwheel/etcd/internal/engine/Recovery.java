@@ -132,8 +132,7 @@ final class Recovery {
     }
 
     private Next logIn(FailoverCall failover, String refused) {
-        CompletableFuture<Supplier<Next>> then = options.authorization()
-                .renew(refused, options)
+        CompletableFuture<Supplier<Next>> then = Call.renewToken(refused, options)
                 .thenApply(failure ->
                         () -> failure.isEmpty() ? new Next.Retry(failover) : loginFailed(failover, failure.get()));
         return new Next.Pause(failedFor(failover, "the server wanted a login, which has not ended"), then);
@@ -158,12 +157,12 @@ final class Recovery {
 
     private Duration backOff(int failures) {
         return BackOff.before(
-                Math.min(failures, LONGEST_PAUSE), options.engine().runtime().random());
+                Math.min(failures, LONGEST_PAUSE), options.runtime().random());
     }
 
     private Next pause(FailoverCall failed, Duration time, Supplier<Next> next) {
         CompletableFuture<Supplier<Next>> then = new CompletableFuture<>();
-        options.engine().shared().pauses().after(time, () -> then.complete(next));
+        options.environment().pauses().after(time, () -> then.complete(next));
         return new Next.Pause(failed, then);
     }
 
@@ -177,6 +176,6 @@ final class Recovery {
     }
 
     private boolean isWithin(Duration limit) {
-        return options.engine().runtime().nanoTime() - startedAt < limit.toNanos();
+        return options.runtime().nanoTime() - startedAt < limit.toNanos();
     }
 }

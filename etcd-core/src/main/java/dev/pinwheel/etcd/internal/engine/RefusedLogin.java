@@ -5,4 +5,4 @@ package dev.pinwheel.etcd.internal.engine;
  *
  * @param login reads the refusal, so that the caller's thread makes the exception
  */
-record RefusedLogin(ApiCall<String> login, Response response) implements CallResult {}
+record RefusedLogin(Login login, Response response) implements CallResult {}

@@ -26,8 +26,11 @@ final class SilenceCheck {
     private static final Duration QUIET_STREAM = Duration.ofMillis(1500);
     private static final Duration LOOK_AGAIN = Duration.ofMillis(100);
 
-    private final Engine engine;
+    private final Connections connections;
     private final Connection connection;
+    private final Timer timer;
+    private final FirstResponse first;
+    private final Duration firstWait; // Zero turns the check off.
     private final Set<Waiter> waiters = new OrderedSet<>();
     private final AtomicBoolean isRunning = new AtomicBoolean();
     private volatile boolean hasArrived; // Since the check began to listen.
@@ -58,9 +61,12 @@ final class SilenceCheck {
         }
     }
 
-    SilenceCheck(Engine engine, Connection connection) {
-        this.engine = engine;
+    SilenceCheck(Connections connections, Connection connection, Timer timer, FirstResponse first, Duration firstWait) {
+        this.connections = connections;
         this.connection = connection;
+        this.timer = timer;
+        this.first = first;
+        this.firstWait = firstWait;
     }
 
     /** A part of a response has arrived. */
@@ -77,7 +83,7 @@ final class SilenceCheck {
      * @param whenDead runs if the connection is silent while a new one responds
      */
     Use waits(Waiting what, Runnable whenDead) {
-        if (isOff()) {
+        if (firstWait.isZero()) {
             return Use.ENDED;
         }
         Waiter waiter = new Waiter(what, whenDead);
@@ -88,7 +94,7 @@ final class SilenceCheck {
 
     /** Checks the connection, for example because a request has ended without a response. */
     void checkOnce() {
-        if (!isOff() && isRunning.compareAndSet(false, true)) {
+        if (!firstWait.isZero() && isRunning.compareAndSet(false, true)) {
             listen();
         }
     }
@@ -98,19 +104,11 @@ final class SilenceCheck {
         return isGivenUp;
     }
 
-    private boolean isOff() {
-        return !engine.settings().hasRoutes() || firstWait().isZero();
-    }
-
-    private Duration firstWait() {
-        return engine.settings().probes().livenessAfter();
-    }
-
     private void listen() {
         hasArrived = false;
         boolean isQuiet = !waiters.isEmpty() && waiters.stream().allMatch(one -> one.what == Waiting.OPEN_STREAM);
-        boolean isLonger = isQuiet && QUIET_STREAM.compareTo(firstWait()) > 0;
-        unlessArrived(isLonger ? QUIET_STREAM : firstWait(), isQuiet ? this::probeForStreams : this::probe);
+        boolean isLonger = isQuiet && QUIET_STREAM.compareTo(firstWait) > 0;
+        unlessArrived(isLonger ? QUIET_STREAM : firstWait, isQuiet ? this::probeForStreams : this::probe);
     }
 
     private void probeForStreams() {
@@ -123,16 +121,11 @@ final class SilenceCheck {
 
     private void probe() {
         boolean isBusy =
-                (!engine.shared().first().isReceived() && connection.limits().isEarly())
+                (!first.isReceived() && connection.limits().isEarly())
                         || waiters.stream().anyMatch(one -> one.what == Waiting.LARGE_CALL);
         Duration timeout = connection.limits().silence(isBusy);
         awaitProbe(timeout);
-        Request probe = engine.protocol().localProbe();
-        engine.execute(
-                connection.carry(probe, "", Optional.empty(), true),
-                new AnyResponse(timeout),
-                Optional.empty(),
-                Futures::log);
+        connections.execute(connection.localProbe(), new AnyResponse(timeout), Optional.empty(), Futures::log);
     }
 
     /** Waits in short steps, so that the next check can begin soon after the probe is answered. */
@@ -146,12 +139,12 @@ final class SilenceCheck {
     }
 
     private void replace() {
-        engine.connections().replace(connection);
+        connections.replace(connection);
         awaitSuccessor();
     }
 
     private void awaitSuccessor() {
-        SilenceCheck next = engine.connections().to(connection.target()).silence();
+        SilenceCheck next = connections.to(connection.target()).silence();
         if (waiters.isEmpty()) {
             end();
         } else if (next.hasEverArrived) {
@@ -167,7 +160,7 @@ final class SilenceCheck {
     }
 
     private void unlessArrived(Duration time, Runnable step) {
-        engine.timer().after(time, () -> {
+        timer.after(time, () -> {
             if (hasArrived) {
                 end();
             } else {
@@ -197,7 +190,7 @@ final class SilenceCheck {
 
         @Override
         public void onStart(Exchange exchange) {
-            cancellation = engine.timer().after(timeout, exchange::cancel);
+            cancellation = timer.after(timeout, exchange::cancel);
             exchange.request(Long.MAX_VALUE);
         }
 

@@ -22,7 +22,7 @@ final class SlowWrite {
         NEW_TERM
     }
 
-    private final Engine engine;
+    private final Health.Membership membership;
     private final Connection connection;
     private final Request probe;
     private final long sentAt;
@@ -31,13 +31,13 @@ final class SlowWrite {
     private long firstTerm;
 
     private SlowWrite(
-            Engine engine,
+            Health.Membership membership,
             Connection connection,
             Request probe,
             long sentAt,
             long termBefore,
             Optional<Deadline> limit) {
-        this.engine = engine;
+        this.membership = membership;
         this.connection = connection;
         this.probe = probe;
         this.sentAt = sentAt;
@@ -52,32 +52,31 @@ final class SlowWrite {
      * @param alternatives how many other endpoints may get the request
      */
     static Optional<SlowWrite> of(
-            CallOptions options, Connection connection, CallKind kind, long sentAt, long termBefore, int alternatives) {
-        Engine engine = options.engine();
+            CallOptions options, Health.Membership membership, Connection connection, CallKind kind, long sentAt, long termBefore, int alternatives) {
         if (!kind.isWrite()
                 || kind.isLocal()
                 || options.monitor().isEmpty()
                 || options.responseTimeout().isZero()
-                || !engine.settings().waitsForSlowWrites()) {
+                || !options.settings().waitsForSlowWrites()) {
             return Optional.empty();
         }
-        Deadline deadline = options.deadline().orElseGet(() -> Deadline.in(engine.runtime(), WITHOUT_DEADLINE));
+        Deadline deadline = options.deadline().orElseGet(() -> Deadline.in(options.runtime(), WITHOUT_DEADLINE));
         boolean isRepeated = kind == CallKind.EXACTLY_ONCE || alternatives > 0; // That gets the other half.
         Optional<Deadline> limit = isRepeated
-                ? Optional.of(Deadline.in(engine.runtime(), deadline.left().dividedBy(2)))
+                ? Optional.of(Deadline.in(options.runtime(), deadline.left().dividedBy(2)))
                 : Optional.of(deadline).filter(own -> options.deadline().isEmpty());
-        return engine.protocol()
+        return options.protocol()
                 .termProbe()
-                .map(probe -> new SlowWrite(engine, connection, probe, sentAt, termBefore, limit));
+                .map(probe -> new SlowWrite(membership, connection, probe, sentAt, termBefore, limit));
     }
 
     /** Returns what is known now, and asks the member again. */
     Prospect look() {
         long term = connection.term().after(sentAt);
-        if (!engine.connections().isCurrent(connection)) {
+        if (!connection.isCurrent()) {
             return Prospect.UNKNOWN; // A probe would take another connection than the write.
         }
-        connection.term().ask(probe);
+        connection.term().ask(membership, probe);
         if (term == 0) {
             return Prospect.UNKNOWN;
         }

@@ -1,8 +1,8 @@
 package dev.pinwheel.etcd.internal.engine;
 
+import dev.pinwheel.etcd.internal.runtime.ClientRuntime;
 import java.net.URI;
 import java.time.Duration;
-import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /** Asks a member for its raft term, once for all the writes that wait for it (F20). Thread-safe. */
@@ -13,7 +13,7 @@ final class TermCheck {
     /** How long a probe may take, and how long its answer counts. */
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
-    private final Engine engine;
+    private final ClientRuntime runtime;
     private final URI target;
     private final AtomicBoolean isAsking = new AtomicBoolean();
     private volatile Answer last;
@@ -21,21 +21,18 @@ final class TermCheck {
     /** The term is 0 if the member has not responded, or knows no leader. */
     private record Answer(long term, long askedAt) {}
 
-    TermCheck(Engine engine, URI target) {
-        this.engine = engine;
+    TermCheck(ClientRuntime runtime, URI target) {
+        this.runtime = runtime;
         this.target = target;
-        this.last = new Answer(0, engine.runtime().nanoTime() - TIMEOUT.toNanos());
+        this.last = new Answer(0, runtime.nanoTime() - TIMEOUT.toNanos());
     }
 
     /** Sends a probe, unless one was just sent. */
-    void ask(Request probe) {
-        long now = engine.runtime().nanoTime();
+    void ask(Health.Membership membership, Request probe) {
+        long now = runtime.nanoTime();
         if (now - last.askedAt() >= INTERVAL.toNanos() / 2 && isAsking.compareAndSet(false, true)) {
-            engine.direct().askOrigin(target, probe, TIMEOUT, origin -> {
-                // The check also tells the client the term, which it has no other way to learn if all writes are slow.
-                Optional<Origin> ours = origin.filter(
-                        one -> engine.membership().check(target, one).isEmpty());
-                last = new Answer(ours.map(Origin::term).orElse(0L), now);
+            membership.askTerm(target, probe, TIMEOUT, term -> {
+                last = new Answer(term, now);
                 isAsking.set(false);
             });
         }
@@ -44,7 +41,7 @@ final class TermCheck {
     /** Returns the term that the member has just had, and after the given time; 0 if that is not known. */
     long after(long nanoTime) {
         Answer answer = last;
-        boolean isFresh = engine.runtime().nanoTime() - answer.askedAt() < TIMEOUT.toNanos();
+        boolean isFresh = runtime.nanoTime() - answer.askedAt() < TIMEOUT.toNanos();
         return isFresh && answer.askedAt() - nanoTime >= 0 ? answer.term() : 0;
     }
 }

@@ -1,9 +1,11 @@
 package dev.pinwheel.etcd.internal.health;
 
-import dev.pinwheel.etcd.internal.engine.Engine;
+import dev.pinwheel.etcd.internal.engine.Environment;
 import dev.pinwheel.etcd.internal.engine.Health;
+import dev.pinwheel.etcd.internal.engine.Lookups;
 import dev.pinwheel.etcd.internal.engine.Request;
 import dev.pinwheel.etcd.internal.failover.Probe;
+import dev.pinwheel.etcd.internal.failover.Rings;
 import dev.pinwheel.etcd.internal.failover.Targets;
 import java.net.URI;
 import java.time.Duration;
@@ -20,81 +22,75 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A failed attempt begins a possible outage, and a response that needs a quorum ends it. If none comes, probes
  * decide: a client that makes few calls must neither report one failure as an outage, nor miss the end of one.
+ *
+ * @param outage the current one, which both engines of a client share. The engine that has begun it sends its probes
  */
-final class Availability implements Health.Outages {
+record Availability(Environment environment, Rings rings, Probes probes, Lookups lookups, AtomicReference<@Nullable Outage> outage) implements Health.Outages {
     private static final Duration SHORTEST_OUTAGE = Duration.ofSeconds(5);
     private static final Duration INTERVAL = Duration.ofSeconds(2);
     private static final Duration FORGET_AFTER = Duration.ofMinutes(1);
 
-    private final AtomicReference<@Nullable Outage> current = new AtomicReference<>();
-
     @Override
-    public void failed(Engine engine, URI endpoint, String reason) {
-        Outage outage = current.get();
-        if (outage == null) {
-            outage = new Outage(engine);
-            if (current.compareAndSet(null, outage)) {
-                engine.timer().after(SHORTEST_OUTAGE, outage::probe);
+    public void failed(URI endpoint, String reason) {
+        Outage current = outage.get();
+        if (current == null) {
+            current = new Outage();
+            if (outage.compareAndSet(null, current)) {
+                environment.timer().after(SHORTEST_OUTAGE, current::probe);
             }
         }
-        outage.failed(endpoint, reason);
+        current.failed(endpoint, reason);
     }
 
     @Override
     public void answered(Request request) {
-        Outage outage = current.get();
-        if (outage != null) {
-            outage.answered(request);
+        Outage current = outage.get();
+        if (current != null) {
+            current.answered(request);
         }
     }
 
     @Override
     public Optional<Duration> current() {
-        return Optional.ofNullable(current.get())
-                .filter(outage -> outage.isReported)
+        return Optional.ofNullable(outage.get())
+                .filter(current -> current.isReported)
                 .map(Outage::length);
     }
 
     /** Only the timer's thread reports, which keeps the reports in order. */
-    private final class Outage {
-        private final Engine engine;
-        private final long since;
+    final class Outage {
+        private final long since = environment.nanoTime();
         private final Map<URI, String> reasons = new ConcurrentHashMap<>();
         private volatile Duration lastFailure = Duration.ZERO;
         private volatile boolean isAnsweredSince;
         private volatile boolean isReported;
 
-        Outage(Engine engine) {
-            this.engine = engine;
-            this.since = engine.runtime().nanoTime();
-        }
-
         void failed(URI endpoint, String reason) {
             reasons.put(endpoint, reason);
             lastFailure = length();
             isAnsweredSince = false;
-            if (reasons.keySet().containsAll(engine.rings().current().all())) {
-                engine.lookups().allFailed();
+            if (reasons.keySet().containsAll(rings.current().all())) {
+                lookups.allFailed();
             } else {
-                engine.lookups().oneFailed();
+                lookups.oneFailed();
             }
         }
 
         void answered(Request request) {
             isAnsweredSince = true;
-            if (engine.protocol().needsQuorum(request)) {
+            if (probes.protocol().needsQuorum(request)) {
                 end();
             }
         }
 
         void probe() {
-            if (current.get() == this) {
-                List<URI> endpoints = engine.rings().current().all();
+            if (outage.get() == this) {
+                List<URI> endpoints = rings.current().all();
                 reasons.keySet().retainAll(endpoints);
-                new Probes(engine)
+                probes
                         .checkCluster(
                                 endpoints,
-                                result -> engine.timer().after(Duration.ZERO, () -> decide(endpoints, result)));
+                                result -> environment.timer().after(Duration.ZERO, () -> decide(endpoints, result)));
             }
         }
 
@@ -107,15 +103,15 @@ final class Availability implements Health.Outages {
                 return;
             }
             if (!isUnknown) {
-                engine.lookups().allFailed();
+                lookups.allFailed();
             }
             boolean keepsFailing = lastFailure.compareTo(SHORTEST_OUTAGE) >= 0
                     && reasons.keySet().containsAll(endpoints);
-            if (!isReported && current.get() == this && (!isUnknown || keepsFailing)) {
+            if (!isReported && outage.get() == this && (!isUnknown || keepsFailing)) {
                 isReported = true;
-                engine.events().unavailable(length(), describe(endpoints));
+                environment.events().unavailable(length(), describe(endpoints));
             }
-            engine.timer().after(INTERVAL, this::probe);
+            environment.timer().after(INTERVAL, this::probe);
         }
 
         private String describe(List<URI> endpoints) {
@@ -127,17 +123,17 @@ final class Availability implements Health.Outages {
         }
 
         private void end() {
-            if (current.compareAndSet(this, null)) {
-                engine.timer().after(Duration.ZERO, () -> {
+            if (outage.compareAndSet(this, null)) {
+                environment.timer().after(Duration.ZERO, () -> {
                     if (isReported) {
-                        engine.events().available(length());
+                        environment.events().available(length());
                     }
                 });
             }
         }
 
         Duration length() {
-            return Duration.ofNanos(engine.runtime().nanoTime() - since);
+            return Duration.ofNanos(environment.nanoTime() - since);
         }
     }
 }

@@ -2,6 +2,7 @@ package dev.pinwheel.etcd.internal.health;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.pinwheel.etcd.internal.engine.Environment;
 import dev.pinwheel.etcd.internal.engine.Origin;
 import dev.pinwheel.etcd.internal.observe.ClientEvents;
 import dev.pinwheel.etcd.internal.runtime.ClientRuntime;
@@ -29,9 +30,9 @@ final class ClusterIdentity {
      */
     record Known(long id, long before, int changes) {}
 
-    ClusterIdentity(ClientEvents events, ClientRuntime runtime) {
-        this.runtime = runtime;
-        this.events = events;
+    ClusterIdentity(Environment environment) {
+        this.runtime = environment.runtime();
+        this.events = environment.events();
         this.answeredAt = runtime.nanoTime();
     }
 

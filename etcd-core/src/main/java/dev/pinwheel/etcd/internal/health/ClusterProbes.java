@@ -1,7 +1,8 @@
 package dev.pinwheel.etcd.internal.health;
 
-import dev.pinwheel.etcd.internal.engine.Engine;
+import dev.pinwheel.etcd.internal.engine.Environment;
 import dev.pinwheel.etcd.internal.engine.Origin;
+import dev.pinwheel.etcd.internal.failover.Rings;
 import dev.pinwheel.etcd.internal.failover.Succession;
 import dev.pinwheel.etcd.internal.health.ClusterIdentity.Known;
 import dev.pinwheel.etcd.internal.runtime.Futures;
@@ -21,8 +22,11 @@ import java.util.function.BiConsumer;
 final class ClusterProbes {
     private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(2);
 
-    private final Engine engine;
+    private final Environment environment;
+    private final Rings rings;
+    private final Probes probes;
     private final ForeignMembers foreign;
+    private volatile Probes ofSibling;
 
     // Only the timer's thread uses the fields below.
     private Succession succession = Succession.NONE;
@@ -32,9 +36,17 @@ final class ClusterProbes {
     private boolean isInRound;
     private Timer.Task nextRound = Timer.Task.NEVER;
 
-    ClusterProbes(Engine engine, ForeignMembers foreign) {
-        this.engine = engine;
+    ClusterProbes(Environment environment, Rings rings, Probes probes, ForeignMembers foreign) {
+        this.environment = environment;
+        this.rings = rings;
+        this.probes = probes;
+        this.ofSibling = probes;
         this.foreign = foreign;
+    }
+
+    /** Lets the client's other engine confirm that its cluster is gone. */
+    void confirmWith(Probes other) {
+        ofSibling = other;
     }
 
     /** Begins a round at once, because another target has turned out to be foreign. */
@@ -50,7 +62,7 @@ final class ClusterProbes {
 
     /** Each new connection lets a balancer choose a member again. */
     private void round() {
-        List<URI> targets = engine.rings().current().all();
+        List<URI> targets = rings.current().all();
         if (!foreign.hasAnyOf(targets)) {
             succession = Succession.NONE;
             return;
@@ -65,11 +77,11 @@ final class ClusterProbes {
         targets.stream()
                 .filter(target ->
                         succession.rounds() > 0 || foreign.idOf(target).isPresent())
-                .forEach(engine::reconnect);
+                .forEach(probes.connections()::replace);
         Set<Long> seen = new HashSet<>();
         Set<URI> silent = new HashSet<>(targets);
         ask(
-                engine,
+                probes,
                 targets,
                 (target, origin) -> {
                     silent.remove(target);
@@ -98,11 +110,10 @@ final class ClusterProbes {
             seen.add(known.id());
         }
         succession =
-                succession.after(known.id(), seen, hasSilent, engine.runtime().nanoTime());
-        Engine other = engine.sibling().orElse(engine);
+                succession.after(known.id(), seen, hasSilent, environment.nanoTime());
         if (succession.isDecided()) {
             // Its open connections may still lead to the client's cluster, if a balancer avoids the members in use.
-            ask(other, other.usedTargets(), (target, origin) -> identity().accepts(origin), () -> follow(known));
+            ask(ofSibling, ofSibling.connections().used(), (target, origin) -> identity().accepts(origin), () -> follow(known));
         } else {
             endRound();
         }
@@ -117,14 +128,14 @@ final class ClusterProbes {
     }
 
     private void endRound() {
-        boolean hasOthers = engine.rings().current().all().stream()
+        boolean hasOthers = rings.current().all().stream()
                 .anyMatch(target -> foreign.idOf(target).isEmpty());
         vainRounds = succession.rounds() == 0 && hasOthers ? vainRounds + 1 : 0;
         isInRound = false;
         nextRound = after(succession.pause(vainRounds), this::round);
     }
 
-    private void ask(Engine over, List<URI> targets, BiConsumer<URI, Origin> answered, Runnable then) {
+    private void ask(Probes over, List<URI> targets, BiConsumer<URI, Origin> answered, Runnable then) {
         Set<URI> open = new HashSet<>(targets);
         if (open.isEmpty()) {
             then.run();
@@ -133,7 +144,7 @@ final class ClusterProbes {
             over.direct()
                     .askOrigin(
                             target,
-                            engine.identityProbe().orElseThrow(),
+                            probes.identityProbe().orElseThrow(),
                             PROBE_TIMEOUT,
                             origin -> after(Duration.ZERO, () -> {
                                 origin.ifPresent(one -> answered.accept(target, one));
@@ -145,7 +156,7 @@ final class ClusterProbes {
     }
 
     private Timer.Task after(Duration time, Runnable step) {
-        return engine.timer()
+        return environment.timer()
                 .after(
                         time,
                         () -> Futures.guard(step, thrown -> {

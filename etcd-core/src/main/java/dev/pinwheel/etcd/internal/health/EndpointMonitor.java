@@ -1,12 +1,14 @@
 package dev.pinwheel.etcd.internal.health;
 
-import dev.pinwheel.etcd.internal.engine.Engine;
+import dev.pinwheel.etcd.internal.engine.Environment;
 import dev.pinwheel.etcd.internal.engine.Health;
 import dev.pinwheel.etcd.internal.engine.Health.Use;
 import dev.pinwheel.etcd.internal.failover.CallKind;
 import dev.pinwheel.etcd.internal.failover.EndpointRing;
+import dev.pinwheel.etcd.internal.failover.Rings;
 import java.net.URI;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
@@ -16,12 +18,23 @@ import java.util.concurrent.ConcurrentHashMap;
  * <p>An idle client sends no such probes. Neither does one with a single target, which has only {@code SilenceCheck}.
  */
 final class EndpointMonitor implements Health.Monitor {
-    private final Engine engine;
+    private final Environment environment;
+    private final Rings rings;
+    private final Probes probes;
     private final Map<URI, MonitoredEndpoint> monitored = new ConcurrentHashMap<>();
+    private volatile Optional<EndpointMonitor> sibling = Optional.empty();
 
     /** Creates a monitor that has not sent any probe. */
-    EndpointMonitor(Engine engine) {
-        this.engine = engine;
+    EndpointMonitor(Environment environment, Rings rings, Probes probes) {
+        this.environment = environment;
+        this.rings = rings;
+        this.probes = probes;
+    }
+
+    /** Connects the monitors of a client's two engines. */
+    void pairWith(EndpointMonitor other) {
+        sibling = Optional.of(other);
+        other.sibling = Optional.of(this);
     }
 
     @Override
@@ -30,21 +43,14 @@ final class EndpointMonitor implements Health.Monitor {
             return Use.ENDED;
         }
         probeSuspects();
-        engine.sibling().ifPresent(other -> other.monitor().callOfSiblingWaits(endpoint));
+        // The endpoint may have stopped for the other engine, too.
+        sibling.map(other -> other.monitored.get(endpoint)).ifPresent(MonitoredEndpoint::probeSooner);
         return monitored(endpoint).callWaits(whenSuspect);
     }
 
     @Override
-    public void callOfSiblingWaits(URI endpoint) {
-        MonitoredEndpoint known = monitored.get(endpoint);
-        if (known != null) {
-            known.probeSooner();
-        }
-    }
-
-    @Override
     public Use streamOpened(URI endpoint, Runnable whenSuspect) {
-        if (engine.settings().probes().isOff()) {
+        if (probes.settings().isOff()) {
             return Use.ENDED;
         }
         probeSuspects();
@@ -68,7 +74,7 @@ final class EndpointMonitor implements Health.Monitor {
     public void answered(URI endpoint, CallKind kind) {
         if (kind == CallKind.LOCAL_READ) {
             answeredPlainRead(endpoint);
-        } else if (!engine.rings().current().suspects().isEmpty() && !isPointless()) {
+        } else if (!rings.current().suspects().isEmpty() && !isPointless()) {
             probeSuspects();
         }
     }
@@ -84,15 +90,15 @@ final class EndpointMonitor implements Health.Monitor {
     }
 
     private boolean isPointless() {
-        return engine.settings().probes().isOff() || engine.rings().current().endpointCount() == 1;
+        return probes.settings().isOff() || rings.current().endpointCount() == 1;
     }
 
     private MonitoredEndpoint monitored(URI endpoint) {
-        return monitored.computeIfAbsent(endpoint, one -> new MonitoredEndpoint(one, engine, this::probeSuspects));
+        return monitored.computeIfAbsent(endpoint, one -> new MonitoredEndpoint(one, environment, rings, probes, this::probeSuspects));
     }
 
     private void probeSuspects() {
-        EndpointRing ring = engine.rings().current();
+        EndpointRing ring = rings.current();
         ring.endpoints().stream().filter(ring.suspects()::contains).forEach(this::monitored);
         monitored.forEach((endpoint, known) -> {
             known.followRing();

@@ -1,7 +1,7 @@
 package dev.pinwheel.etcd.internal.health;
 
 import dev.pinwheel.etcd.internal.engine.Authorization;
-import dev.pinwheel.etcd.internal.engine.Engine;
+import dev.pinwheel.etcd.internal.engine.Environment;
 import dev.pinwheel.etcd.internal.engine.Origin;
 import dev.pinwheel.etcd.internal.engine.Request;
 import dev.pinwheel.etcd.internal.health.ClusterIdentity.Known;
@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 
 /**
  * Asks the targets of a new client for their cluster, so that the client belongs to that of most of them (C10). Calls
@@ -26,7 +27,8 @@ final class FirstProbes {
     private static final Duration LONGEST_WAIT = Duration.ofSeconds(2);
     private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(20);
 
-    private final Engine engine;
+    private final Timer timer;
+    private final Authorization authorization;
     private final ForeignMembers foreign;
     private final ClusterIdentity identity;
     private final int changesBefore;
@@ -37,8 +39,9 @@ final class FirstProbes {
     private final Map<URI, Origin> answers = new LinkedHashMap<>();
     private int ended;
 
-    private FirstProbes(Engine engine, ForeignMembers foreign, int targets) {
-        this.engine = engine;
+    private FirstProbes(Timer timer, Authorization authorization, ForeignMembers foreign, int targets) {
+        this.timer = timer;
+        this.authorization = authorization;
         this.foreign = foreign;
         this.identity = foreign.identity();
         this.changesBefore = identity.known().changes();
@@ -46,28 +49,24 @@ final class FirstProbes {
     }
 
     /** Sends the probes. The future ends when calls may begin. */
-    static CompletableFuture<Boolean> send(Engine engine, ForeignMembers foreign) {
-        List<URI> targets = engine.rings().current().fromPin();
-        Optional<Request> probe = engine.identityProbe();
+    static CompletableFuture<Boolean> send(
+            Environment environment, List<URI> targets, Probes probes, ForeignMembers foreign) {
+        Optional<Request> probe = probes.identityProbe();
         if (probe.isEmpty() || targets.size() <= SMALLEST_MAJORITY) {
             return CompletableFuture.completedFuture(true); // One target cannot be outvoted by one other.
         }
-        FirstProbes probes = new FirstProbes(engine, foreign, targets.size());
-        Timer.Task limit = engine.pauses().after(LONGEST_WAIT, () -> probes.mayCall.complete(true));
-        Futures.onSuccess(probes.mayCall, yes -> limit.cancel());
+        FirstProbes first = new FirstProbes(environment.timer(), probes.authorization(), foreign, targets.size());
+        Timer.Task limit = environment.pauses().after(LONGEST_WAIT, () -> first.mayCall.complete(true));
+        Futures.onSuccess(first.mayCall, yes -> limit.cancel());
         for (URI target : targets) {
-            engine.direct()
-                    .askOrigin(
-                            target,
-                            probe.get(),
-                            PROBE_TIMEOUT,
-                            origin -> probes.after(Duration.ZERO, () -> probes.probed(target, origin)));
+            Consumer<Optional<Origin>> then = origin -> first.after(Duration.ZERO, () -> first.probed(target, origin));
+            probes.direct().askOrigin(target, probe.get(), PROBE_TIMEOUT, then);
         }
-        return probes.mayCall;
+        return first.mayCall;
     }
 
     private void after(Duration time, Runnable step) {
-        engine.timer().after(time, () -> Futures.guard(step, this::broken));
+        timer.after(time, () -> Futures.guard(step, this::broken));
     }
 
     private void probed(URI target, Optional<Origin> origin) {
@@ -84,7 +83,6 @@ final class FirstProbes {
 
     /** A member that has lost its disk needs no login, and so is the first to answer. */
     private void awaitOthers() {
-        Authorization authorization = engine.authorization();
         String token = authorization.value();
         after(AFTER_FIRST_ANSWER, () -> {
             if (!mayCall.isDone() && (authorization.isLoggingIn() || !token.equals(authorization.value()))) {

@@ -1,8 +1,10 @@
 package dev.pinwheel.etcd.internal.health;
 
-import dev.pinwheel.etcd.internal.engine.Engine;
+import dev.pinwheel.etcd.internal.engine.Environment;
 import dev.pinwheel.etcd.internal.engine.Health;
 import dev.pinwheel.etcd.internal.engine.Origin;
+import dev.pinwheel.etcd.internal.engine.Request;
+import dev.pinwheel.etcd.internal.failover.Rings;
 import dev.pinwheel.etcd.internal.failover.Targets;
 import dev.pinwheel.etcd.internal.health.ClusterIdentity.Known;
 import java.net.URI;
@@ -12,24 +14,35 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongConsumer;
 
 /**
  * The targets at which one engine has met another cluster than the client's (C10). They get no calls, until
  * {@link ClusterProbes} finds that they have returned. Thread-safe.
  */
 final class ForeignMembers implements Health.Membership {
-    private final Engine engine;
+    private final Environment environment;
+    private final Rings rings;
+    private final Probes probes;
     private final ClusterIdentity identity;
     private final Map<URI, Mark> marks = new ConcurrentHashMap<>();
-    private final ClusterProbes probes;
+    private final ClusterProbes rounds;
 
     /** A foreign id, which counts only while the client's identity is the same. */
     private record Mark(long cluster, Known known) {}
 
-    ForeignMembers(Engine engine, ClusterIdentity identity) {
-        this.engine = engine;
+    ForeignMembers(Environment environment, Rings rings, Probes probes, ClusterIdentity identity) {
+        this.environment = environment;
+        this.rings = rings;
+        this.probes = probes;
         this.identity = identity;
-        this.probes = new ClusterProbes(engine, this);
+        this.rounds = new ClusterProbes(environment, rings, probes, this);
+    }
+
+    /** Connects the checks of a client's two engines. */
+    void pairWith(ForeignMembers other) {
+        rounds.confirmWith(other.probes);
+        other.rounds.confirmWith(probes);
     }
 
     @Override
@@ -46,7 +59,7 @@ final class ForeignMembers implements Health.Membership {
         }
         if (!mark.equals(marks.put(target, mark))) {
             report(target, describe(mark));
-            probes.hurry();
+            rounds.hurry();
         }
         return Optional.of(describe(mark));
     }
@@ -58,12 +71,21 @@ final class ForeignMembers implements Health.Membership {
 
     @Override
     public CompletableFuture<Boolean> askTargets() {
-        return FirstProbes.send(engine, this);
+        return FirstProbes.send(environment, rings.current().fromPin(), probes, this);
     }
 
     @Override
     public long term() {
         return identity.term();
+    }
+
+    @Override
+    public void askTerm(URI target, Request probe, Duration timeout, LongConsumer then) {
+        probes.direct().askOrigin(target, probe, timeout, origin -> {
+            // The check also tells the client the term, which it has no other way to learn if all writes are slow.
+            Optional<Origin> ours = origin.filter(one -> check(target, one).isEmpty());
+            then.accept(ours.map(Origin::term).orElse(0L));
+        });
     }
 
     @Override
@@ -87,8 +109,8 @@ final class ForeignMembers implements Health.Membership {
 
     @Override
     public boolean isChecked(URI target) {
-        return engine.identityProbe().isPresent()
-                && Targets.endpointsOf(engine.rings().current().all()).contains(Targets.endpointOf(target));
+        return probes.identityProbe().isPresent()
+                && Targets.endpointsOf(rings.current().all()).contains(Targets.endpointOf(target));
     }
 
     private static String describe(Mark mark) {
@@ -97,10 +119,10 @@ final class ForeignMembers implements Health.Membership {
     }
 
     private void report(URI target, String why) {
-        engine.events().foreignMember(target, why);
-        if (engine.rings().current().endpointCount() > 1
-                && engine.rings().suspect(target).isPresent()) {
-            engine.events().suspected(target, "a response", Duration.ZERO, why);
+        environment.events().foreignMember(target, why);
+        if (rings.current().endpointCount() > 1
+                && rings.suspect(target).isPresent()) {
+            environment.events().suspected(target, "a response", Duration.ZERO, why);
         }
     }
 

@@ -2,13 +2,14 @@ package dev.pinwheel.etcd.internal.health;
 
 import static java.util.Objects.requireNonNull;
 
-import dev.pinwheel.etcd.internal.engine.Engine;
+import dev.pinwheel.etcd.internal.engine.Environment;
 import dev.pinwheel.etcd.internal.engine.Health;
 import dev.pinwheel.etcd.internal.failover.EndpointState;
 import dev.pinwheel.etcd.internal.failover.EndpointState.Action;
 import dev.pinwheel.etcd.internal.failover.EndpointState.Step;
 import dev.pinwheel.etcd.internal.failover.EndpointState.Use;
 import dev.pinwheel.etcd.internal.failover.Probe;
+import dev.pinwheel.etcd.internal.failover.Rings;
 import dev.pinwheel.etcd.internal.runtime.Futures;
 import dev.pinwheel.etcd.internal.runtime.OrderedSet;
 import java.net.URI;
@@ -30,7 +31,8 @@ import java.util.function.UnaryOperator;
 final class MonitoredEndpoint {
 
     private final URI endpoint;
-    private final Engine engine;
+    private final Environment environment;
+    private final Rings rings;
     private final Probes probes;
     private final Runnable probeSuspects; // All that are due.
     private final AtomicReference<EndpointState> state;
@@ -46,15 +48,16 @@ final class MonitoredEndpoint {
     /** The other endpoint that was first to respond while this one did not. */
     private volatile CompletableFuture<Optional<URI>> responding = CompletableFuture.completedFuture(Optional.empty());
 
-    MonitoredEndpoint(URI endpoint, Engine engine, Runnable probeSuspects) {
+    MonitoredEndpoint(URI endpoint, Environment environment, Rings rings, Probes probes, Runnable probeSuspects) {
         this.endpoint = endpoint;
-        this.engine = engine;
-        this.probes = new Probes(engine);
+        this.environment = environment;
+        this.rings = rings;
+        this.probes = probes;
         this.probeSuspects = probeSuspects;
         this.state = new AtomicReference<>(EndpointState.first(
-                engine.settings().probes(),
-                engine.settings().random(),
-                engine.runtime().nanoTime()));
+                probes.settings(),
+                environment.random(),
+                environment.nanoTime()));
     }
 
     /** A call or stream that uses the endpoint. Not a record, because two of them are never equal. */
@@ -82,7 +85,7 @@ final class MonitoredEndpoint {
 
     /** Shortens the pause after the last probe, because a call waits. */
     void probeSooner() {
-        step(now -> now.callWaits(uses(), engine.runtime().nanoTime()));
+        step(now -> now.callWaits(uses(), environment.nanoTime()));
     }
 
     Health.Use streamOpened(Runnable whenSuspect) {
@@ -100,20 +103,20 @@ final class MonitoredEndpoint {
 
     /** Whether a plain read is a reason to probe now. Cheap, because every such read asks. */
     boolean isQuorumProbeDue() {
-        return state().isQuorumDue(engine.runtime().nanoTime());
+        return state().isQuorumDue(environment.nanoTime());
     }
 
     void answeredPlainRead() {
-        step(now -> now.used(uses(Use.PLAIN_READ), engine.runtime().nanoTime()));
+        step(now -> now.used(uses(Use.PLAIN_READ), environment.nanoTime()));
     }
 
     void probeIfUsed() {
-        step(now -> now.used(uses(), engine.runtime().nanoTime()));
+        step(now -> now.used(uses(), environment.nanoTime()));
     }
 
     /** Probes a suspect again, if that is due. */
     void probeAsSuspect() {
-        step(now -> now.used(uses(Use.SUSPECT), engine.runtime().nanoTime()));
+        step(now -> now.used(uses(Use.SUSPECT), environment.nanoTime()));
     }
 
     /** Whether a call or stream uses the endpoint, or it is suspect. */
@@ -139,7 +142,7 @@ final class MonitoredEndpoint {
     }
 
     private boolean isSuspectInRing() {
-        return engine.rings().current().suspects().contains(endpoint);
+        return rings.current().suspects().contains(endpoint);
     }
 
     private EndpointState state() {
@@ -148,7 +151,7 @@ final class MonitoredEndpoint {
 
     private Set<Use> uses(Use... passing) {
         Set<Use> uses = EnumSet.noneOf(Use.class);
-        if (engine.rings().current().all().equals(List.of(endpoint))) {
+        if (rings.current().all().equals(List.of(endpoint))) {
             return uses; // Without another endpoint, a probe is of no use.
         }
         uses.addAll(Set.of(passing));
@@ -156,8 +159,8 @@ final class MonitoredEndpoint {
             uses.add(Use.WAITING_CALLS);
         }
         if (!openStreams.isEmpty()) {
-            boolean needsOneProbe = engine.protocol().livenessNeedsQuorum()
-                    && !engine.settings().probes().livenessAfter().isZero();
+            boolean needsOneProbe = probes.protocol().livenessNeedsQuorum()
+                    && !probes.settings().livenessAfter().isZero();
             uses.add(needsOneProbe ? Use.WAITING_CALLS : Use.OPEN_STREAMS); // Calls that wait need no other probe.
         }
         return uses;
@@ -181,7 +184,7 @@ final class MonitoredEndpoint {
         if (action instanceof Action.Send send) {
             send(send.probe());
         } else if (action instanceof Action.Wait wait) {
-            engine.timer().after(wait.time(), () -> woken(wait.probes()));
+            environment.timer().after(wait.time(), () -> woken(wait.probes()));
         } else if (action instanceof Action.Trust trust) {
             trust(trust.answered());
             settle();
@@ -197,7 +200,7 @@ final class MonitoredEndpoint {
     }
 
     private void woken(long probesBefore) {
-        step(now -> now.woken(probesBefore, uses(), engine.runtime().nanoTime()));
+        step(now -> now.woken(probesBefore, uses(), environment.nanoTime()));
         if (isInUse()) {
             probeSuspects.run();
         }
@@ -206,14 +209,14 @@ final class MonitoredEndpoint {
     private void send(Probe probe) {
         hasResponded = false;
         if (state().unanswered() == 0) {
-            unansweredSince = engine.runtime().nanoTime();
+            unansweredSince = environment.nanoTime();
         } else if (state().suspectedBy().isEmpty()) {
-            responding = probes.findResponding(others(engine.rings().current().all()));
+            responding = probes.findResponding(others(rings.current().all()));
         }
         probes.send(endpoint, probe, result -> {
             adoptRing(); // A suspect may have answered a call since it was probed; then one failed probe is not enough.
             Probe.Result inContext = result == Probe.Result.SILENT && hasResponded ? Probe.Result.LATE : result;
-            step(now -> now.probed(probe, inContext, engine.runtime().nanoTime()));
+            step(now -> now.probed(probe, inContext, environment.nanoTime()));
         });
     }
 
@@ -238,7 +241,7 @@ final class MonitoredEndpoint {
 
     /** Returns the other endpoints, in the order in which calls try them. */
     private List<URI> others() {
-        return others(engine.rings().current().fromPin());
+        return others(rings.current().fromPin());
     }
 
     private List<URI> others(List<URI> endpoints) {
@@ -263,14 +266,14 @@ final class MonitoredEndpoint {
         probes.findHealthy(others, found -> {
             if (failed == Probe.LIVENESS && hasResponded) {
                 trust(failed);
-                update(now -> now.responded(engine.runtime().nanoTime()));
+                update(now -> now.responded(environment.nanoTime()));
             } else if (found.isPresent()) {
                 suspect(failed);
-                String call = engine.protocol().probe(Probe.QUORUM).toString();
-                engine.rings()
+                String call = probes.protocol().probe(Probe.QUORUM).toString();
+                rings
                         .pin(found.get())
                         .ifPresent(change -> change.recovered()
-                                .forEach(one -> engine.events().recovered(one, call)));
+                                .forEach(one -> environment.events().recovered(one, call)));
                 waitingCalls.forEach(use -> use.whenSuspect.run());
                 openStreams.forEach(use -> use.whenSuspect.run());
             }
@@ -279,14 +282,14 @@ final class MonitoredEndpoint {
     }
 
     private void settle() {
-        step(now -> now.settled(uses(), engine.runtime().nanoTime()));
+        step(now -> now.settled(uses(), environment.nanoTime()));
     }
 
     private void suspect(Probe failed) {
-        if (engine.rings().suspect(endpoint).isPresent()) {
-            String call = engine.protocol().probe(failed).toString();
-            Duration waited = Duration.ofNanos(engine.runtime().nanoTime() - unansweredSince);
-            engine.events().suspected(endpoint, call, waited, describe(failed, call));
+        if (rings.suspect(endpoint).isPresent()) {
+            String call = probes.protocol().probe(failed).toString();
+            Duration waited = Duration.ofNanos(environment.nanoTime() - unansweredSince);
+            environment.events().suspected(endpoint, call, waited, describe(failed, call));
         }
         if (isSuspectInRing()) {
             update(now -> now.suspected(failed));
@@ -303,15 +306,15 @@ final class MonitoredEndpoint {
     }
 
     private void trust(Probe answered) {
-        engine.rings().trust(endpoint);
+        rings.trust(endpoint);
         trusted(answered);
     }
 
     private void trusted(Probe answered) {
         EndpointState before = update(EndpointState::trusted);
         if (before.suspectedBy().isPresent()) {
-            engine.events()
-                    .recovered(endpoint, engine.protocol().probe(answered).toString());
+            environment.events()
+                    .recovered(endpoint, probes.protocol().probe(answered).toString());
         }
     }
 }

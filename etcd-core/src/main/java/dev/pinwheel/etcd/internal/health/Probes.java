@@ -3,18 +3,26 @@ package dev.pinwheel.etcd.internal.health;
 import dev.pinwheel.etcd.EndpointFailure;
 import dev.pinwheel.etcd.EndpointHealth;
 import dev.pinwheel.etcd.EndpointHealth.Status;
+import dev.pinwheel.etcd.internal.engine.Authorization;
 import dev.pinwheel.etcd.internal.engine.BrokenStep;
 import dev.pinwheel.etcd.internal.engine.CallExceptions;
 import dev.pinwheel.etcd.internal.engine.CallFailure;
+import dev.pinwheel.etcd.internal.engine.CallOptions;
 import dev.pinwheel.etcd.internal.engine.CallResult;
+import dev.pinwheel.etcd.internal.engine.Connections;
+import dev.pinwheel.etcd.internal.engine.DirectCalls;
 import dev.pinwheel.etcd.internal.engine.Engine;
+import dev.pinwheel.etcd.internal.engine.Health;
 import dev.pinwheel.etcd.internal.engine.InvalidResponse;
 import dev.pinwheel.etcd.internal.engine.Origin;
+import dev.pinwheel.etcd.internal.engine.Protocol;
 import dev.pinwheel.etcd.internal.engine.Request;
 import dev.pinwheel.etcd.internal.engine.Response;
 import dev.pinwheel.etcd.internal.failover.FailoverCall.Reason;
 import dev.pinwheel.etcd.internal.failover.Probe;
+import dev.pinwheel.etcd.internal.failover.ProbeSettings;
 import dev.pinwheel.etcd.internal.failover.Targets;
+import dev.pinwheel.etcd.internal.runtime.ClientRuntime;
 import dev.pinwheel.etcd.internal.runtime.Deadline;
 import dev.pinwheel.etcd.internal.runtime.Futures;
 import java.net.URI;
@@ -26,12 +34,42 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** Asks given endpoints whether they work. The responses never change the ring. Thread-safe. */
-public record Probes(Engine engine) {
+public record Probes(
+        DirectCalls direct,
+        Connections connections,
+        Protocol protocol,
+        ProbeSettings settings,
+        Authorization authorization,
+        ClientRuntime runtime,
+        Supplier<Health.Membership> membership) {
     /** How long a sync waits for new endpoints to respond. */
     private static final Duration SYNC_TIMEOUT = Duration.ofSeconds(5);
+
+    /** Sends over the connections of an engine. Its membership does not exist yet while it creates its checks. */
+    public Probes(Engine engine) {
+        this(
+                new DirectCalls(engine),
+                engine.connections(),
+                engine.protocol(),
+                engine.settings().probes(),
+                engine.authorization(),
+                engine.environment().runtime(),
+                engine::membership);
+    }
+
+    /** Sends over the same connections as calls with these options. */
+    public Probes(CallOptions options) {
+        this(options.engine());
+    }
+
+    /** Returns the request that asks a member for its cluster; empty if the client does not check that. */
+    Optional<Request> identityProbe() {
+        return settings.isOff() ? Optional.empty() : protocol.identityProbe();
+    }
 
     /** Returns the timeout of a probe. */
     static Duration timeout(Probe probe) {
@@ -45,10 +83,10 @@ public record Probes(Engine engine) {
 
     /** Sends one probe. */
     void send(URI endpoint, Probe probe, Consumer<Probe.Result> then) {
-        engine.direct()
+        direct
                 .askWithin(
                         endpoint,
-                        engine.protocol().probe(probe),
+                        protocol.probe(probe),
                         timeout(probe),
                         result -> then.accept(read(probe, result)));
     }
@@ -65,12 +103,12 @@ public record Probes(Engine engine) {
             if (!hasResponded(failure.call().lastFailure())) {
                 return Probe.Result.SILENT;
             }
-            boolean isWell = probe == Probe.LIVENESS && !engine.protocol().livenessNeedsQuorum();
+            boolean isWell = probe == Probe.LIVENESS && !protocol.livenessNeedsQuorum();
             return isWell ? Probe.Result.HEALTHY : Probe.Result.UNHEALTHY;
         }
         boolean isHealthy = probe == Probe.LIVENESS
                 || (result instanceof Response response
-                        && engine.protocol().health(response).isHealthy());
+                        && protocol.health(response).isHealthy());
         return isHealthy ? Probe.Result.HEALTHY : Probe.Result.INCONCLUSIVE; // Such as a proxy's 404.
     }
 
@@ -95,7 +133,7 @@ public record Probes(Engine engine) {
 
     /** Probes all endpoints at once. The cluster is healthy if one of them is, and unhealthy if all have failed. */
     void checkCluster(List<URI> endpoints, Consumer<Probe.Result> then) {
-        if (engine.settings().probes().quorumInterval().isZero()) {
+        if (settings.quorumInterval().isZero()) {
             then.accept(Probe.Result.INCONCLUSIVE);
             return;
         }
@@ -140,11 +178,11 @@ public record Probes(Engine engine) {
         Set<URI> responding = ConcurrentHashMap.newKeySet();
         AtomicInteger left = new AtomicInteger(endpoints.size());
         for (URI endpoint : endpoints) {
-            engine.direct()
+            direct
                     .ask(
                             endpoint,
-                            engine.protocol().probe(Probe.LIVENESS),
-                            Optional.of(Deadline.in(engine.runtime(), SYNC_TIMEOUT)),
+                            protocol.probe(Probe.LIVENESS),
+                            Optional.of(Deadline.in(runtime, SYNC_TIMEOUT)),
                             result -> {
                                 if (result instanceof Response) {
                                     responding.add(endpoint);
@@ -160,11 +198,11 @@ public record Probes(Engine engine) {
     /** Asks a target for its health, with the client's response timeout. A member of another cluster is unhealthy. */
     public CompletableFuture<EndpointHealth> health(URI target, Optional<Deadline> deadline) {
         CompletableFuture<CallResult> ended = new CompletableFuture<>();
-        engine.direct().ask(target, engine.protocol().healthCheck(), deadline, ended::complete);
+        direct.ask(target, protocol.healthCheck(), deadline, ended::complete);
         return ended.thenCompose(result -> {
             EndpointHealth health = healthOf(Targets.endpointOf(target), result);
             boolean isAnonymous = result instanceof Response response
-                    && engine.protocol().origin(response).cluster() == 0;
+                    && protocol.origin(response).cluster() == 0;
             return isAnonymous ? unlessForeign(target, health, deadline) : CompletableFuture.completedFuture(health);
         });
     }
@@ -172,27 +210,27 @@ public record Probes(Engine engine) {
     /** A member that wants a login has refused the health check without naming its cluster. */
     private CompletableFuture<EndpointHealth> unlessForeign(
             URI target, EndpointHealth health, Optional<Deadline> deadline) {
-        Optional<Request> probe = engine.identityProbe();
-        if (probe.isEmpty() || !engine.membership().isChecked(target)) {
+        Optional<Request> probe = identityProbe();
+        if (probe.isEmpty() || !membership.get().isChecked(target)) {
             return CompletableFuture.completedFuture(health);
         }
         CompletableFuture<Optional<Origin>> asked = new CompletableFuture<>();
         Duration timeout = deadline.map(Deadline::left)
                 .filter(left -> left.compareTo(timeout(Probe.QUORUM)) < 0)
                 .orElse(timeout(Probe.QUORUM));
-        engine.direct().askOrigin(target, probe.get(), timeout, asked::complete);
+        direct.askOrigin(target, probe.get(), timeout, asked::complete);
         return asked.thenApply(
-                origin -> origin.flatMap(one -> engine.membership().check(target, one))
+                origin -> origin.flatMap(one -> membership.get().check(target, one))
                         .map(why -> new EndpointHealth(health.endpoint(), Status.UNHEALTHY, why))
                         .orElse(health));
     }
 
     private EndpointHealth healthOf(URI endpoint, CallResult result) {
         if (result instanceof BrokenStep) {
-            throw CallExceptions.of(engine.protocol().healthCheck(), result);
+            throw CallExceptions.of(protocol.healthCheck(), result);
         }
         if (result instanceof Response response) {
-            return engine.protocol().health(response);
+            return protocol.health(response);
         }
         if (result instanceof InvalidResponse invalid) {
             return new EndpointHealth(endpoint, Status.UNREACHABLE, "answered with " + invalid.fault());

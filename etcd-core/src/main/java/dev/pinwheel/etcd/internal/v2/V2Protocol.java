@@ -5,9 +5,10 @@ import dev.pinwheel.etcd.EndpointFailure;
 import dev.pinwheel.etcd.EndpointHealth;
 import dev.pinwheel.etcd.EndpointHealth.Status;
 import dev.pinwheel.etcd.MemberAddress;
+import dev.pinwheel.etcd.internal.cluster.ClusterProtocol;
 import dev.pinwheel.etcd.internal.engine.ApiCall;
 import dev.pinwheel.etcd.internal.engine.FailedAttempt;
-import dev.pinwheel.etcd.internal.engine.Protocol;
+import dev.pinwheel.etcd.internal.engine.Login;
 import dev.pinwheel.etcd.internal.engine.Request;
 import dev.pinwheel.etcd.internal.engine.RequestBody;
 import dev.pinwheel.etcd.internal.engine.Response;
@@ -31,7 +32,7 @@ import java.util.regex.Pattern;
 import tools.jackson.core.json.JsonFactory;
 
 /** The HTTP and JSON of the v2 API, as far as the engine needs to know it. */
-public record V2Protocol(JsonFactory json, MembersOperations ofMembers, Redirects redirects) implements Protocol {
+public record V2Protocol(JsonFactory json, MembersOperations ofMembers, Redirects redirects) implements ClusterProtocol {
     /** Over http, etcd resets a new connection without a response if its first line is longer. */
     private static final int LONGEST_LINE = 4094;
 
@@ -77,7 +78,7 @@ public record V2Protocol(JsonFactory json, MembersOperations ofMembers, Redirect
 
     /** The v2 API sends the password with each request. */
     @Override
-    public Optional<ApiCall<String>> login(Credentials credentials) {
+    public Optional<Login> login(Credentials credentials) {
         return Optional.empty();
     }
 

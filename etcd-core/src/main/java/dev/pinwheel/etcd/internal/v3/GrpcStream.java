@@ -69,7 +69,7 @@ public final class GrpcStream {
 
     /** Opens a stream. No message arrives before {@link #fetch}. */
     GrpcStream(CallOptions options, URI endpoint, Request request, GrpcMessageReader reader, Listener listener) {
-        this.targets = options.engine().streamTargets();
+        this.targets = options.streamTargets();
         this.reader = reader;
         this.listener = listener;
         this.stream = new MessageStream(options, endpoint, request, new Parts());

@@ -2,7 +2,6 @@ package dev.pinwheel.etcd.internal.v3;
 
 import dev.pinwheel.etcd.EndpointHealth;
 import dev.pinwheel.etcd.internal.engine.CallOptions;
-import dev.pinwheel.etcd.internal.engine.Engine;
 import dev.pinwheel.etcd.internal.engine.Request;
 import dev.pinwheel.etcd.internal.health.Probes;
 import dev.pinwheel.etcd.internal.runtime.Futures;
@@ -52,7 +51,7 @@ public record GrpcStreams(CallOptions options, int messageLimit) {
      * only {@link dev.pinwheel.etcd.internal.failover.Targets#endpointOf}.
      */
     public List<URI> endpoints() {
-        return engine().streamTargets().inOrder();
+        return options.streamTargets().inOrder();
     }
 
     /**
@@ -61,19 +60,15 @@ public record GrpcStreams(CallOptions options, int messageLimit) {
      * client.
      */
     public void ifUnreachable(URI endpoint, Runnable action) {
-        Futures.onSuccess(new Probes(engine()).health(endpoint, Optional.empty()), health -> {
+        Futures.onSuccess(new Probes(options).health(endpoint, Optional.empty()), health -> {
             if (health.status() == EndpointHealth.Status.UNREACHABLE) {
                 action.run();
             }
         });
     }
 
-    public Engine engine() {
-        return options.engine();
-    }
-
     /** Returns the client's timer. */
     public Timer timer() {
-        return engine().timer();
+        return options.timer();
     }
 }

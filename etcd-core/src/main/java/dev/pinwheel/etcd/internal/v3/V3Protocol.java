@@ -5,12 +5,13 @@ import dev.pinwheel.etcd.EndpointFailure;
 import dev.pinwheel.etcd.EndpointHealth;
 import dev.pinwheel.etcd.EndpointHealth.Status;
 import dev.pinwheel.etcd.MemberAddress;
+import dev.pinwheel.etcd.internal.cluster.ClusterProtocol;
 import dev.pinwheel.etcd.internal.engine.ApiCall;
 import dev.pinwheel.etcd.internal.engine.AttemptResult;
 import dev.pinwheel.etcd.internal.engine.FailedAttempt;
 import dev.pinwheel.etcd.internal.engine.InvalidResponse;
+import dev.pinwheel.etcd.internal.engine.Login;
 import dev.pinwheel.etcd.internal.engine.Origin;
-import dev.pinwheel.etcd.internal.engine.Protocol;
 import dev.pinwheel.etcd.internal.engine.RefusedToken;
 import dev.pinwheel.etcd.internal.engine.Request;
 import dev.pinwheel.etcd.internal.engine.RequestBody;
@@ -44,7 +45,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** The gRPC of the v3 API, as far as the engine needs to know it. */
-public final class V3Protocol implements Protocol {
+public final class V3Protocol implements ClusterProtocol {
     private static final Headers PLAIN =
             Headers.of("Content-Type", "application/grpc", "TE", "trailers", "User-Agent", "pinwheel-etcd");
 
@@ -117,14 +118,14 @@ public final class V3Protocol implements Protocol {
     }
 
     @Override
-    public Optional<ApiCall<String>> login(Credentials credentials) {
+    public Optional<Login> login(Credentials credentials) {
         ApiCall<String> login = GrpcCalls.of(
                 V3Names.AUTH_AUTHENTICATE,
                 AuthMessages.authenticate(credentials),
                 CallKind.READ,
                 "the login of " + credentials.userName(),
                 AuthMessages::token);
-        return Optional.of(new ApiCall<>(
+        return Optional.of(new Login(
                 login.request(),
                 (request, response) -> GrpcCalls.isRefusal(response, "authentication is not enabled")
                         ? ""

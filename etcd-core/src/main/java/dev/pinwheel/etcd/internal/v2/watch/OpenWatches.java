@@ -1,7 +1,7 @@
 package dev.pinwheel.etcd.internal.v2.watch;
 
+import dev.pinwheel.etcd.internal.engine.CallOptions;
 import dev.pinwheel.etcd.internal.engine.Calls;
-import dev.pinwheel.etcd.internal.engine.Engine;
 import dev.pinwheel.etcd.internal.failover.EndpointRing;
 import dev.pinwheel.etcd.internal.runtime.OrderedSet;
 import dev.pinwheel.etcd.internal.runtime.Timer;
@@ -19,7 +19,7 @@ import java.util.stream.LongStream;
 
 /** Opens the watches of a client, and ends them when the client is closed. Thread-safe. */
 public final class OpenWatches implements AutoCloseable {
-    private final Engine engine;
+    private final CallOptions polls;
 
     private final Set<PollingWatch> open = new OrderedSet<>();
     private final StoreProgress progress;
@@ -27,21 +27,21 @@ public final class OpenWatches implements AutoCloseable {
 
     private volatile boolean isClosed;
 
-    /** Polls through an engine. */
-    public OpenWatches(Engine engine) {
-        this.engine = engine;
+    /** Polls with these options. */
+    public OpenWatches(CallOptions polls) {
+        this.polls = polls;
 
-        this.progress = new StoreProgress(engine.timer(), index -> open.forEach(watch -> watch.storeChanged(index)));
-        this.began = engine.runtime().nanoTime();
+        this.progress = new StoreProgress(polls.timer(), index -> open.forEach(watch -> watch.storeChanged(index)));
+        this.began = polls.runtime().nanoTime();
     }
 
     /**
      * Opens a watch whose events a thread waits for. A watch from now on begins with a read, which is one of the calls.
      */
     public Watcher watcher(WatchedKey key, WatchOptions options, Calls calls) {
-        engine.requireOpen();
+        polls.requireOpen();
         return new KeysWatcher(new BlockingWatcher<>(
-                engine.runtime(),
+                polls.runtime(),
                 "a change of " + key,
                 WatchEvent::position,
                 listener -> calls.await(new PollingWatch(this, key, options, calls, listener).opening())));
@@ -51,7 +51,7 @@ public final class OpenWatches implements AutoCloseable {
     public Flow.Publisher<WatchEvent> publisher(WatchedKey key, WatchOptions options, Calls calls) {
         return new EventPublisher<>(
                 calls.callbacks(),
-                engine.runtime(),
+                polls.runtime(),
                 listener -> new PollingWatch(this, key, options, calls.onEngine(), listener));
     }
 
@@ -82,16 +82,16 @@ public final class OpenWatches implements AutoCloseable {
         return isClosed;
     }
 
-    Engine engine() {
-        return engine;
+    CallOptions polls() {
+        return polls;
     }
 
     Timer timer() {
-        return engine.timer();
+        return polls.timer();
     }
 
     RandomGenerator random() {
-        return engine.settings().random();
+        return polls.settings().random();
     }
 
     StoreProgress progress() {
@@ -99,7 +99,7 @@ public final class OpenWatches implements AutoCloseable {
     }
 
     EndpointRing ring() {
-        return engine.rings().current();
+        return polls.rings().current();
     }
 
     boolean isSuspect(URI endpoint) {
@@ -108,6 +108,6 @@ public final class OpenWatches implements AutoCloseable {
 
     /** A clock that never goes back. */
     Duration now() {
-        return Duration.ofNanos(engine.runtime().nanoTime() - began);
+        return Duration.ofNanos(polls.runtime().nanoTime() - began);
     }
 }

@@ -73,7 +73,7 @@ final class WatchExchange implements MessageStream.Listener {
     }
 
     private MessageStream open(Request request) {
-        MessageStream poll = new MessageStream(CallOptions.of(watches.engine()), endpoint.uri(), request, this);
+        MessageStream poll = new MessageStream(watches.polls(), endpoint.uri(), request, this);
         poll.open();
         return poll;
     }
@@ -87,7 +87,7 @@ final class WatchExchange implements MessageStream.Listener {
     /** Reads the key with a quorum, after a pause if others have failed. */
     void read(boolean withTree, int failures) {
         pause(failures, () -> {
-            CallOptions options = CallOptions.of(watches.engine());
+            CallOptions options = watches.polls();
             Request request = key.read(withTree);
             options.requireSendable(request);
             Call call = new Call(options, request);

@@ -60,7 +60,7 @@ final class SnapshotDownload {
         this.streams = new GrpcStreams(calls.options(), LARGEST_MESSAGE);
         this.deadline = calls.newDeadline();
         this.listener = listener;
-        this.reportedAt = streams.engine().runtime().nanoTime();
+        this.reportedAt = streams.options().runtime().nanoTime();
     }
 
     /** Writes the snapshot to the file. */
@@ -116,7 +116,7 @@ final class SnapshotDownload {
     }
 
     private void report(URI endpoint, SnapshotCheck check) {
-        long now = streams.engine().runtime().nanoTime();
+        long now = streams.options().runtime().nanoTime();
         if (check.isComplete() || now - reportedAt > REPORT_INTERVAL.toNanos()) {
             reportedAt = now;
             listener.accept(new SnapshotProgress(endpoint, check.received(), check.total()));

@@ -40,7 +40,7 @@ final class SnapshotMessages implements GrpcStream.Listener, AutoCloseable {
     private final GrpcStream stream;
 
     SnapshotMessages(GrpcStreams streams, URI endpoint, Request request) {
-        runtime = streams.engine().runtime();
+        runtime = streams.options().runtime();
         reader = new Sleepers(runtime);
         stream = streams.open(endpoint, request, this);
         stream.fetch(IN_MEMORY);

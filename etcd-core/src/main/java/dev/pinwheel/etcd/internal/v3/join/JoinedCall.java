@@ -69,7 +69,7 @@ final class JoinedCall<T extends OperationResult> extends Joinable {
     void atDeadline(Runnable action) {
         if (options.deadline().isPresent()) {
             deadlineTask =
-                    options.engine().timer().after(options.deadline().get().left(), action);
+                    options.timer().after(options.deadline().get().left(), action);
             if (hasEnded) {
                 deadlineTask.cancel();
             }

@@ -46,7 +46,7 @@ public record FutureKv(Calls calls, KvView view) implements AsyncKv {
         Page.Request first = view.firstPage(get);
         return new EventPublisher<>(
                 calls.callbacks(),
-                calls.engine().runtime(),
+                calls.runtime(),
                 listener -> new ScanSource(calls, view.operations(), first, listener));
     }
 
@@ -73,7 +73,7 @@ public record FutureKv(Calls calls, KvView view) implements AsyncKv {
 
     @Override
     public CompletableFuture<Void> putAll(Iterable<Put> puts) {
-        calls.engine().requireOpen();
+        calls.options().requireOpen();
         Iterable<Put> fixed = puts instanceof Collection<Put> all ? List.copyOf(all) : puts;
         return calls.observeFuture(V3Names.KV_PUT_ALL, "put many keys", on -> new PutAll(on, view, fixed).start());
     }

@@ -51,7 +51,7 @@ record StreamedPage(KvOperations operations, Get rest, long count) {
      */
     Steps<Page> steps(Function<Get.Result, Page> toPage, Steps<Page> substitute) {
         return options -> {
-            UnservedPaths unserved = options.engine().unserved();
+            UnservedPaths unserved = options.unserved();
             // If no member answers, the caller waits for the deadline of the substitute, too.
             CallOptions shorter = options.until(options.deadline().map(StreamedPage::half));
             ApiCall<Streamed> stream = stream(shorter.deadline().map(StreamedPage::half));

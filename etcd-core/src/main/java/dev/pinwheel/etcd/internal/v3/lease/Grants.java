@@ -32,7 +32,7 @@ final class Grants {
     @SuppressWarnings("CollectionUndefinedEquality") // A future equals only itself.
     <T> CompletableFuture<T> start(
             Calls calls, Duration ttl, BiFunction<Long, LeaseTiming, T> take, Consumer<T> discard) {
-        long id = LeaseOperations.newId(calls.engine().runtime());
+        long id = LeaseOperations.newId(calls.runtime());
         CompletableFuture<LeaseTiming> grant = calls.startInBackground(inThisCluster(id, ttl));
         CompletableFuture<T> result = new CompletableFuture<>();
         CompletableFuture<Void> handled = new CompletableFuture<>();

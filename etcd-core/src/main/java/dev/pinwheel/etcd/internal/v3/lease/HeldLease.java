@@ -69,7 +69,7 @@ final class HeldLease implements Lease {
     @Override
     public void close() {
         if (stop()) {
-            calls.engine().runtime().awaitEnd(services.leases().end(lease, calls));
+            calls.runtime().awaitEnd(services.leases().end(lease, calls));
         }
     }
 

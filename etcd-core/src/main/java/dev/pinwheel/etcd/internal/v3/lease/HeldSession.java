@@ -119,7 +119,7 @@ final class HeldSession implements Session {
         requireNonNull(listener, "listener");
         Mailbox inOrder = Mailbox.sharing(
                 session.services().notices()::run,
-                session.calls().engine().runtime(),
+                session.calls().runtime(),
                 session.events()::callbackFailed);
         Consumer<State> delivery = state -> inOrder.execute(() -> listener.accept(state));
         listeners.add(delivery);
@@ -129,7 +129,7 @@ final class HeldSession implements Session {
     @Override
     public void close() {
         tracking.closed();
-        session.calls().engine().runtime().awaitEnd(session.close());
+        session.calls().runtime().awaitEnd(session.close());
     }
 
     /** Ends the session in the background, because the application has never got it. */

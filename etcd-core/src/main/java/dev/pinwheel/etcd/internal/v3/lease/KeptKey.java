@@ -107,7 +107,7 @@ final class KeptKey {
                 change.fail(new DeadlineExceededException(text, Outcome.NOT_APPLIED));
             }
         };
-        Timer.Task late = calls.engine().timer().after(until.left(), () -> steps.execute(giveUp));
+        Timer.Task late = calls.timer().after(until.left(), () -> steps.execute(giveUp));
         Futures.whenDone(change.done(), (done, failure) -> late.cancel());
     }
 
@@ -344,6 +344,6 @@ final class KeptKey {
     }
 
     ClientRuntime runtime() {
-        return calls.engine().runtime();
+        return calls.runtime();
     }
 }

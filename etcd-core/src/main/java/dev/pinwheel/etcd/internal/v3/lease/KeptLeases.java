@@ -137,7 +137,7 @@ public final class KeptLeases implements KeyLeases {
             kept.remove(lease);
         }
         if (!lease.isIdle()) {
-            streams.engine().events().leaseLost(lease.id(), lease.ttl(), reason);
+            streams.options().events().leaseLost(lease.id(), lease.ttl(), reason);
         }
     }
 

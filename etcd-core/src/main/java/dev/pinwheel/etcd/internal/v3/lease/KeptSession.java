@@ -51,7 +51,7 @@ final class KeptSession {
         this.calls = calls;
         this.namespace = Namespace.of(namespace);
         this.batches = new KeyBatches(calls, this::broke);
-        this.log = new SessionLog(calls.engine().runtime());
+        this.log = new SessionLog(calls.runtime());
         this.fences = services.guards().prefix().utf8() + Long.toHexString(first.id()) + "/";
         this.lease = new SessionLease(this, steps, ttl);
         steps.execute(() -> lease.keep(first));
@@ -66,7 +66,7 @@ final class KeptSession {
     }
 
     ClientEvents events() {
-        return calls.engine().events();
+        return calls.events();
     }
 
     SessionLease lease() {

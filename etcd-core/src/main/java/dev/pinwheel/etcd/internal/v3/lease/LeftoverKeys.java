@@ -66,7 +66,7 @@ final class LeftoverKeys {
 
     private synchronized void checkAfter(Duration pause) {
         if (!isStopped) {
-            next = calls.engine().timer().after(pause, () -> Futures.guard(this::check, Futures::log));
+            next = calls.timer().after(pause, () -> Futures.guard(this::check, Futures::log));
         }
     }
 

@@ -73,7 +73,7 @@ public final class Retries {
 
     /** An attempt of work without a deadline has failed. Returns how long to wait before the next one. */
     public Duration pauseAfter(Throwable failure) {
-        long now = calls.engine().runtime().nanoTime();
+        long now = calls.runtime().nanoTime();
         boolean isRefused = failure instanceof RefusedException;
         failingSince = failures == 0 ? now : failingSince;
         failures++;

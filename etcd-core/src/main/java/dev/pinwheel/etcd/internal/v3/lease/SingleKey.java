@@ -58,11 +58,11 @@ record SingleKey(KeptLeases leases, Calls calls, KeyWrites writes, Duration ttl)
 
     @Override
     public void lost(String reason) {
-        calls.engine().events().registrationLost(writes.key(), reason, true);
+        calls.events().registrationLost(writes.key(), reason, true);
     }
 
     @Override
     public void restored() {
-        calls.engine().events().registrationRestored(writes.key(), true);
+        calls.events().registrationRestored(writes.key(), true);
     }
 }

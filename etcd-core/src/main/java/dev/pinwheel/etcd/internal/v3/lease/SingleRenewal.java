@@ -35,7 +35,7 @@ final class SingleRenewal implements GrpcStream.Listener {
     private SingleRenewal(GrpcStreams streams, long id) {
         this.streams = streams;
         this.id = id;
-        this.sentAt = streams.engine().runtime().nanoTime();
+        this.sentAt = streams.options().runtime().nanoTime();
     }
 
     /** Asks the best endpoint. After a failure, the next renewal asks another one. */

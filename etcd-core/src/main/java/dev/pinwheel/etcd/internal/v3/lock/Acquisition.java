@@ -66,7 +66,7 @@ final class Acquisition {
         this.value = value;
         this.ttl = ttl;
         this.limit = atMost.map(
-                time -> new WaitLimit(Deadline.in(queues.calls().engine().runtime(), time)));
+                time -> new WaitLimit(Deadline.in(queues.calls().runtime(), time)));
         this.state = atMost.filter(Duration::isZero).isPresent() ? Contender.once() : Contender.waiting();
         this.retries = new Retries(
                 "acquiring the " + queue,

@@ -69,7 +69,7 @@ public record BlockingElections(Queues queues, Duration ttl) implements Election
     private boolean isCompleted(HeldLeadership leadership, Job job) {
         Throwable thrown = null;
         try {
-            JobThread.run(queues.calls().engine().runtime(), leadership.lock(), () -> {
+            JobThread.run(queues.calls().runtime(), leadership.lock(), () -> {
                 job.run(leadership);
                 return true;
             });
@@ -84,7 +84,7 @@ public record BlockingElections(Queues queues, Duration ttl) implements Election
             throw asLeader(leadership, thrown);
         }
         if (thrown != null && !followsFromLoss(thrown)) {
-            queues.calls().engine().events().callbackFailed(thrown);
+            queues.calls().events().callbackFailed(thrown);
         }
         return wasHeld;
     }

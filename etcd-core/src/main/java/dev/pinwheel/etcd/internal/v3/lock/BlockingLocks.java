@@ -65,7 +65,7 @@ public record BlockingLocks(Queues queues, Duration ttl) implements Locks, Recip
         HeldLock lock = acquireForJob(name);
         T result;
         try {
-            result = JobThread.run(queues.calls().engine().runtime(), lock, () -> job.run(lock));
+            result = JobThread.run(queues.calls().runtime(), lock, () -> job.run(lock));
         } catch (Throwable thrown) {
             try {
                 release(lock);

@@ -56,7 +56,7 @@ final class ClaimedKey implements RecipeSupport.Claim, Guard {
     public void lose() {
         String reason = lease.lossReason().orElse("its key was deleted");
         if (!isClosed && loss.complete(reason)) {
-            queues.calls().engine().events().lockLost(name, toString(), reason);
+            queues.calls().events().lockLost(name, toString(), reason);
         }
     }
 

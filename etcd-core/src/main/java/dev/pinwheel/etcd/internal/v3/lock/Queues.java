@@ -108,7 +108,7 @@ record Queues(LockServices services, Calls calls, String namespace, KvOperations
 
     /** Gives up a place, also if interrupted. Returns whether it was held until now, as far as that is known. */
     boolean release(Holding holding) {
-        Caller caller = new Caller(Runnable::run, calls.engine().runtime());
+        Caller caller = new Caller(Runnable::run, calls.runtime());
         return caller.await(release(holding, caller));
     }
 

@@ -83,7 +83,7 @@ record RecipeLease(Queues queues, LeaseUse lease) implements RecipeSupport.OwnLe
     private boolean end(Optional<Duration> deadline) {
         CompletableFuture<Boolean> isGone =
                 lease.revoke(deadline.map(queues.calls()::within).orElse(queues.calls()));
-        queues.calls().engine().runtime().awaitEnd(isGone);
+        queues.calls().runtime().awaitEnd(isGone);
         return isGone.join();
     }
 }

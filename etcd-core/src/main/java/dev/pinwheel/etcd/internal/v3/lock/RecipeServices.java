@@ -7,6 +7,7 @@ import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.runtime.ClientRuntime;
 import dev.pinwheel.etcd.internal.runtime.Deadline;
 import dev.pinwheel.etcd.internal.runtime.Futures;
+import dev.pinwheel.etcd.internal.runtime.Pauses;
 import dev.pinwheel.etcd.internal.runtime.Timer;
 import dev.pinwheel.etcd.internal.v3.Refusals;
 import dev.pinwheel.etcd.internal.v3.lease.LeaseUse;
@@ -137,10 +138,10 @@ record RecipeServices(Queues queues) implements RecipeSupport {
 
     @Override
     public void callbackFailed(Throwable failure) {
-        queues.calls().engine().events().callbackFailed(failure);
+        queues.calls().events().callbackFailed(failure);
     }
 
     private ClientRuntime runtime() {
-        return queues.calls().engine().runtime();
+        return queues.calls().runtime();
     }
 }

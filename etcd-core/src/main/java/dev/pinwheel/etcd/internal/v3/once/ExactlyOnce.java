@@ -43,7 +43,7 @@ public final class ExactlyOnce implements OnceWrites {
         this.watches = watches;
 
         this.guards = guards;
-        this.joinedPuts = new JoinedPuts(this, calls.engine().settings().bodyLimit());
+        this.joinedPuts = new JoinedPuts(this, calls.options().settings().bodyLimit());
         this.lease = new GuardLease(leases, calls.within(GRANT), guards.prefix());
     }
 
@@ -88,7 +88,7 @@ public final class ExactlyOnce implements OnceWrites {
     }
 
     Timer timer() {
-        return calls.engine().timer();
+        return calls.timer();
     }
 
     GuardKeys guards() {
@@ -123,8 +123,7 @@ public final class ExactlyOnce implements OnceWrites {
         running.forEach(write -> write.stop(JoinedPuts.CLOSED));
         CompletableFuture<?>[] ends = running.stream().map(OnceWrite::settled).toArray(CompletableFuture[]::new);
         if (ends.length > 0) {
-            last.engine()
-                    .runtime()
+            last.runtime()
                     .awaitEnd(last.startInBackground(BackgroundWork.bounded(
                             "the end of exactly-once writes", () -> CompletableFuture.allOf(ends))));
             running.forEach(OnceWrite::clientClosed);

@@ -60,8 +60,7 @@ final class GuardHistory implements Source.Listener<WatchEvent> {
     }
 
     private void checkLater() {
-        Timer.Task check = calls.engine()
-                .timer()
+        Timer.Task check = calls.timer()
                 .after(NEXT_CHECK, () -> Futures.guard(this::checkStillLost, answer::completeExceptionally));
         Futures.whenDone(answer, (done, cancelled) -> check.cancel());
     }

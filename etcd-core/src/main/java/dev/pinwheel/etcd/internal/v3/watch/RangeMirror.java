@@ -7,7 +7,6 @@ import dev.pinwheel.etcd.WatchPosition;
 import dev.pinwheel.etcd.WatchPosition.ApiVersion;
 import dev.pinwheel.etcd.internal.engine.BackgroundWork;
 import dev.pinwheel.etcd.internal.engine.Calls;
-import dev.pinwheel.etcd.internal.engine.Engine;
 import dev.pinwheel.etcd.internal.observe.UnclosedResources;
 import dev.pinwheel.etcd.v3.kv.KeyValue;
 import dev.pinwheel.etcd.v3.watch.Mirror;
@@ -38,7 +37,7 @@ final class RangeMirror implements Mirror {
         this.copy = watch.copy();
         this.calls = calls;
         this.listeners =
-                new ChangeListeners(copy, calls.callbacks(), calls.engine().events());
+                new ChangeListeners(copy, calls.callbacks(), calls.events());
         this.tracking = unclosed.track(this, name, watch::close, openedHere);
     }
 
@@ -66,8 +65,7 @@ final class RangeMirror implements Mirror {
     @Override
     public CompletableFuture<Void> onKeyChanges(Consumer<Changes> listener) {
         requireNonNull(listener, "listener");
-        Engine engine = calls.engine();
-        return new KeyListener(copy, listener, calls.callbacks(), engine.runtime(), engine.events()).start();
+        return new KeyListener(copy, listener, calls.callbacks(), calls.runtime(), calls.events()).start();
     }
 
     @Override

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import dev.pinwheel.etcd.internal.engine.BackgroundWork;
 import dev.pinwheel.etcd.internal.engine.Calls;
+import dev.pinwheel.etcd.internal.engine.WriteGate;
 import dev.pinwheel.etcd.internal.failover.BackOff;
 import dev.pinwheel.etcd.internal.observe.ClientEvents;
 import dev.pinwheel.etcd.internal.observe.UnclosedResources;
@@ -50,6 +51,7 @@ public final class Watches implements AutoCloseable {
     private final GrpcStreams streams;
 
     private final UnclosedResources unclosed;
+    private final WriteGate writes;
     private final ClientEvents events;
     private final Set<Watch> open = new OrderedSet<>();
     private final Set<Watch> internal = new OrderedSet<>(); // Not in statistics and reports.
@@ -69,11 +71,11 @@ public final class Watches implements AutoCloseable {
     private volatile boolean isClosed;
 
     /** Opens watches over the streams of a client. */
-    public Watches(GrpcStreams streams, UnclosedResources unclosed) {
+    public Watches(GrpcStreams streams, UnclosedResources unclosed, WriteGate writes) {
         this.streams = streams;
-
         this.unclosed = unclosed;
-        this.events = streams.engine().events();
+        this.writes = writes;
+        this.events = streams.options().events();
     }
 
     /** Opens a watch whose events a thread waits for. */
@@ -116,7 +118,7 @@ public final class Watches implements AutoCloseable {
     /** Returns a publisher that opens a watch for each subscriber. */
     public Flow.Publisher<WatchEvent> publisher(WatchedRange range, WatchOptions options) {
         return new EventPublisher<>(
-                streams.engine()::runCallback,
+                streams.options().callbacks()::execute,
                 runtime(),
                 listener -> new Watch(this, range, options, listener, () -> {}));
     }
@@ -195,7 +197,7 @@ public final class Watches implements AutoCloseable {
 
     /** Lets the writes that the client begins from now on wait for a read. */
     void holdWritesUntil(CompletableFuture<?> read) {
-        streams.engine().writes().closeUntil(read);
+        writes.closeUntil(read);
     }
 
     /**
@@ -260,7 +262,7 @@ public final class Watches implements AutoCloseable {
     }
 
     RandomGenerator random() {
-        return streams.engine().settings().random();
+        return streams.options().settings().random();
     }
 
     Timer timer() {
@@ -278,6 +280,6 @@ public final class Watches implements AutoCloseable {
     }
 
     ClientRuntime runtime() {
-        return streams.engine().runtime();
+        return streams.options().runtime();
     }
 }

@@ -1,0 +1,25 @@
+package dev.pinwheel.etcd.internal.cluster;
+
+import dev.pinwheel.etcd.EndpointFailure;
+import dev.pinwheel.etcd.MemberAddress;
+import dev.pinwheel.etcd.internal.engine.ApiCall;
+import dev.pinwheel.etcd.internal.engine.Protocol;
+import java.util.List;
+import java.util.Optional;
+
+/** Adds the calls that syncs and health checks need to the protocol of an API. Thread-safe. */
+public interface ClusterProtocol extends Protocol {
+    /** Returns the call that lists the cluster's members. */
+    ApiCall<List<MemberAddress>> members();
+
+    /** Returns the call that finds the id of the leader; empty if there is none. */
+    ApiCall<String> leaderId();
+
+    /** Whether a server failed to answer {@link #leaderId} because it knows no leader. */
+    boolean isWithoutLeader(EndpointFailure failure);
+
+    /** Returns the call that lists the alarms which a member knows; empty if its health check has them. */
+    default Optional<ApiCall<List<String>>> alarms() {
+        return Optional.empty();
+    }
+}
