@@ -317,7 +317,6 @@ abstract class SharedClientBuilder<B extends ClientBuilder<B, C>, C extends Clus
                         ring.endpoints(),
                         first.discovery(),
                         tls != null,
-                        isHttpAllowed,
-                        random));
+                        isHttpAllowed));
     }
 }

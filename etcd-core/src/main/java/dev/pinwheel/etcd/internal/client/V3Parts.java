@@ -20,7 +20,6 @@ import dev.pinwheel.etcd.internal.v3.lock.OpenLocks;
 import dev.pinwheel.etcd.internal.v3.once.ExactlyOnce;
 import dev.pinwheel.etcd.internal.v3.watch.Watches;
 import dev.pinwheel.etcd.spi.Transport;
-import java.util.random.RandomGenerator;
 
 /** The parts that all views of one v3 client share. Its calls have no deadline. Thread-safe. */
 record V3Parts(
@@ -39,21 +38,19 @@ record V3Parts(
         V3Protocol protocol = new V3Protocol();
         Engine engine = config.newEngine(config.newTransport(), protocol);
         Calls calls = new Calls(engine);
-        RandomGenerator random = config.settings().random();
         Transport streamTransport = new LazyTransport(config::newTransport);
         GrpcStreams streams = new GrpcStreams(
                 CallOptions.of(engine.over(streamTransport)), config.settings().bodyLimit());
         UnclosedResources unclosed = new UnclosedResources(calls.timer(), calls.callbacks(), calls.events());
-        KeptLeases kept = new KeptLeases(streams, calls, calls.timer(), random);
+        KeptLeases kept = new KeptLeases(streams, calls);
         engine.membership().onNewCluster(() -> kept.loseAll("the client uses another cluster now"));
         Watches watches = new Watches(streams, unclosed, engine.writes());
         LeaseServices leases = new LeaseServices(
                 kept,
                 watches,
-                calls.timer(),
+                engine.environment(),
                 new LossNotices(calls.events(), calls.runtime()),
                 unclosed,
-                random,
                 guards);
         ExactlyOnce once = new ExactlyOnce(kept, watches, calls, guards);
         return new V3Parts(

@@ -52,7 +52,7 @@ public final class Cluster {
     /** Replaces the endpoints; see {@code EtcdV2Client}. */
     public void setEndpoints(List<String> endpoints) {
         engine.requireOpen();
-        EndpointRing next = EndpointRing.shuffled(Endpoints.parse(endpoints, settings.usesTls()), settings.random());
+        EndpointRing next = EndpointRing.shuffled(Endpoints.parse(endpoints, settings.usesTls()), calls.random());
         hasGivenEndpoints = true;
         engine.lookups().discoverWith(Optional.empty());
         boolean isNew = engine.rings().replace(next);

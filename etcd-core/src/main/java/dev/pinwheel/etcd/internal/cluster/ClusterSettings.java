@@ -6,7 +6,6 @@ import java.net.URI;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
-import java.util.random.RandomGenerator;
 
 /**
  * The settings for syncs.
@@ -17,7 +16,6 @@ import java.util.random.RandomGenerator;
  * @param discovery finds these endpoints again, if they came from DNS (C7)
  * @param usesTls whether an endpoint without a scheme is an https endpoint (F1)
  * @param isHttpAllowed whether a client with https endpoints may take http ones from the cluster (C9)
- * @param random shuffles endpoints, and draws the jitter
  */
 public record ClusterSettings(
         EndpointSelection selection,
@@ -25,8 +23,7 @@ public record ClusterSettings(
         List<URI> bootstrap,
         Optional<Supplier<List<URI>>> discovery,
         boolean usesTls,
-        boolean isHttpAllowed,
-        RandomGenerator random) {
+        boolean isHttpAllowed) {
 
     public ClusterSettings {
         bootstrap = List.copyOf(bootstrap);

@@ -14,7 +14,6 @@ import dev.pinwheel.etcd.internal.failover.Probe;
 import dev.pinwheel.etcd.internal.failover.Rings;
 import dev.pinwheel.etcd.internal.failover.Targets;
 import dev.pinwheel.etcd.internal.health.Probes;
-import dev.pinwheel.etcd.internal.observe.ClientEvents;
 import dev.pinwheel.etcd.internal.runtime.Futures;
 import java.net.URI;
 import java.time.Duration;
@@ -36,7 +35,6 @@ public final class ClusterSync {
     private final Lookups lookups;
     private final Rings rings;
     private final ClusterSettings settings;
-    private final ClientEvents events;
     private final AtomicReference<@Nullable CompletableFuture<List<URI>>> running = new AtomicReference<>();
     private volatile List<URI> bootstrap;
 
@@ -47,7 +45,6 @@ public final class ClusterSync {
         this.lookups = lookups;
         this.rings = calls.options().rings();
         this.settings = settings;
-        this.events = calls.events();
         this.bootstrap = settings.bootstrap();
     }
 
@@ -91,7 +88,7 @@ public final class ClusterSync {
 
     private Steps<List<URI>> use(List<MemberAddress> members) {
         SyncPlan plan = plan(members);
-        plan.skipped().forEach(skip -> events.memberSkipped(skip.member(), skip.reason()));
+        plan.skipped().forEach(skip -> calls.events().memberSkipped(skip.member(), skip.reason()));
         if (plan.endpoints().isEmpty()) {
             throw useless("members without one usable URL" + lines(plan.skipped()));
         }
@@ -101,7 +98,7 @@ public final class ClusterSync {
 
     private List<URI> pin(Optional<URI> leader) {
         String call = protocol.leaderId().request().toString();
-        leader.flatMap(rings::pin).ifPresent(change -> change.recovered().forEach(one -> events.recovered(one, call)));
+        leader.flatMap(rings::pin).ifPresent(change -> change.recovered().forEach(one -> calls.events().recovered(one, call)));
         return endpoints();
     }
 
@@ -117,17 +114,17 @@ public final class ClusterSync {
             return findLeader(members).map(leader -> {
                 Set<URI> silent = new HashSet<>(plan.endpoints());
                 silent.removeAll(reached);
-                EndpointRing found = EndpointRing.shuffled(plan.endpoints(), settings.random())
+                EndpointRing found = EndpointRing.shuffled(plan.endpoints(), calls.random())
                         .suspecting(silent)
                         .fallingBackTo(bootstrap);
                 boolean isNew = rings.replace(leader.map(found::pinnedTo).orElse(found));
                 if (isNew) {
-                    events.endpointsChanged(endpoints());
+                    calls.events().endpointsChanged(endpoints());
                     Duration waited = Duration.ofNanos(calls.runtime().nanoTime() - askedAt);
                     String call = protocol.probe(Probe.LIVENESS).toString();
                     silent.stream()
                             .flatMap(endpoint -> rings.current().targetsOf(endpoint).stream())
-                            .forEach(target -> events.suspected(target, call, waited, "did not answer " + call));
+                            .forEach(target -> calls.events().suspected(target, call, waited, "did not answer " + call));
                     var unused = lookups.lookUp();
                 }
                 return endpoints();

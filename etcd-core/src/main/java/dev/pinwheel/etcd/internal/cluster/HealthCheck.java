@@ -7,7 +7,6 @@ import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.health.Probes;
 import dev.pinwheel.etcd.internal.runtime.Deadline;
 import dev.pinwheel.etcd.internal.runtime.Futures;
-import dev.pinwheel.etcd.internal.runtime.Timer;
 import dev.pinwheel.etcd.spi.ServerText;
 import java.net.URI;
 import java.util.Comparator;
@@ -41,9 +40,7 @@ record HealthCheck(Calls calls, ClusterProtocol protocol, Probes probes, Supplie
     private CompletableFuture<?> prepared(Optional<Deadline> until) {
         CompletableFuture<?> ready = prepare.get();
         if (!ready.isDone() && until.isPresent()) {
-            Timer.Task limit =
-                    calls.timer().after(until.get().left().dividedBy(4), () -> ready.complete(null));
-            Futures.whenDone(ready, (value, failure) -> limit.cancel());
+            calls.timer().after(until.get().left().dividedBy(4), () -> ready.complete(null)).cancelWhenDone(ready);
         }
         return ready;
     }

@@ -13,8 +13,6 @@ import dev.pinwheel.etcd.internal.engine.Protocol;
 import dev.pinwheel.etcd.internal.engine.Steps;
 import dev.pinwheel.etcd.internal.failover.Probe;
 import dev.pinwheel.etcd.internal.runtime.Deadline;
-import dev.pinwheel.etcd.internal.runtime.Futures;
-import dev.pinwheel.etcd.internal.runtime.Timer;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -82,8 +80,7 @@ public final class QuorumWait {
                 "the wait for the cluster",
                 () -> {
                     CompletableFuture<Boolean> end = new CompletableFuture<>();
-                    Timer.Task task = calls.options().environment().pauses().after(time, () -> end.complete(true));
-                    Futures.whenDone(end, (value, failure) -> task.cancel());
+                    calls.options().environment().pauses().after(time, () -> end.complete(true)).cancelWhenDone(end);
                     return end;
                 },
                 Outcome.NOT_APPLIED);

@@ -6,7 +6,6 @@ import dev.pinwheel.etcd.EtcdException;
 import dev.pinwheel.etcd.Outcome;
 import dev.pinwheel.etcd.internal.runtime.Caller;
 import dev.pinwheel.etcd.internal.runtime.Futures;
-import dev.pinwheel.etcd.internal.runtime.Timer;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -58,8 +57,7 @@ public record BackgroundWork<A, R, T>(
                         + until.allowed().toMillis() + " ms";
                 Runnable fail =
                         () -> started.completeExceptionally(new DeadlineExceededException(text, Outcome.NOT_APPLIED));
-                Timer.Task late = options.timer().after(until.left(), fail);
-                Futures.whenDone(started, (value, failure) -> late.cancel());
+                options.timer().after(until.left(), fail).cancelWhenDone(started);
             });
             return of(what, () -> started, Outcome.NOT_APPLIED).start(options);
         };

@@ -25,6 +25,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
 
 /**
  * Runs the operations of a client, or of a view of it. Thread-safe.
@@ -209,6 +210,10 @@ public record Calls(CallOptions options, Supplier<Optional<Deadline>> deadlines,
 
     public ClientEvents events() {
         return options.events();
+    }
+
+    public RandomGenerator random() {
+        return options.environment().random();
     }
 
     /** The executor for callbacks. Futures that the application gets come from {@link #start}. */

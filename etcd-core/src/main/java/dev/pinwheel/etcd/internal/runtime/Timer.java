@@ -3,6 +3,7 @@ package dev.pinwheel.etcd.internal.runtime;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -31,6 +32,11 @@ public final class Timer implements AutoCloseable {
 
         /** Prevents the task from running, if it has not begun. */
         void cancel();
+
+        /** Cancels the task when the future ends in any way. */
+        default void cancelWhenDone(CompletableFuture<?> future) {
+            Futures.whenDone(future, (value, failure) -> cancel());
+        }
     }
 
     /** Tasks that are due at the same time run in the order in which they were added. */

@@ -2,9 +2,9 @@ package dev.pinwheel.etcd.internal.v2.watch;
 
 import dev.pinwheel.etcd.internal.engine.CallOptions;
 import dev.pinwheel.etcd.internal.engine.Calls;
+import dev.pinwheel.etcd.internal.engine.Environment;
 import dev.pinwheel.etcd.internal.failover.EndpointRing;
 import dev.pinwheel.etcd.internal.runtime.OrderedSet;
-import dev.pinwheel.etcd.internal.runtime.Timer;
 import dev.pinwheel.etcd.internal.stream.BlockingWatcher;
 import dev.pinwheel.etcd.internal.stream.EventPublisher;
 import dev.pinwheel.etcd.v2.keys.WatchEvent;
@@ -14,7 +14,6 @@ import java.net.URI;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.Flow;
-import java.util.random.RandomGenerator;
 import java.util.stream.LongStream;
 
 /** Opens the watches of a client, and ends them when the client is closed. Thread-safe. */
@@ -86,12 +85,8 @@ public final class OpenWatches implements AutoCloseable {
         return polls;
     }
 
-    Timer timer() {
-        return polls.timer();
-    }
-
-    RandomGenerator random() {
-        return polls.settings().random();
+    Environment environment() {
+        return polls.environment();
     }
 
     StoreProgress progress() {

@@ -51,7 +51,7 @@ final class Claim {
                 steps,
                 this::tryIfChanged);
         this.retries =
-                new Retries(toString(), session.calls(), session.services().random());
+                new Retries(toString(), session.calls());
     }
 
     /** Returns the key, or nothing if the time is up. Cancelling the result ends the wait, and leaves no key. */
@@ -72,8 +72,7 @@ final class Claim {
         retries.logNothing();
         isTimeUp = time.isZero();
         if (!isTimeUp) {
-            limit = session.services()
-                    .timer()
+            limit = session.calls().timer()
                     .after(
                             time,
                             () -> steps.execute(() -> {

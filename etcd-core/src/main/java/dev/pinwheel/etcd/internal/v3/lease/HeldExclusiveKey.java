@@ -38,7 +38,7 @@ final class HeldExclusiveKey implements ExclusiveKey, LeasedGuard {
     }
 
     private static void report(KeptSession session, SessionKey key, String reason) {
-        session.events()
+        session.calls().events()
                 .lockLost(
                         text(key.name()),
                         "the " + key.kept(),

@@ -120,7 +120,7 @@ final class HeldSession implements Session {
         Mailbox inOrder = Mailbox.sharing(
                 session.services().notices()::run,
                 session.calls().runtime(),
-                session.events()::callbackFailed);
+                session.calls().events()::callbackFailed);
         Consumer<State> delivery = state -> inOrder.execute(() -> listener.accept(state));
         listeners.add(delivery);
         session.listen(delivery);

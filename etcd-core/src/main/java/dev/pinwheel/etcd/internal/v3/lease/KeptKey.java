@@ -22,7 +22,6 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,7 +30,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class KeptKey {
     private final KeptLeases leases;
-    private final RandomGenerator random;
     private final Calls calls;
     private final KeyHost host;
     private final Put first;
@@ -53,12 +51,11 @@ final class KeptKey {
     /** Writes nothing yet. */
     KeptKey(LeaseServices services, Calls calls, KeyHost host, Put put, @Nullable Tenure tenure) {
         this.leases = services.leases();
-        this.random = services.random();
         this.calls = calls;
         this.host = host;
         this.first = put;
         this.tenure = tenure;
-        this.retries = new Retries("writing the " + this + " again", calls, random);
+        this.retries = new Retries("writing the " + this + " again", calls);
         this.reports = new KeyReports(host, put.keyBytes());
         KeyWatch watch = new KeyWatch(services, host.writes().watched(calls), host.isShared(), steps, this::advance);
         this.key = new FollowedKey(host, put.valueBytes(), watch, reports);
@@ -83,7 +80,7 @@ final class KeptKey {
 
     /** Writes a value, also if another process has the key. In an outage, tries again until the deadline for calls. */
     CompletableFuture<Void> update(Bytes value, Calls within) {
-        KeyChange change = new KeyChange(value, new Retries("writing the " + this, within, random));
+        KeyChange change = new KeyChange(value, new Retries("writing the " + this, within));
         steps.execute(() -> {
             if (isClosed) {
                 change.fail(closed());
@@ -107,8 +104,7 @@ final class KeptKey {
                 change.fail(new DeadlineExceededException(text, Outcome.NOT_APPLIED));
             }
         };
-        Timer.Task late = calls.timer().after(until.left(), () -> steps.execute(giveUp));
-        Futures.whenDone(change.done(), (done, failure) -> late.cancel());
+        calls.timer().after(until.left(), () -> steps.execute(giveUp)).cancelWhenDone(change.done());
     }
 
     Calls calls() {

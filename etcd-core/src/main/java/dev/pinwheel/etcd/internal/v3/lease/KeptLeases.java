@@ -16,7 +16,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.random.RandomGenerator;
 
 /** Grants leases, keeps them alive, and revokes them when they are no longer needed. Thread-safe. */
 public final class KeptLeases implements KeyLeases {
@@ -27,9 +26,7 @@ public final class KeptLeases implements KeyLeases {
     private static final Duration LAST_REVOCATIONS = Duration.ofSeconds(3);
 
     private final GrpcStreams streams;
-    private final Timer timer;
     private final Pauses pauses;
-    private final RandomGenerator random;
     private final Renewals renewals;
     private final Revocations revocations;
     private final Grants grants;
@@ -46,17 +43,15 @@ public final class KeptLeases implements KeyLeases {
     private volatile boolean isClosed;
 
     /** Keeps no lease yet. */
-    public KeptLeases(GrpcStreams streams, Calls calls, Timer timer, RandomGenerator random) {
+    public KeptLeases(GrpcStreams streams, Calls calls) {
         this.streams = streams;
-        this.timer = timer;
-        this.pauses = new Pauses(timer);
-        this.random = random;
-        this.firstRenewal = 0.2 + 0.8 * random.nextDouble();
-        this.renewals = new Renewals(streams, timer);
+        this.pauses = new Pauses(calls.timer());
+        this.firstRenewal = 0.2 + 0.8 * calls.random().nextDouble();
+        this.renewals = new Renewals(streams);
         Calls background = calls.within(Duration.ofSeconds(10));
-        this.revocations = new Revocations(background, timer, random);
+        this.revocations = new Revocations(background);
         this.grants = new Grants(revocations);
-        this.pool = new LeasePool(this, background, timer);
+        this.pool = new LeasePool(this, background);
     }
 
     /** Returns the pool for the leases of locks. */
@@ -80,7 +75,7 @@ public final class KeptLeases implements KeyLeases {
 
     /** Grants a lease as {@link #grant} does. In an outage, asks again until the deadline of the calls. */
     CompletableFuture<KeptLease> grantInTime(Calls calls, Duration ttl) {
-        return new Retries("the grant of a lease", calls, random)
+        return new Retries("the grant of a lease", calls)
                 .run(pauses, within -> grant(within, ttl), this::discard);
     }
 
@@ -88,7 +83,7 @@ public final class KeptLeases implements KeyLeases {
     CompletableFuture<Long> grantOnce(Calls calls, Duration ttl) {
         Function<Calls, CompletableFuture<Long>> grant =
                 within -> unlessClosed(() -> grants.start(within, ttl, (id, timing) -> id, revocations::later));
-        return new Retries("the grant of a lease", calls, random).run(pauses, grant, revocations::later);
+        return new Retries("the grant of a lease", calls).run(pauses, grant, revocations::later);
     }
 
     /** Runs the next step of repeated work after a pause. If the client is closed, at once: the step then fails. */
@@ -100,7 +95,7 @@ public final class KeptLeases implements KeyLeases {
     CompletableFuture<LeaseTiming> renewOnce(Calls calls, long id) {
         Function<Calls, CompletableFuture<LeaseTiming>> renewal =
                 within -> unlessClosed(() -> SingleRenewal.start(streams, id));
-        return new Retries("the renewal of " + LeaseOperations.name(id), calls, random)
+        return new Retries("the renewal of " + LeaseOperations.name(id), calls)
                 .run(pauses, renewal, renewed -> {});
     }
 
@@ -118,7 +113,7 @@ public final class KeptLeases implements KeyLeases {
 
     private KeptLease keep(long id, LeaseTiming timing) {
         KeptLease lease =
-                new KeptLease(id, timing.renewedFirstAfter(firstRenewal), renewals, timer, losses, this::lost);
+                new KeptLease(id, timing.renewedFirstAfter(firstRenewal), renewals, streams.timer(), losses, this::lost);
         kept.add(lease);
         if (isClosed) {
             lease.clientClosed(); // A contender may still get it, and must not take its place for a lock.
@@ -218,7 +213,7 @@ public final class KeptLeases implements KeyLeases {
 
     @Override
     public long newId() {
-        return LeaseOperations.newId(timer.runtime());
+        return LeaseOperations.newId(streams.options().runtime());
     }
 
     @Override
@@ -262,14 +257,14 @@ public final class KeptLeases implements KeyLeases {
         if (last.stream().allMatch(KeptLease::isIdle)) {
             awaitEnd(revoked, LAST_REVOCATIONS);
         } else {
-            timer.runtime().awaitEnd(revoked);
+            streams.options().runtime().awaitEnd(revoked);
         }
     }
 
     private void awaitEnd(CompletableFuture<Void> work, Duration atMost) {
         if (!work.isDone()) {
-            Timer.Task late = timer.after(atMost, () -> work.complete(null));
-            timer.runtime().awaitEnd(work);
+            Timer.Task late = streams.timer().after(atMost, () -> work.complete(null));
+            streams.options().runtime().awaitEnd(work);
             late.cancel();
         }
     }

@@ -2,7 +2,6 @@ package dev.pinwheel.etcd.internal.v3.lease;
 
 import dev.pinwheel.etcd.Bytes;
 import dev.pinwheel.etcd.internal.engine.Calls;
-import dev.pinwheel.etcd.internal.observe.ClientEvents;
 import dev.pinwheel.etcd.internal.runtime.Futures;
 import dev.pinwheel.etcd.internal.runtime.Mailbox;
 import dev.pinwheel.etcd.internal.runtime.OrderedSet;
@@ -63,10 +62,6 @@ final class KeptSession {
 
     Calls calls() {
         return calls;
-    }
-
-    ClientEvents events() {
-        return calls.events();
     }
 
     SessionLease lease() {

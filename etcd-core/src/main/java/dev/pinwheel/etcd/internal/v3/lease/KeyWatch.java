@@ -62,7 +62,7 @@ final class KeyWatch {
 
     /** The read or the watch has failed. */
     void failed() {
-        readAfter(Retries.pause(++failures, services.random()), false);
+        readAfter(Retries.pause(++failures, services.environment().random()), false);
     }
 
     /** The user may not read the key. That can change. */
@@ -82,13 +82,13 @@ final class KeyWatch {
     }
 
     private void readRegularly() {
-        long elapsed = isAligned ? Math.floorMod(services.timer().runtime().nanoTime(), LONGEST_WAIT.toNanos()) : 0;
+        long elapsed = isAligned ? Math.floorMod(services.environment().nanoTime(), LONGEST_WAIT.toNanos()) : 0;
         readAfter(LONGEST_WAIT.minusNanos(elapsed), true);
     }
 
     private void readAfter(Duration pause, boolean isRegular) {
         next.cancel();
-        next = services.timer()
+        next = services.environment().timer()
                 .after(
                         pause,
                         () -> steps.execute(() -> {

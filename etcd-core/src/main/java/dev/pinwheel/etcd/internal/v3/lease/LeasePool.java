@@ -25,7 +25,6 @@ public final class LeasePool {
 
     private final KeptLeases leases;
     private final Calls background;
-    private final Timer timer;
 
     /** The leases that are not retired, by their ids. */
     private final Map<Long, Entry> reusable = new ConcurrentHashMap<>();
@@ -45,10 +44,9 @@ public final class LeasePool {
         }
     }
 
-    LeasePool(KeptLeases leases, Calls background, Timer timer) {
+    LeasePool(KeptLeases leases, Calls background) {
         this.leases = leases;
         this.background = background;
-        this.timer = timer;
     }
 
     /** Lends an idle lease with this time to live, or else a new one. */
@@ -86,7 +84,7 @@ public final class LeasePool {
         LeaseUse first = new LeaseUse(leases, lease, null);
         entry.use = first;
         reusable.put(lease.id(), entry);
-        entry.retirement = timer.after(TIME_FOR_REUSE, () -> retire(lease.id()));
+        entry.retirement = background.timer().after(TIME_FOR_REUSE, () -> retire(lease.id()));
         Futures.onSuccess(lease.loss(), reason -> {
             retire(lease.id());
             LeaseUse last = entry.use;

@@ -39,7 +39,6 @@ final class Renewals {
     private static final Duration LONGEST_STREAM = Duration.ofSeconds(10);
 
     private final GrpcStreams streams;
-    private final Timer timer;
     private final Queue<Due> waiting = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean isCollecting = new AtomicBoolean();
 
@@ -57,9 +56,8 @@ final class Renewals {
      */
     private record Target(URI endpoint, long alone) {}
 
-    Renewals(GrpcStreams streams, Timer timer) {
+    Renewals(GrpcStreams streams) {
         this.streams = streams;
-        this.timer = timer;
     }
 
     /** Renews a lease, which then hears of the answer or of the failure. */
@@ -67,7 +65,7 @@ final class Renewals {
         waiting.add(new Due(lease, sentAt));
         if (isCollecting.compareAndSet(false, true)) {
             try {
-                timer.after(COLLECTED_FOR, this::send);
+                streams.timer().after(COLLECTED_FOR, this::send);
             } catch (Throwable thrown) {
                 isCollecting.set(false); // Otherwise no lease would ever be renewed again.
                 throw thrown;
@@ -114,7 +112,7 @@ final class Renewals {
             try {
                 GrpcStream opened = streams.open(endpoint, request, this);
                 stream = opened;
-                timeout = timer.after(LONGEST_STREAM, opened::close);
+                timeout = streams.timer().after(LONGEST_STREAM, opened::close);
                 opened.send(messages.toByteArray());
                 opened.fetch(Long.MAX_VALUE);
             } catch (IllegalStateException closed) {

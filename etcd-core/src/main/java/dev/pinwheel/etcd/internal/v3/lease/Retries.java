@@ -33,7 +33,6 @@ public final class Retries {
 
     private final String work;
     private final Calls calls;
-    private final RandomGenerator random;
     private int failures;
     private long failingSince;
     private boolean isLogged;
@@ -45,10 +44,9 @@ public final class Retries {
      *
      * @param work what messages call it, such as "writing the registration"
      */
-    public Retries(String work, Calls calls, RandomGenerator random) {
+    public Retries(String work, Calls calls) {
         this.work = work;
         this.calls = calls.asOne();
-        this.random = random;
     }
 
     /** Returns how long to wait after a number of failures in a row. */
@@ -81,7 +79,7 @@ public final class Retries {
             isLogged = true;
             LOG.log(Level.WARNING, work + " fails, and is repeated until it succeeds: " + failure.getMessage());
         }
-        return pause(isRefused ? Math.min(failures, MOST_REFUSALS) : failures, random);
+        return pause(isRefused ? Math.min(failures, MOST_REFUSALS) : failures, calls.random());
     }
 
     /** The work is done. It may have to be done again. */
@@ -98,7 +96,7 @@ public final class Retries {
         if (inDoubt == null && failure instanceof EtcdException known && known.outcome() == Outcome.UNKNOWN) {
             inDoubt = known;
         }
-        Duration pause = pause(++failures, random);
+        Duration pause = pause(++failures, calls.random());
         Duration left = calls.newDeadline().map(Deadline::left).orElse(pause.multipliedBy(2));
         return calls.isOutage(failure) && left.compareTo(SHORTEST_ATTEMPT) > 0
                 ? Optional.of(pause.compareTo(left.dividedBy(2)) < 0 ? pause : left.dividedBy(2))

@@ -6,7 +6,6 @@ import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.runtime.Futures;
 import dev.pinwheel.etcd.internal.runtime.Mailbox;
 import dev.pinwheel.etcd.internal.runtime.OrderedSet;
-import dev.pinwheel.etcd.internal.runtime.Timer;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.LinkedHashSet;
@@ -16,7 +15,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,8 +27,6 @@ final class Revocations {
     private static final Duration GRANT_UNDER_WAY = Duration.ofSeconds(2);
 
     private final Calls calls;
-    private final Timer timer;
-    private final RandomGenerator random;
     private final Mailbox steps = new Mailbox(this::broke);
 
     /** The leases whose revocation no member has answered yet. */
@@ -45,10 +41,8 @@ final class Revocations {
     private int failures; // Since the last answer.
     private boolean isPausing;
 
-    Revocations(Calls calls, Timer timer, RandomGenerator random) {
+    Revocations(Calls calls) {
         this.calls = calls;
-        this.timer = timer;
-        this.random = random;
     }
 
     /**
@@ -85,7 +79,7 @@ final class Revocations {
     void inDoubt(long id) {
         int granting = cluster.get();
         later(id);
-        timer.after(GRANT_UNDER_WAY, () -> {
+        calls.timer().after(GRANT_UNDER_WAY, () -> {
             if (cluster.get() == granting) {
                 later(id);
             }
@@ -140,8 +134,8 @@ final class Revocations {
         if (!isPausing) {
             isPausing = true;
             failures++;
-            timer.after(
-                    Retries.pause(failures, random),
+            calls.timer().after(
+                    Retries.pause(failures, calls.random()),
                     () -> steps.execute(() -> {
                         isPausing = false;
                         next();

@@ -182,14 +182,14 @@ final class SessionKey implements KeyHost {
     @Override
     public void lost(String reason) {
         if (tenure == null) {
-            session.events().registrationLost(name, reason, session.log().hasRoom());
+            session.calls().events().registrationLost(name, reason, session.log().hasRoom());
         }
     }
 
     @Override
     public void restored() {
         if (tenure == null) {
-            session.events().registrationRestored(name, session.log().hasRoom());
+            session.calls().events().registrationRestored(name, session.log().hasRoom());
         }
     }
 }

@@ -38,8 +38,7 @@ final class SessionLease {
         this.ttl = ttl;
         this.retries = new Retries(
                 "the grant of a new lease for a session",
-                calls,
-                session.services().random());
+                calls);
     }
 
     boolean isAlive() {

@@ -70,8 +70,7 @@ final class Acquisition {
         this.state = atMost.filter(Duration::isZero).isPresent() ? Contender.once() : Contender.waiting();
         this.retries = new Retries(
                 "acquiring the " + queue,
-                queues.calls(),
-                queues.services().lease().random());
+                queues.calls());
     }
 
     /**
@@ -105,8 +104,7 @@ final class Acquisition {
 
     private void limit(Duration atMost) {
         retries.logNothing();
-        Timer.Task timeUp = timer().after(atMost, () -> steps.execute(() -> advance(state.timeUp())));
-        Futures.whenDone(result, (held, failure) -> timeUp.cancel());
+        queues.calls().timer().after(atMost, () -> steps.execute(() -> advance(state.timeUp()))).cancelWhenDone(result);
     }
 
     private void advance(Contender next) {
@@ -175,7 +173,7 @@ final class Acquisition {
                 advance(state.failed(unanswered(time), false));
             }
         };
-        timeout = timer().after(time, () -> steps.execute(late));
+        timeout = queues.calls().timer().after(time, () -> steps.execute(late));
     }
 
     private DeadlineExceededException unanswered(Duration time) {
@@ -302,9 +300,5 @@ final class Acquisition {
 
     private LeaseUse lease() {
         return requireNonNull(lease, "granted before the contender enters");
-    }
-
-    private Timer timer() {
-        return queues.services().lease().timer();
     }
 }

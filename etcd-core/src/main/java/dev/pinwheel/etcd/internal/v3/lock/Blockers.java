@@ -1,7 +1,6 @@
 package dev.pinwheel.etcd.internal.v3.lock;
 
 import dev.pinwheel.etcd.internal.runtime.Futures;
-import dev.pinwheel.etcd.internal.runtime.Timer;
 import dev.pinwheel.etcd.internal.stream.Source;
 import dev.pinwheel.etcd.v3.kv.Get;
 import dev.pinwheel.etcd.v3.kv.KeyRange;
@@ -75,7 +74,6 @@ final class Blockers implements Source.Listener<WatchEvent> {
 
     @Override
     public void ended(Supplier<RuntimeException> reason) {
-        Timer.Task pause = queues.leases().after(AFTER_ENDED_WATCH, () -> woken.complete(null));
-        Futures.whenDone(woken, (done, cancelled) -> pause.cancel());
+        queues.leases().after(AFTER_ENDED_WATCH, () -> woken.complete(null)).cancelWhenDone(woken);
     }
 }

@@ -50,8 +50,7 @@ final class KeyDeletion implements Source.Listener<WatchEvent> {
     static CompletableFuture<Void> of(
             LockServices services, Calls calls, KvOperations operations, String key, long created, long revision) {
         KeyDeletion deletion = new KeyDeletion(services, calls, operations, key, created);
-        Timer.Task start = deletion.after(SHORT_HOLD, () -> deletion.watchAfter(revision));
-        Futures.whenDone(deletion.deleted, (done, cancelled) -> start.cancel());
+        deletion.after(SHORT_HOLD, () -> deletion.watchAfter(revision)).cancelWhenDone(deletion.deleted);
         return deletion.deleted;
     }
 
@@ -79,7 +78,7 @@ final class KeyDeletion implements Source.Listener<WatchEvent> {
     }
 
     private Timer.Task after(Duration pause, Runnable step) {
-        return services.lease().timer().after(pause, () -> Futures.guard(step, this::broke));
+        return services.lease().environment().timer().after(pause, () -> Futures.guard(step, this::broke));
     }
 
     private void read() {

@@ -6,9 +6,7 @@ import dev.pinwheel.etcd.internal.engine.BackgroundWork;
 import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.runtime.ClientRuntime;
 import dev.pinwheel.etcd.internal.runtime.Deadline;
-import dev.pinwheel.etcd.internal.runtime.Futures;
 import dev.pinwheel.etcd.internal.runtime.Pauses;
-import dev.pinwheel.etcd.internal.runtime.Timer;
 import dev.pinwheel.etcd.internal.v3.Refusals;
 import dev.pinwheel.etcd.internal.v3.lease.LeaseUse;
 import dev.pinwheel.etcd.internal.v3.lease.Retries;
@@ -41,7 +39,7 @@ record RecipeServices(Queues queues) implements RecipeSupport {
 
     @Override
     public RandomGenerator random() {
-        return queues.services().lease().random();
+        return queues.calls().random();
     }
 
     @Override
@@ -76,7 +74,7 @@ record RecipeServices(Queues queues) implements RecipeSupport {
 
     @Override
     public Pauses pauses(String work, boolean isLogged) {
-        Retries retries = new Retries(work, queues.calls(), random());
+        Retries retries = new Retries(work, queues.calls());
         if (!isLogged) {
             retries.logNothing();
         }
@@ -101,8 +99,7 @@ record RecipeServices(Queues queues) implements RecipeSupport {
     }
 
     private void completeAfter(Duration time, CompletableFuture<Void> future) {
-        Timer.Task pause = queues.leases().after(time, () -> future.complete(null));
-        Futures.whenDone(future, (done, cancelled) -> pause.cancel());
+        queues.leases().after(time, () -> future.complete(null)).cancelWhenDone(future);
     }
 
     @Override

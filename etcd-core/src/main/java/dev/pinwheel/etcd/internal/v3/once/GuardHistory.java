@@ -5,7 +5,6 @@ import dev.pinwheel.etcd.RefusedException.Reason;
 import dev.pinwheel.etcd.WatchGapException;
 import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.runtime.Futures;
-import dev.pinwheel.etcd.internal.runtime.Timer;
 import dev.pinwheel.etcd.internal.stream.Source;
 import dev.pinwheel.etcd.internal.v3.Refusals;
 import dev.pinwheel.etcd.internal.v3.kv.KvOperations;
@@ -60,9 +59,8 @@ final class GuardHistory implements Source.Listener<WatchEvent> {
     }
 
     private void checkLater() {
-        Timer.Task check = calls.timer()
-                .after(NEXT_CHECK, () -> Futures.guard(this::checkStillLost, answer::completeExceptionally));
-        Futures.whenDone(answer, (done, cancelled) -> check.cancel());
+        calls.timer()
+                .after(NEXT_CHECK, () -> Futures.guard(this::checkStillLost, answer::completeExceptionally)).cancelWhenDone(answer);
     }
 
     private void checkStillLost() {

@@ -3,11 +3,10 @@ package dev.pinwheel.etcd.internal.v3.watch;
 import dev.pinwheel.etcd.CallCancelledException;
 import dev.pinwheel.etcd.EtcdException;
 import dev.pinwheel.etcd.WatchPosition;
+import dev.pinwheel.etcd.internal.engine.Environment;
 import dev.pinwheel.etcd.internal.engine.Steps;
-import dev.pinwheel.etcd.internal.observe.ClientEvents;
 import dev.pinwheel.etcd.internal.runtime.Futures;
 import dev.pinwheel.etcd.internal.runtime.OrderedSet;
-import dev.pinwheel.etcd.internal.runtime.Timer;
 import dev.pinwheel.etcd.v3.watch.WatchOptions;
 import java.time.Duration;
 import java.util.Optional;
@@ -33,8 +32,7 @@ final class MirrorWatch {
 
     private final String name;
     private final RangeReader reader;
-    private final Timer timer;
-    private final ClientEvents events;
+    private final Environment environment;
     private final LocalCopy copy = new LocalCopy(this::ended);
     private final Watch watch;
     private final Set<Waiter> waiters = new OrderedSet<>();
@@ -66,17 +64,16 @@ final class MirrorWatch {
      *
      * @param name names the mirror in the log
      */
-    MirrorWatch(Watches watches, WatchedRange range, String name, ClientEvents events) {
+    MirrorWatch(Watches watches, WatchedRange range, String name) {
         this.name = name;
         this.reader = range.reader();
-        this.timer = watches.timer();
-        this.events = events;
+        this.environment = watches.environment();
         this.watch = new Watch(watches, range, WatchOptions.fromSnapshot(), copy, this::moved);
     }
 
     /** Returns steps that start the watch, and end when the copy is complete. */
     Steps<MirrorWatch> opening() {
-        confirmedAt = timer.runtime().nanoTime();
+        confirmedAt = environment.nanoTime();
         watch.request(Integer.MAX_VALUE);
         return watch.opening().map(opened -> {
             confirmAfter(INTERVAL);
@@ -94,7 +91,7 @@ final class MirrorWatch {
 
     /** Returns the time since the last moment at which the copy is known to have been current. */
     Duration age() {
-        return Duration.ofNanos(timer.runtime().nanoTime() - confirmedAt);
+        return Duration.ofNanos(environment.nanoTime() - confirmedAt);
     }
 
     void close() {
@@ -106,7 +103,7 @@ final class MirrorWatch {
     private void ended(Supplier<RuntimeException> reason) {
         RuntimeException exception = reason.get();
         if (!(exception instanceof CallCancelledException) || WatchExceptions.isBroken(exception)) {
-            events.mirrorEnded(name, exception);
+            environment.events().mirrorEnded(name, exception);
         }
         waiters.forEach(this::fail);
     }
@@ -130,7 +127,7 @@ final class MirrorWatch {
      * etcd goes on sending changes to a user who has lost the right to read them, but never says how current they are.
      */
     private void confirm() {
-        long askedAt = timer.runtime().nanoTime();
+        long askedAt = environment.nanoTime();
         WatchPosition before = watch.position();
         Futures.whenDone(
                 reader.start(false).thenCompose(present -> confirm(before, present.position(), askedAt)),
@@ -138,7 +135,7 @@ final class MirrorWatch {
                     if (failure != null) {
                         readFailed(failure);
                     }
-                    confirmAfter(INTERVAL.minusNanos(timer.runtime().nanoTime() - askedAt));
+                    confirmAfter(INTERVAL.minusNanos(environment.nanoTime() - askedAt));
                 },
                 watch::broke);
     }
@@ -169,7 +166,7 @@ final class MirrorWatch {
     }
 
     private void after(Duration pause, Runnable step) {
-        timer.after(pause, () -> Futures.guard(step, watch::broke));
+        environment.timer().after(pause, () -> Futures.guard(step, watch::broke));
     }
 
     /** Waits until the copy includes all changes up to a revision. */

@@ -61,7 +61,7 @@ final class Watch implements EventSource {
             WatchOptions options,
             Listener<WatchEvent> listener,
             Runnable whenMoved) {
-        this.withoutStream = new WatchLag(watches.runtime());
+        this.withoutStream = new WatchLag(watches.environment().runtime());
         this.watches = watches;
         this.range = range;
         this.options = options;
@@ -167,13 +167,13 @@ final class Watch implements EventSource {
         if (!hasBegun || !steps.isIdle() || (canWait && !backlog.isEmpty())) {
             return;
         }
-        Duration pause = state.pause(watches.random());
+        Duration pause = state.pause(watches.environment().random());
         if (pause.isZero()) {
             begin(state.task());
         } else {
             Object waiting = new Object();
             Timer.Task wake =
-                    watches.timer().after(pause, () -> steps.addIfCurrent(waiting, () -> begin(state.task())));
+                    watches.environment().timer().after(pause, () -> steps.addIfCurrent(waiting, () -> begin(state.task())));
             steps.doing(waiting, wake::cancel);
         }
     }

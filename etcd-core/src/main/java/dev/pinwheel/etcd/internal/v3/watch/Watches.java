@@ -4,14 +4,12 @@ import static java.util.Objects.requireNonNull;
 
 import dev.pinwheel.etcd.internal.engine.BackgroundWork;
 import dev.pinwheel.etcd.internal.engine.Calls;
+import dev.pinwheel.etcd.internal.engine.Environment;
 import dev.pinwheel.etcd.internal.engine.WriteGate;
 import dev.pinwheel.etcd.internal.failover.BackOff;
-import dev.pinwheel.etcd.internal.observe.ClientEvents;
 import dev.pinwheel.etcd.internal.observe.UnclosedResources;
-import dev.pinwheel.etcd.internal.runtime.ClientRuntime;
 import dev.pinwheel.etcd.internal.runtime.Futures;
 import dev.pinwheel.etcd.internal.runtime.OrderedSet;
-import dev.pinwheel.etcd.internal.runtime.Timer;
 import dev.pinwheel.etcd.internal.stream.BlockingWatcher;
 import dev.pinwheel.etcd.internal.stream.EventPublisher;
 import dev.pinwheel.etcd.internal.stream.Source;
@@ -30,7 +28,6 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
-import java.util.random.RandomGenerator;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
@@ -52,7 +49,6 @@ public final class Watches implements AutoCloseable {
 
     private final UnclosedResources unclosed;
     private final WriteGate writes;
-    private final ClientEvents events;
     private final Set<Watch> open = new OrderedSet<>();
     private final Set<Watch> internal = new OrderedSet<>(); // Not in statistics and reports.
     private final WaitingBytes backlogs = new WaitingBytes();
@@ -75,13 +71,12 @@ public final class Watches implements AutoCloseable {
         this.streams = streams;
         this.unclosed = unclosed;
         this.writes = writes;
-        this.events = streams.options().events();
     }
 
     /** Opens a watch whose events a thread waits for. */
     public Watcher watcher(WatchedRange range, WatchOptions options, Calls calls) {
         BlockingWatcher<WatchEvent> watcher = new BlockingWatcher<>(
-                runtime(),
+                environment().runtime(),
                 "a change of " + range,
                 WatchEvent::position,
                 listener -> calls.await(new Watch(this, range, options, listener, () -> {}).opening()));
@@ -119,14 +114,14 @@ public final class Watches implements AutoCloseable {
     public Flow.Publisher<WatchEvent> publisher(WatchedRange range, WatchOptions options) {
         return new EventPublisher<>(
                 streams.options().callbacks()::execute,
-                runtime(),
+                environment().runtime(),
                 listener -> new Watch(this, range, options, listener, () -> {}));
     }
 
     /** Opens a watch that passes its events to a consumer. */
     public CompletableFuture<Void> watch(WatchedRange range, WatchOptions options, Consumer<WatchEvent> consumer) {
         requireNonNull(consumer, "consumer");
-        ConsumerSubscriber subscriber = new ConsumerSubscriber(consumer, events);
+        ConsumerSubscriber subscriber = new ConsumerSubscriber(consumer, environment().events());
         publisher(range, options).subscribe(subscriber);
         return subscriber.future();
     }
@@ -138,7 +133,7 @@ public final class Watches implements AutoCloseable {
      */
     public Mirror mirror(WatchedRange range, Calls calls) {
         String name = "the mirror of " + range;
-        MirrorWatch watch = calls.await(new MirrorWatch(this, range, name, events).opening());
+        MirrorWatch watch = calls.await(new MirrorWatch(this, range, name).opening());
         return new RangeMirror(name, watch, calls, unclosed, new Throwable("opened here"));
     }
 
@@ -146,7 +141,7 @@ public final class Watches implements AutoCloseable {
     public CompletableFuture<Mirror> startMirror(WatchedRange range, Calls calls) {
         String name = "the mirror of " + range;
         Throwable here = new Throwable("opened here");
-        MirrorWatch watch = new MirrorWatch(this, range, name, events);
+        MirrorWatch watch = new MirrorWatch(this, range, name);
         CompletableFuture<MirrorWatch> opening = calls.onEngine().start(watch.opening());
         Futures.whenDone(opening, (opened, failure) -> {
             if (failure != null) {
@@ -182,12 +177,12 @@ public final class Watches implements AutoCloseable {
     /** Reports a gap, if that was the reason for a read. */
     void reportGap(Watch watch, WatchTask.Read done) {
         if (done instanceof WatchTask.Resync gap && !internal.contains(watch)) {
-            events.watchGap(watch.range().toString(), gap.reason(), gap.withEntries());
+            environment().events().watchGap(watch.range().toString(), gap.reason(), gap.withEntries());
         }
     }
 
     Backlog newBacklog(Source.Listener<WatchEvent> listener) {
-        return new Backlog(listener, backlogs, runtime());
+        return new Backlog(listener, backlogs, environment().runtime());
     }
 
     /** Returns what a watch requests of a member, with an id of its own. */
@@ -223,7 +218,7 @@ public final class Watches implements AutoCloseable {
     /** Tries all endpoints without a pause, and only then begins to wait between attempts. */
     Duration pauseBeforeStream() {
         int failed = failures.get();
-        return BackOff.before(failed == 0 ? 0 : 1 + failed / streams.endpoints().size(), random());
+        return BackOff.before(failed == 0 ? 0 : 1 + failed / streams.endpoints().size(), environment().random());
     }
 
     /** A member has responded on a stream. */
@@ -261,12 +256,8 @@ public final class Watches implements AutoCloseable {
         return isClosed;
     }
 
-    RandomGenerator random() {
-        return streams.options().settings().random();
-    }
-
-    Timer timer() {
-        return streams.timer();
+    Environment environment() {
+        return streams.options().environment();
     }
 
     @Override
@@ -277,9 +268,5 @@ public final class Watches implements AutoCloseable {
 
     private static void endWithClient(Watch watch) {
         watch.end(() -> WatchExceptions.clientClosed(watch.range()));
-    }
-
-    ClientRuntime runtime() {
-        return streams.options().runtime();
     }
 }

@@ -16,7 +16,7 @@ class BrokenStepsTest {
     @Test
     @SuppressWarnings("NullAway") // A missing part is what makes the step throw.
     void renewalThatThrows_losesEachLeaseAtOnce() throws Exception {
-        Renewals broken = new Renewals(null, null); // Throws when it sets its timer.
+        Renewals broken = new Renewals(null); // Throws when it sets its timer.
         try (Timer timer = new Timer(new SystemRuntime())) {
             for (long id = 1; id <= 2; id++) {
                 LeaseTiming timing = LeaseTiming.startingAt(System.nanoTime(), Duration.ofHours(1));
