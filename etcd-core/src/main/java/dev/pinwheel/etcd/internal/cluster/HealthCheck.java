@@ -9,6 +9,7 @@ import dev.pinwheel.etcd.internal.runtime.Deadline;
 import dev.pinwheel.etcd.internal.runtime.Futures;
 import dev.pinwheel.etcd.spi.ServerText;
 import java.net.URI;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -27,13 +28,7 @@ record HealthCheck(Calls calls, ClusterProtocol protocol, Probes probes, Supplie
     /** Checks endpoints at the same time. */
     CompletableFuture<List<EndpointHealth>> check(List<URI> endpoints, Optional<Deadline> deadline) {
         Optional<Deadline> until = deadline.map(Deadline::withReserve);
-        return prepared(until).thenCompose(ready -> {
-            List<CompletableFuture<EndpointHealth>> asked =
-                    endpoints.stream().map(endpoint -> check(endpoint, until)).toList();
-            return allOf(asked)
-                    .thenApply(
-                            all -> asked.stream().map(CompletableFuture::join).toList());
-        });
+        return prepared(until).thenCompose(ready -> Futures.allOf(endpoints.stream().map(endpoint -> check(endpoint, until)).toList()));
     }
 
     /** Waits for the addresses and the identity of the cluster, but leaves most of the time to the checks. */
@@ -57,17 +52,9 @@ record HealthCheck(Calls calls, ClusterProtocol protocol, Probes probes, Supplie
             }
         }));
         Futures.forward(
-                allOf(asked)
-                        .thenApply(all -> asked.stream()
-                                .map(CompletableFuture::join)
-                                .min(Comparator.comparing(EndpointHealth::status))
-                                .orElseThrow()),
+                Futures.allOf(asked).thenApply(all -> Collections.min(all, Comparator.comparing(EndpointHealth::status))),
                 best);
         return best;
-    }
-
-    private static CompletableFuture<Void> allOf(List<CompletableFuture<EndpointHealth>> checks) {
-        return CompletableFuture.allOf(checks.toArray(CompletableFuture<?>[]::new));
     }
 
     /** Checks a target. If it does not respond, that is the result, shortly before the deadline passes. */

@@ -2,6 +2,7 @@ package dev.pinwheel.etcd.internal.engine;
 
 import dev.pinwheel.etcd.internal.explain.OtherServers;
 import dev.pinwheel.etcd.internal.runtime.Deadline;
+import dev.pinwheel.etcd.internal.runtime.Futures;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -35,12 +36,12 @@ final class Diagnosis {
             new DirectCalls(options)
                     .ask(response.endpoint(), question, deadline, result -> answer.complete(text(result)));
         }
-        return CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new))
+        return Futures.allOf(answers)
                 .thenApply(all -> InvalidResponse.refusal(
                         response,
                         protocol.explain(
                                 response,
-                                answers.stream().map(CompletableFuture::join).toList())));
+                                all)));
     }
 
     private static String text(CallResult result) {

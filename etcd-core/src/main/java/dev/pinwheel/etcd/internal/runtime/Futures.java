@@ -1,6 +1,7 @@
 package dev.pinwheel.etcd.internal.runtime;
 
 import java.lang.System.Logger.Level;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.BiConsumer;
@@ -44,6 +45,12 @@ public final class Futures {
     /** Completes a future as another one ends. */
     public static <T> void forward(CompletableFuture<T> from, CompletableFuture<T> to) {
         whenDone(from, (value, failure) -> complete(to, value, failure));
+    }
+
+    /** Returns the results in the same order, when all futures have ended. */
+    public static <T> CompletableFuture<List<T>> allOf(List<CompletableFuture<T>> futures) {
+        return CompletableFuture.allOf(futures.toArray(CompletableFuture<?>[]::new))
+                .thenApply(all -> futures.stream().map(CompletableFuture::join).toList());
     }
 
     /** Completes a future with the failure, or with the value if there is none. */

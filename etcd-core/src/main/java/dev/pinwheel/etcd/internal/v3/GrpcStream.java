@@ -5,7 +5,6 @@ import dev.pinwheel.etcd.internal.engine.BrokenStep;
 import dev.pinwheel.etcd.internal.engine.CallOptions;
 import dev.pinwheel.etcd.internal.engine.InvalidResponse;
 import dev.pinwheel.etcd.internal.engine.MessageStream;
-import dev.pinwheel.etcd.internal.engine.Origin;
 import dev.pinwheel.etcd.internal.engine.RefusedToken;
 import dev.pinwheel.etcd.internal.engine.Request;
 import dev.pinwheel.etcd.internal.engine.Response;
@@ -155,7 +154,7 @@ public final class GrpcStream {
         public boolean received(ByteBuffer part) {
             try {
                 for (byte[] message : reader.read(part)) {
-                    if (!stream.accepts(Origins.read(message, 0, Origin::new, Origin.UNKNOWN))) {
+                    if (!stream.accepts(Origins.read(message, 0))) {
                         return true;
                     }
                     if (!isClosed) {

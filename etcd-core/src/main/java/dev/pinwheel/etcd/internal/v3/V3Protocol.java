@@ -195,7 +195,7 @@ public final class V3Protocol implements ClusterProtocol {
 
     @Override
     public Origin origin(Response response) {
-        return Origins.read(response.body(), GrpcCalls.PREFIX_LENGTH, Origin::new, Origin.UNKNOWN);
+        return Origins.read(response.body(), GrpcCalls.PREFIX_LENGTH);
     }
 
     @Override

@@ -2,7 +2,6 @@ package dev.pinwheel.etcd.internal.v2.watch;
 
 import dev.pinwheel.etcd.internal.engine.CallOptions;
 import dev.pinwheel.etcd.internal.engine.Calls;
-import dev.pinwheel.etcd.internal.engine.Environment;
 import dev.pinwheel.etcd.internal.failover.EndpointRing;
 import dev.pinwheel.etcd.internal.runtime.OrderedSet;
 import dev.pinwheel.etcd.internal.stream.BlockingWatcher;
@@ -83,10 +82,6 @@ public final class OpenWatches implements AutoCloseable {
 
     CallOptions polls() {
         return polls;
-    }
-
-    Environment environment() {
-        return polls.environment();
     }
 
     StoreProgress progress() {

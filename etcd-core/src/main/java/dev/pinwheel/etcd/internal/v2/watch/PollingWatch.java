@@ -49,7 +49,7 @@ final class PollingWatch implements EventSource {
      */
     PollingWatch(
             OpenWatches watches, WatchedKey key, WatchOptions options, Calls calls, Listener<WatchEvent> listener) {
-        this.lag = new WatchLag(watches.environment().runtime());
+        this.lag = new WatchLag(watches.polls().runtime());
         this.watches = watches;
         this.key = key;
         this.state = PollingState.of(key.scope(), options);
@@ -178,9 +178,9 @@ final class PollingWatch implements EventSource {
 
     private void reportGap(PollingStep step) {
         if (step.event().orElse(null) instanceof WatchEvent.Gap gap) {
-            watches.environment().events().watchGap(key.toString(), gap.reason(), true);
+            watches.polls().events().watchGap(key.toString(), gap.reason(), true);
         } else if (state.phase() instanceof Phase.Ended ended && ended.end() instanceof WatchEnd.Gap gap) {
-            watches.environment().events().watchGap(key.toString(), gap.reason(), false);
+            watches.polls().events().watchGap(key.toString(), gap.reason(), false);
         }
     }
 

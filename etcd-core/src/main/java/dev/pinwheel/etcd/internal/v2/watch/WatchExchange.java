@@ -111,12 +111,12 @@ final class WatchExchange implements MessageStream.Listener {
     void waitFor(Duration atMost) {
         if (current instanceof MessageStream poll) {
             Duration time = ChangeRate.shorter(atMost, watches.progress().pollTime());
-            waitFor(poll, now().plus(ChangeRate.withJitter(time, watches.environment().random())));
+            waitFor(poll, now().plus(ChangeRate.withJitter(time, watches.polls().settings().random())));
         }
     }
 
     private void waitFor(MessageStream poll, Duration end) {
-        Duration window = ChangeRate.withJitter(watches.progress().window(), watches.environment().random());
+        Duration window = ChangeRate.withJitter(watches.progress().window(), watches.polls().settings().random());
         after(ChangeRate.shorter(window, end.minus(now())), poll, () -> {
             if (now().compareTo(end) >= 0 || watches.isSuspect(endpoint.uri())) {
                 stopWaiting(poll, 0);
@@ -165,7 +165,7 @@ final class WatchExchange implements MessageStream.Listener {
     }
 
     private void pause(int failures, Runnable next) {
-        Duration delay = BackOff.before(failures, watches.environment().random());
+        Duration delay = BackOff.before(failures, watches.polls().settings().random());
         if (delay.isZero()) {
             next.run();
         } else {
@@ -177,7 +177,7 @@ final class WatchExchange implements MessageStream.Listener {
 
     private void after(Duration delay, Object expected, Runnable action) {
         task.cancel();
-        task = watches.environment().timer().after(delay, () -> ifCurrent(expected, action));
+        task = watches.polls().timer().after(delay, () -> ifCurrent(expected, action));
     }
 
     private void ifCurrent(Object expected, Runnable action) {

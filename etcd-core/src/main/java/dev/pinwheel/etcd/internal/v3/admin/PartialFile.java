@@ -17,16 +17,7 @@ import java.nio.file.StandardOpenOption;
  *
  * <p>Its methods throw {@link UncheckedIOException}, or {@link CallCancelledException} after an interrupt.
  */
-final class PartialFile implements AutoCloseable {
-    private final Path target;
-    private final Path temporary;
-    private final FileChannel channel;
-
-    private PartialFile(Path target, Path temporary, FileChannel channel) {
-        this.target = target;
-        this.temporary = temporary;
-        this.channel = channel;
-    }
+record PartialFile(Path target, Path temporary, FileChannel channel) implements AutoCloseable {
 
     /**
      * Creates an empty file.

@@ -8,7 +8,6 @@ import dev.pinwheel.etcd.internal.runtime.Caller;
 import dev.pinwheel.etcd.internal.runtime.ClientClosed;
 import dev.pinwheel.etcd.internal.runtime.Deadline;
 import dev.pinwheel.etcd.internal.runtime.OrderedSet;
-import dev.pinwheel.etcd.internal.runtime.Timer;
 import dev.pinwheel.etcd.internal.v3.kv.GuardKeys;
 import dev.pinwheel.etcd.internal.v3.kv.KvOperations;
 import dev.pinwheel.etcd.internal.v3.kv.OnceWrites;
@@ -85,10 +84,6 @@ public final class ExactlyOnce implements OnceWrites {
 
     Watches watches() {
         return watches;
-    }
-
-    Timer timer() {
-        return calls.timer();
     }
 
     GuardKeys guards() {

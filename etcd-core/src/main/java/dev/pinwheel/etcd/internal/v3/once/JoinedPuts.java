@@ -74,7 +74,7 @@ final class JoinedPuts {
     }
 
     private void sendNext() {
-        long now = client.timer().runtime().nanoTime();
+        long now = client.calls().runtime().nanoTime();
         for (List<JoinedPut> next = joiner.next(now); !next.isEmpty(); next = joiner.next(now)) {
             List<JoinedPut> inTime = new ArrayList<>(next.size());
             for (JoinedPut put : next) {

@@ -44,7 +44,7 @@ record OnceWork(
                 new CallFuture<>(() -> client.order().givenUp(write), () -> write.giveUp("its future was cancelled"));
         options.onInterrupt(() -> write.giveUp(Caller.INTERRUPTED));
         Timer.Task late = options.deadline()
-                .map(until -> client.timer().after(until.left(), () -> write.giveUp("")))
+                .map(until -> client.calls().timer().after(until.left(), () -> write.giveUp("")))
                 .orElse(Timer.Task.NEVER);
         Futures.whenDone(
                 write.result(),

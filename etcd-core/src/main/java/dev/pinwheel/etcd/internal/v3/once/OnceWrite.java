@@ -205,7 +205,7 @@ final class OnceWrite implements PendingWrite {
         if (time.isZero() || (isStopped && !state.isOpen())) {
             next();
         } else {
-            work.pause(client.timer(), time, this::next);
+            work.pause(client.calls().timer(), time, this::next);
         }
     }
 

@@ -66,12 +66,8 @@ public final class AuthMessages {
     public static List<String> names(byte[] message) throws MalformedMessageException {
         ProtoReader reader = new ProtoReader(message);
         List<String> names = new ArrayList<>();
-        while (reader.next()) {
-            if (reader.field() == 2) {
-                names.add(reader.text());
-            } else {
-                reader.skip();
-            }
+        while (reader.next(2)) {
+            names.add(reader.text());
         }
         return names;
     }
@@ -80,12 +76,8 @@ public final class AuthMessages {
     public static boolean isEnabled(byte[] message) throws MalformedMessageException {
         ProtoReader reader = new ProtoReader(message);
         boolean isEnabled = false;
-        while (reader.next()) {
-            if (reader.field() == 2) {
-                isEnabled = reader.flag();
-            } else {
-                reader.skip();
-            }
+        while (reader.next(2)) {
+            isEnabled = reader.flag();
         }
         return isEnabled;
     }
@@ -94,12 +86,8 @@ public final class AuthMessages {
     public static List<Permission> permissions(byte[] message) throws MalformedMessageException {
         ProtoReader reader = new ProtoReader(message);
         List<Permission> permissions = new ArrayList<>();
-        while (reader.next()) {
-            if (reader.field() == 2) {
-                permissions.add(permission(reader.message()));
-            } else {
-                reader.skip();
-            }
+        while (reader.next(2)) {
+            permissions.add(permission(reader.message()));
         }
         return permissions;
     }

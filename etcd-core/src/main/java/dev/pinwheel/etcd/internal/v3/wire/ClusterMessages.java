@@ -46,12 +46,8 @@ public final class ClusterMessages {
     public static List<ClusterMember> members(byte[] message) throws MalformedMessageException {
         ProtoReader reader = new ProtoReader(message);
         List<ClusterMember> members = new ArrayList<>();
-        while (reader.next()) {
-            if (reader.field() == 2) {
-                members.add(member(reader.message()));
-            } else {
-                reader.skip();
-            }
+        while (reader.next(2)) {
+            members.add(member(reader.message()));
         }
         return members;
     }

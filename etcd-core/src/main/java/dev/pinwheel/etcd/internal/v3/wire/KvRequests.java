@@ -8,14 +8,7 @@ import dev.pinwheel.etcd.v3.kv.Put;
 import dev.pinwheel.etcd.v3.kv.Txn;
 
 /** The requests of etcd's service {@code KV}, with gRPC's prefix. */
-public final class KvRequests {
-    private final Namespace namespace;
-
-    /** Writes the requests of a namespace. */
-    public KvRequests(Namespace namespace) {
-        this.namespace = namespace;
-    }
-
+public record KvRequests(Namespace namespace) {
     /** The request of {@code Range}. */
     public byte[] get(Get get) {
         return message(get).toGrpcMessage();

@@ -15,7 +15,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** The responses of etcd's service {@code KV}, without gRPC's prefix. */
-public final class KvResponses {
+public record KvResponses(Namespace namespace) {
     private static final Bytes EMPTY = Bytes.utf8("");
     private static final int USUAL_ENTRY_BYTES = 100;
 
@@ -26,13 +26,6 @@ public final class KvResponses {
     private static final int VERSION = 4 << 3 | ProtoReader.VARINT;
     private static final int VALUE = 5 << 3 | ProtoReader.LENGTH_DELIMITED;
     private static final int LEASE = 6 << 3 | ProtoReader.VARINT;
-
-    private final Namespace namespace;
-
-    /** Reads the responses of a namespace. */
-    public KvResponses(Namespace namespace) {
-        this.namespace = namespace;
-    }
 
     /** Reads the response of {@code Range}. */
     public Get.Result get(Get request, byte[] message) throws MalformedMessageException {
@@ -58,12 +51,8 @@ public final class KvResponses {
     public static Header compact(byte[] message) throws MalformedMessageException {
         ProtoReader reader = new ProtoReader(message);
         Header header = null;
-        while (reader.next()) {
-            if (reader.field() == 1) {
-                header = HeaderMessages.read(reader.message());
-            } else {
-                reader.skip();
-            }
+        while (reader.next(1)) {
+            header = HeaderMessages.read(reader.message());
         }
         return HeaderMessages.require(header);
     }

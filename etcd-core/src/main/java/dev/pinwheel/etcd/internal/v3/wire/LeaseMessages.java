@@ -123,12 +123,8 @@ public final class LeaseMessages {
 
     private static long id(ProtoReader lease) throws MalformedMessageException {
         long id = 0;
-        while (lease.next()) {
-            if (lease.field() == 1) {
-                id = lease.number();
-            } else {
-                lease.skip();
-            }
+        while (lease.next(1)) {
+            id = lease.number();
         }
         return id;
     }

@@ -32,12 +32,8 @@ public final class MaintenanceMessages {
     public static List<Alarm> alarms(byte[] message) throws MalformedMessageException {
         ProtoReader reader = new ProtoReader(message);
         List<Alarm> alarms = new ArrayList<>();
-        while (reader.next()) {
-            if (reader.field() == 2) {
-                alarms.add(alarm(reader.message()));
-            } else {
-                reader.skip();
-            }
+        while (reader.next(2)) {
+            alarms.add(alarm(reader.message()));
         }
         return alarms;
     }

@@ -1,25 +1,21 @@
 package dev.pinwheel.etcd.internal.v3.wire;
 
+import dev.pinwheel.etcd.internal.engine.Origin;
+
 /** Reads the cluster id and the raft term of any response, without reading the rest of it. */
 public final class Origins {
     private static final int HEADER_TAG = 1 << 3 | ProtoReader.LENGTH_DELIMITED;
 
     private Origins() {}
 
-    /** Makes a value of the two numbers. */
-    @FunctionalInterface
-    public interface Factory<T> {
-        T of(long cluster, long term);
-    }
-
     /**
      * Reads the header of the message that begins at {@code start}. etcd writes it first.
      *
-     * @param unknown the result for a message without a valid header; whatever reads the message reports that
+     * <p>The origin is unknown if the message has no valid header; whatever reads the message reports that
      */
-    public static <T> T read(byte[] data, int start, Factory<T> factory, T unknown) {
+    public static Origin read(byte[] data, int start) {
         if (data.length <= start || data[start] != HEADER_TAG) {
-            return unknown;
+            return Origin.UNKNOWN;
         }
         try {
             ProtoReader message = new ProtoReader(data, start, data.length);
@@ -34,9 +30,9 @@ public final class Origins {
                     default -> header.skip();
                 }
             }
-            return factory.of(cluster, term);
+            return new Origin(cluster, term);
         } catch (MalformedMessageException invalid) {
-            return unknown;
+            return Origin.UNKNOWN;
         }
     }
 }

@@ -65,6 +65,17 @@ final class ProtoReader {
         return true;
     }
 
+    /** Moves to the next field with this number, and skips the others. Returns false at the end of the message. */
+    boolean next(int wanted) throws MalformedMessageException {
+        while (next()) {
+            if (field() == wanted) {
+                return true;
+            }
+            skip();
+        }
+        return false;
+    }
+
     /** The number of the field. */
     int field() {
         return tag >>> 3;
