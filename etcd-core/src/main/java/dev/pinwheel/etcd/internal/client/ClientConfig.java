@@ -2,10 +2,10 @@ package dev.pinwheel.etcd.internal.client;
 
 import dev.pinwheel.etcd.internal.cluster.ClusterSettings;
 import dev.pinwheel.etcd.internal.engine.Engine;
-import dev.pinwheel.etcd.internal.engine.Protocol;
 import dev.pinwheel.etcd.internal.engine.Settings;
 import dev.pinwheel.etcd.internal.failover.Rings;
 import dev.pinwheel.etcd.internal.health.HealthChecks;
+import dev.pinwheel.etcd.internal.protocol.Protocol;
 import dev.pinwheel.etcd.internal.runtime.Timer;
 import dev.pinwheel.etcd.spi.Capability;
 import dev.pinwheel.etcd.spi.Transport;

@@ -3,7 +3,7 @@ package dev.pinwheel.etcd.internal.cluster;
 import dev.pinwheel.etcd.EndpointFailure;
 import dev.pinwheel.etcd.MemberAddress;
 import dev.pinwheel.etcd.internal.engine.ApiCall;
-import dev.pinwheel.etcd.internal.engine.Protocol;
+import dev.pinwheel.etcd.internal.protocol.Protocol;
 import java.util.List;
 import java.util.Optional;
 

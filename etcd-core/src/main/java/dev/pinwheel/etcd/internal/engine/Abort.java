@@ -1,5 +1,7 @@
 package dev.pinwheel.etcd.internal.engine;
 
+import dev.pinwheel.etcd.internal.protocol.Cutoff;
+
 /** Why the client ends an attempt early. */
 enum Abort {
     RESPONSE_TIMEOUT,

@@ -4,6 +4,14 @@ import static java.util.Objects.requireNonNull;
 
 import dev.pinwheel.etcd.EndpointFailure;
 import dev.pinwheel.etcd.Outcome;
+import dev.pinwheel.etcd.internal.protocol.AttemptResult;
+import dev.pinwheel.etcd.internal.protocol.BrokenStep;
+import dev.pinwheel.etcd.internal.protocol.Cutoff;
+import dev.pinwheel.etcd.internal.protocol.FailedAttempt;
+import dev.pinwheel.etcd.internal.protocol.Origin;
+import dev.pinwheel.etcd.internal.protocol.Request;
+import dev.pinwheel.etcd.internal.protocol.Response;
+import dev.pinwheel.etcd.internal.protocol.Verdict;
 import dev.pinwheel.etcd.internal.runtime.Futures;
 import dev.pinwheel.etcd.internal.runtime.Timer;
 import dev.pinwheel.etcd.spi.Exchange;

@@ -2,6 +2,7 @@ package dev.pinwheel.etcd.internal.engine;
 
 import dev.pinwheel.etcd.internal.engine.SilenceCheck.Waiting;
 import dev.pinwheel.etcd.internal.engine.SlowWrite.Prospect;
+import dev.pinwheel.etcd.internal.protocol.Request;
 import dev.pinwheel.etcd.internal.runtime.Deadline;
 import dev.pinwheel.etcd.internal.runtime.Timer;
 import java.time.Duration;

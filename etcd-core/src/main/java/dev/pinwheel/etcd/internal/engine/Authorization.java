@@ -2,6 +2,15 @@ package dev.pinwheel.etcd.internal.engine;
 
 import dev.pinwheel.etcd.EtcdException;
 import dev.pinwheel.etcd.Outcome;
+import dev.pinwheel.etcd.internal.protocol.BrokenStep;
+import dev.pinwheel.etcd.internal.protocol.CallResult;
+import dev.pinwheel.etcd.internal.protocol.InvalidResponse;
+import dev.pinwheel.etcd.internal.protocol.Login;
+import dev.pinwheel.etcd.internal.protocol.Protocol;
+import dev.pinwheel.etcd.internal.protocol.RefusedLogin;
+import dev.pinwheel.etcd.internal.protocol.Request;
+import dev.pinwheel.etcd.internal.protocol.Response;
+import dev.pinwheel.etcd.internal.protocol.UnreadableResponseException;
 import dev.pinwheel.etcd.internal.runtime.Futures;
 import java.net.URI;
 import java.util.List;

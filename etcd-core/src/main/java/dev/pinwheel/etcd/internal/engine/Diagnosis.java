@@ -1,6 +1,12 @@
 package dev.pinwheel.etcd.internal.engine;
 
 import dev.pinwheel.etcd.internal.explain.OtherServers;
+import dev.pinwheel.etcd.internal.protocol.CallResult;
+import dev.pinwheel.etcd.internal.protocol.InvalidResponse;
+import dev.pinwheel.etcd.internal.protocol.Protocol;
+import dev.pinwheel.etcd.internal.protocol.Request;
+import dev.pinwheel.etcd.internal.protocol.Response;
+import dev.pinwheel.etcd.internal.protocol.UnreadableResponseException;
 import dev.pinwheel.etcd.internal.runtime.Deadline;
 import dev.pinwheel.etcd.internal.runtime.Futures;
 import java.nio.charset.StandardCharsets;

@@ -6,6 +6,7 @@ import dev.pinwheel.etcd.internal.failover.Targets;
 import dev.pinwheel.etcd.internal.observe.ClientEvents;
 import dev.pinwheel.etcd.internal.observe.Observers;
 import dev.pinwheel.etcd.internal.observe.Stats;
+import dev.pinwheel.etcd.internal.protocol.Protocol;
 import dev.pinwheel.etcd.internal.runtime.ClientClosed;
 import dev.pinwheel.etcd.internal.runtime.Pauses;
 import dev.pinwheel.etcd.internal.runtime.Timer;

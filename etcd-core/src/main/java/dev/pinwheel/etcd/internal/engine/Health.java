@@ -1,6 +1,8 @@
 package dev.pinwheel.etcd.internal.engine;
 
 import dev.pinwheel.etcd.internal.failover.CallKind;
+import dev.pinwheel.etcd.internal.protocol.Origin;
+import dev.pinwheel.etcd.internal.protocol.Request;
 import java.net.URI;
 import java.time.Duration;
 import java.util.Optional;

@@ -3,6 +3,12 @@ package dev.pinwheel.etcd.internal.engine;
 import static java.util.Objects.requireNonNull;
 
 import dev.pinwheel.etcd.EndpointFailure;
+import dev.pinwheel.etcd.internal.protocol.AttemptResult;
+import dev.pinwheel.etcd.internal.protocol.CallResult;
+import dev.pinwheel.etcd.internal.protocol.FailedAttempt;
+import dev.pinwheel.etcd.internal.protocol.Protocol;
+import dev.pinwheel.etcd.internal.protocol.Request;
+import dev.pinwheel.etcd.internal.protocol.Response;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;

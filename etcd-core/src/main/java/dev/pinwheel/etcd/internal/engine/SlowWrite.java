@@ -1,6 +1,7 @@
 package dev.pinwheel.etcd.internal.engine;
 
 import dev.pinwheel.etcd.internal.failover.CallKind;
+import dev.pinwheel.etcd.internal.protocol.Request;
 import dev.pinwheel.etcd.internal.runtime.Deadline;
 import java.time.Duration;
 import java.util.Optional;

@@ -1,5 +1,6 @@
 package dev.pinwheel.etcd.internal.engine;
 
+import dev.pinwheel.etcd.internal.protocol.Request;
 import dev.pinwheel.etcd.internal.runtime.ClientRuntime;
 import java.net.URI;
 import java.time.Duration;

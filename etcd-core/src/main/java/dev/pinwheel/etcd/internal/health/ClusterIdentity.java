@@ -3,8 +3,8 @@ package dev.pinwheel.etcd.internal.health;
 import static java.util.Objects.requireNonNull;
 
 import dev.pinwheel.etcd.internal.engine.Environment;
-import dev.pinwheel.etcd.internal.engine.Origin;
 import dev.pinwheel.etcd.internal.observe.ClientEvents;
+import dev.pinwheel.etcd.internal.protocol.Origin;
 import dev.pinwheel.etcd.internal.runtime.ClientRuntime;
 import dev.pinwheel.etcd.internal.runtime.Futures;
 import java.util.List;

@@ -1,10 +1,10 @@
 package dev.pinwheel.etcd.internal.health;
 
 import dev.pinwheel.etcd.internal.engine.Environment;
-import dev.pinwheel.etcd.internal.engine.Origin;
 import dev.pinwheel.etcd.internal.failover.Rings;
 import dev.pinwheel.etcd.internal.failover.Succession;
 import dev.pinwheel.etcd.internal.health.ClusterIdentity.Known;
+import dev.pinwheel.etcd.internal.protocol.Origin;
 import dev.pinwheel.etcd.internal.runtime.Futures;
 import dev.pinwheel.etcd.internal.runtime.Timer;
 import java.net.URI;

@@ -2,11 +2,11 @@ package dev.pinwheel.etcd.internal.health;
 
 import dev.pinwheel.etcd.internal.engine.Environment;
 import dev.pinwheel.etcd.internal.engine.Health;
-import dev.pinwheel.etcd.internal.engine.Origin;
-import dev.pinwheel.etcd.internal.engine.Request;
 import dev.pinwheel.etcd.internal.failover.Rings;
 import dev.pinwheel.etcd.internal.failover.Targets;
 import dev.pinwheel.etcd.internal.health.ClusterIdentity.Known;
+import dev.pinwheel.etcd.internal.protocol.Origin;
+import dev.pinwheel.etcd.internal.protocol.Request;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;

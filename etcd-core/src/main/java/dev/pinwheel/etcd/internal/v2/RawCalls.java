@@ -1,9 +1,9 @@
 package dev.pinwheel.etcd.internal.v2;
 
 import dev.pinwheel.etcd.internal.engine.ApiCall;
-import dev.pinwheel.etcd.internal.engine.Request;
-import dev.pinwheel.etcd.internal.engine.RequestBody;
 import dev.pinwheel.etcd.internal.failover.CallKind;
+import dev.pinwheel.etcd.internal.protocol.Request;
+import dev.pinwheel.etcd.internal.protocol.RequestBody;
 import dev.pinwheel.etcd.v2.RawRequest;
 import dev.pinwheel.etcd.v2.RawResponse;
 import org.jspecify.annotations.Nullable;

@@ -1,9 +1,9 @@
 package dev.pinwheel.etcd.internal.v2;
 
-import dev.pinwheel.etcd.internal.engine.InvalidResponse;
-import dev.pinwheel.etcd.internal.engine.Response;
-import dev.pinwheel.etcd.internal.engine.Verdict;
 import dev.pinwheel.etcd.internal.failover.Rings;
+import dev.pinwheel.etcd.internal.protocol.InvalidResponse;
+import dev.pinwheel.etcd.internal.protocol.Response;
+import dev.pinwheel.etcd.internal.protocol.Verdict;
 import dev.pinwheel.etcd.spi.Headers;
 import dev.pinwheel.etcd.spi.HttpRequest;
 import dev.pinwheel.etcd.spi.ServerText;

@@ -1,9 +1,9 @@
 package dev.pinwheel.etcd.internal.v3;
 
 import dev.pinwheel.etcd.internal.engine.ApiCall;
-import dev.pinwheel.etcd.internal.engine.Request;
-import dev.pinwheel.etcd.internal.engine.Response;
-import dev.pinwheel.etcd.internal.engine.UnreadableResponseException;
+import dev.pinwheel.etcd.internal.protocol.Request;
+import dev.pinwheel.etcd.internal.protocol.Response;
+import dev.pinwheel.etcd.internal.protocol.UnreadableResponseException;
 import dev.pinwheel.etcd.internal.runtime.Deadline;
 import dev.pinwheel.etcd.internal.v3.wire.GrpcMessageReader;
 import dev.pinwheel.etcd.internal.v3.wire.MalformedMessageException;

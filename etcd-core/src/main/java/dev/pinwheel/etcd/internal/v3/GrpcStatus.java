@@ -1,6 +1,6 @@
 package dev.pinwheel.etcd.internal.v3;
 
-import dev.pinwheel.etcd.internal.engine.Response;
+import dev.pinwheel.etcd.internal.protocol.Response;
 import dev.pinwheel.etcd.internal.v3.wire.GrpcStatusText;
 import dev.pinwheel.etcd.spi.Headers;
 import dev.pinwheel.etcd.spi.ServerText;

@@ -1,14 +1,14 @@
 package dev.pinwheel.etcd.internal.v3;
 
-import dev.pinwheel.etcd.internal.engine.AttemptResult;
-import dev.pinwheel.etcd.internal.engine.BrokenStep;
 import dev.pinwheel.etcd.internal.engine.CallOptions;
-import dev.pinwheel.etcd.internal.engine.InvalidResponse;
 import dev.pinwheel.etcd.internal.engine.MessageStream;
-import dev.pinwheel.etcd.internal.engine.RefusedToken;
-import dev.pinwheel.etcd.internal.engine.Request;
-import dev.pinwheel.etcd.internal.engine.Response;
 import dev.pinwheel.etcd.internal.engine.StreamTargets;
+import dev.pinwheel.etcd.internal.protocol.AttemptResult;
+import dev.pinwheel.etcd.internal.protocol.BrokenStep;
+import dev.pinwheel.etcd.internal.protocol.InvalidResponse;
+import dev.pinwheel.etcd.internal.protocol.RefusedToken;
+import dev.pinwheel.etcd.internal.protocol.Request;
+import dev.pinwheel.etcd.internal.protocol.Response;
 import dev.pinwheel.etcd.internal.v3.wire.GrpcMessageReader;
 import dev.pinwheel.etcd.internal.v3.wire.MalformedMessageException;
 import dev.pinwheel.etcd.internal.v3.wire.Origins;

@@ -2,8 +2,8 @@ package dev.pinwheel.etcd.internal.v3;
 
 import dev.pinwheel.etcd.EndpointHealth;
 import dev.pinwheel.etcd.internal.engine.CallOptions;
-import dev.pinwheel.etcd.internal.engine.Request;
 import dev.pinwheel.etcd.internal.health.Probes;
+import dev.pinwheel.etcd.internal.protocol.Request;
 import dev.pinwheel.etcd.internal.runtime.Futures;
 import dev.pinwheel.etcd.internal.runtime.Timer;
 import dev.pinwheel.etcd.internal.v3.wire.GrpcMessageReader;

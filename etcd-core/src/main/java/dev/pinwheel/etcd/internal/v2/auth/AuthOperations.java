@@ -1,7 +1,7 @@
 package dev.pinwheel.etcd.internal.v2.auth;
 
 import dev.pinwheel.etcd.internal.engine.ApiCall;
-import dev.pinwheel.etcd.internal.engine.Request;
+import dev.pinwheel.etcd.internal.protocol.Request;
 import dev.pinwheel.etcd.internal.v2.json.JsonApi;
 import dev.pinwheel.etcd.v2.auth.AuthException;
 import tools.jackson.core.json.JsonFactory;

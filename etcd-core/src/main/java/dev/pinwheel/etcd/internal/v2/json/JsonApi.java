@@ -2,11 +2,11 @@ package dev.pinwheel.etcd.internal.v2.json;
 
 import dev.pinwheel.etcd.EtcdException;
 import dev.pinwheel.etcd.internal.engine.ApiCall;
-import dev.pinwheel.etcd.internal.engine.Request;
-import dev.pinwheel.etcd.internal.engine.RequestBody;
-import dev.pinwheel.etcd.internal.engine.Response;
-import dev.pinwheel.etcd.internal.engine.ResponseReader;
-import dev.pinwheel.etcd.internal.engine.UnreadableResponseException;
+import dev.pinwheel.etcd.internal.protocol.Request;
+import dev.pinwheel.etcd.internal.protocol.RequestBody;
+import dev.pinwheel.etcd.internal.protocol.Response;
+import dev.pinwheel.etcd.internal.protocol.ResponseReader;
+import dev.pinwheel.etcd.internal.protocol.UnreadableResponseException;
 import java.io.ByteArrayOutputStream;
 import java.net.URI;
 import java.util.function.Consumer;

@@ -1,6 +1,6 @@
 package dev.pinwheel.etcd.internal.v2.json;
 
-import dev.pinwheel.etcd.internal.engine.UnreadableResponseException;
+import dev.pinwheel.etcd.internal.protocol.UnreadableResponseException;
 import dev.pinwheel.etcd.spi.ServerText;
 import java.net.URI;
 import java.time.Instant;

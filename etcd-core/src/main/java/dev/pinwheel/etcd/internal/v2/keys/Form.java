@@ -1,6 +1,6 @@
 package dev.pinwheel.etcd.internal.v2.keys;
 
-import dev.pinwheel.etcd.internal.engine.RequestBody;
+import dev.pinwheel.etcd.internal.protocol.RequestBody;
 import dev.pinwheel.etcd.internal.v2.json.Utf8;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;

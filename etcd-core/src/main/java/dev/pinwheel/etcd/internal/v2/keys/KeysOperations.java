@@ -1,9 +1,9 @@
 package dev.pinwheel.etcd.internal.v2.keys;
 
 import dev.pinwheel.etcd.internal.engine.ApiCall;
-import dev.pinwheel.etcd.internal.engine.Request;
 import dev.pinwheel.etcd.internal.engine.Steps;
 import dev.pinwheel.etcd.internal.failover.CallKind;
+import dev.pinwheel.etcd.internal.protocol.Request;
 import dev.pinwheel.etcd.internal.v2.nodes.KeySpace;
 import dev.pinwheel.etcd.internal.v2.nodes.KeysDecoder;
 import dev.pinwheel.etcd.internal.v2.nodes.KeysDecoder.NodeExpected;

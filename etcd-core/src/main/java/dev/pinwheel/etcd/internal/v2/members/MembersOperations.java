@@ -1,9 +1,9 @@
 package dev.pinwheel.etcd.internal.v2.members;
 
 import dev.pinwheel.etcd.internal.engine.ApiCall;
-import dev.pinwheel.etcd.internal.engine.Request;
-import dev.pinwheel.etcd.internal.engine.RequestBody;
-import dev.pinwheel.etcd.internal.engine.UnreadableResponseException;
+import dev.pinwheel.etcd.internal.protocol.Request;
+import dev.pinwheel.etcd.internal.protocol.RequestBody;
+import dev.pinwheel.etcd.internal.protocol.UnreadableResponseException;
 import dev.pinwheel.etcd.internal.v2.json.JsonApi;
 import dev.pinwheel.etcd.internal.v2.json.JsonObject;
 import dev.pinwheel.etcd.internal.v2.json.Utf8;

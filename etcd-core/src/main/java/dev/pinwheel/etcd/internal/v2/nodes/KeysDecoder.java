@@ -2,9 +2,9 @@ package dev.pinwheel.etcd.internal.v2.nodes;
 
 import dev.pinwheel.etcd.ClusterException;
 import dev.pinwheel.etcd.Outcome;
-import dev.pinwheel.etcd.internal.engine.Request;
-import dev.pinwheel.etcd.internal.engine.Response;
-import dev.pinwheel.etcd.internal.engine.UnreadableResponseException;
+import dev.pinwheel.etcd.internal.protocol.Request;
+import dev.pinwheel.etcd.internal.protocol.Response;
+import dev.pinwheel.etcd.internal.protocol.UnreadableResponseException;
 import dev.pinwheel.etcd.internal.v2.json.ErrorBody;
 import dev.pinwheel.etcd.spi.ServerText;
 import dev.pinwheel.etcd.v2.keys.Action;

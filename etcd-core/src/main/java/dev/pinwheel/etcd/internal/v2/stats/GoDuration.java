@@ -1,6 +1,6 @@
 package dev.pinwheel.etcd.internal.v2.stats;
 
-import dev.pinwheel.etcd.internal.engine.UnreadableResponseException;
+import dev.pinwheel.etcd.internal.protocol.UnreadableResponseException;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.regex.Matcher;

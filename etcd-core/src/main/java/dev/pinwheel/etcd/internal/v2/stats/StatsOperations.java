@@ -1,9 +1,9 @@
 package dev.pinwheel.etcd.internal.v2.stats;
 
 import dev.pinwheel.etcd.internal.engine.ApiCall;
-import dev.pinwheel.etcd.internal.engine.Request;
-import dev.pinwheel.etcd.internal.engine.Response;
-import dev.pinwheel.etcd.internal.engine.UnreadableResponseException;
+import dev.pinwheel.etcd.internal.protocol.Request;
+import dev.pinwheel.etcd.internal.protocol.Response;
+import dev.pinwheel.etcd.internal.protocol.UnreadableResponseException;
 import dev.pinwheel.etcd.internal.v2.json.JsonApi;
 import dev.pinwheel.etcd.internal.v2.json.JsonObject;
 import dev.pinwheel.etcd.v2.Versions;

@@ -3,7 +3,7 @@ package dev.pinwheel.etcd.internal.v2.watch;
 import dev.pinwheel.etcd.GapReason;
 import dev.pinwheel.etcd.WatchPosition;
 import dev.pinwheel.etcd.WatchPosition.ApiVersion;
-import dev.pinwheel.etcd.internal.engine.InvalidResponse;
+import dev.pinwheel.etcd.internal.protocol.InvalidResponse;
 import dev.pinwheel.etcd.internal.v2.watch.Phase.Ended;
 import dev.pinwheel.etcd.internal.v2.watch.Phase.Opening;
 import dev.pinwheel.etcd.internal.v2.watch.Phase.Purpose;

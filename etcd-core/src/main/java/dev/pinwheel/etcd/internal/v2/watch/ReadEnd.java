@@ -1,6 +1,6 @@
 package dev.pinwheel.etcd.internal.v2.watch;
 
-import dev.pinwheel.etcd.internal.engine.InvalidResponse;
+import dev.pinwheel.etcd.internal.protocol.InvalidResponse;
 import dev.pinwheel.etcd.internal.v2.json.ErrorBody;
 import dev.pinwheel.etcd.v2.keys.Node;
 import java.net.URI;

@@ -2,7 +2,7 @@ package dev.pinwheel.etcd.internal.v2.watch;
 
 import dev.pinwheel.etcd.GapReason;
 import dev.pinwheel.etcd.WatchPosition;
-import dev.pinwheel.etcd.internal.engine.InvalidResponse;
+import dev.pinwheel.etcd.internal.protocol.InvalidResponse;
 import dev.pinwheel.etcd.internal.v2.json.ErrorBody;
 import java.net.URI;
 

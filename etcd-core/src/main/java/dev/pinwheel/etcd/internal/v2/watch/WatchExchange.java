@@ -1,12 +1,12 @@
 package dev.pinwheel.etcd.internal.v2.watch;
 
-import dev.pinwheel.etcd.internal.engine.AttemptResult;
 import dev.pinwheel.etcd.internal.engine.Call;
 import dev.pinwheel.etcd.internal.engine.CallOptions;
 import dev.pinwheel.etcd.internal.engine.MessageStream;
-import dev.pinwheel.etcd.internal.engine.Request;
 import dev.pinwheel.etcd.internal.failover.BackOff;
 import dev.pinwheel.etcd.internal.failover.EndpointRing;
+import dev.pinwheel.etcd.internal.protocol.AttemptResult;
+import dev.pinwheel.etcd.internal.protocol.Request;
 import dev.pinwheel.etcd.internal.runtime.Timer;
 import dev.pinwheel.etcd.internal.v2.watch.Phase.Target;
 import dev.pinwheel.etcd.spi.ResponseHead;

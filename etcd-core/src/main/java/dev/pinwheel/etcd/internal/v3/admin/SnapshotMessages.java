@@ -1,6 +1,6 @@
 package dev.pinwheel.etcd.internal.v3.admin;
 
-import dev.pinwheel.etcd.internal.engine.Request;
+import dev.pinwheel.etcd.internal.protocol.Request;
 import dev.pinwheel.etcd.internal.runtime.ClientRuntime;
 import dev.pinwheel.etcd.internal.runtime.Sleepers;
 import dev.pinwheel.etcd.internal.v3.GrpcStream;

@@ -9,7 +9,7 @@ import dev.pinwheel.etcd.internal.engine.ApiCall;
 import dev.pinwheel.etcd.internal.engine.Call;
 import dev.pinwheel.etcd.internal.engine.CallFuture;
 import dev.pinwheel.etcd.internal.engine.CallOptions;
-import dev.pinwheel.etcd.internal.engine.CallResult;
+import dev.pinwheel.etcd.internal.protocol.CallResult;
 import dev.pinwheel.etcd.internal.runtime.Caller;
 import dev.pinwheel.etcd.internal.runtime.Futures;
 import dev.pinwheel.etcd.internal.runtime.Timer;

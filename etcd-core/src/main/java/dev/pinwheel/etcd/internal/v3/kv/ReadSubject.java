@@ -1,6 +1,6 @@
 package dev.pinwheel.etcd.internal.v3.kv;
 
-import dev.pinwheel.etcd.internal.engine.Request;
+import dev.pinwheel.etcd.internal.protocol.Request;
 import dev.pinwheel.etcd.v3.kv.Get;
 
 /** What messages call a read. If it asks for a whole range at once, they suggest a scan. */

@@ -2,7 +2,7 @@ package dev.pinwheel.etcd.internal.v3.lease;
 
 import static java.util.Objects.requireNonNull;
 
-import dev.pinwheel.etcd.internal.engine.Request;
+import dev.pinwheel.etcd.internal.protocol.Request;
 import dev.pinwheel.etcd.internal.runtime.Futures;
 import dev.pinwheel.etcd.internal.runtime.Timer;
 import dev.pinwheel.etcd.internal.v3.GrpcCalls;

@@ -2,11 +2,11 @@ package dev.pinwheel.etcd.internal.v3.watch;
 
 import dev.pinwheel.etcd.EtcdException;
 import dev.pinwheel.etcd.internal.engine.ApiCall;
-import dev.pinwheel.etcd.internal.engine.CallResult;
 import dev.pinwheel.etcd.internal.engine.DirectCalls;
-import dev.pinwheel.etcd.internal.engine.Response;
-import dev.pinwheel.etcd.internal.engine.UnreadableResponseException;
 import dev.pinwheel.etcd.internal.failover.CallKind;
+import dev.pinwheel.etcd.internal.protocol.CallResult;
+import dev.pinwheel.etcd.internal.protocol.Response;
+import dev.pinwheel.etcd.internal.protocol.UnreadableResponseException;
 import dev.pinwheel.etcd.internal.v3.GrpcCalls;
 import dev.pinwheel.etcd.internal.v3.V3Names;
 import dev.pinwheel.etcd.internal.v3.wire.MaintenanceMessages;

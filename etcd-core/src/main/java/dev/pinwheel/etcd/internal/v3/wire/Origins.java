@@ -1,6 +1,6 @@
 package dev.pinwheel.etcd.internal.v3.wire;
 
-import dev.pinwheel.etcd.internal.engine.Origin;
+import dev.pinwheel.etcd.internal.protocol.Origin;
 
 /** Reads the cluster id and the raft term of any response, without reading the rest of it. */
 public final class Origins {

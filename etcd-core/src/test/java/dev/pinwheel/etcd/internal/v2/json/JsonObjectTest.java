@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.pinwheel.etcd.internal.engine.UnreadableResponseException;
+import dev.pinwheel.etcd.internal.protocol.UnreadableResponseException;
 import org.junit.jupiter.api.Test;
 import tools.jackson.core.json.JsonFactory;
 

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pinwheel.etcd.WatchPosition;
 import dev.pinwheel.etcd.WatchPosition.ApiVersion;
-import dev.pinwheel.etcd.internal.engine.InvalidResponse;
+import dev.pinwheel.etcd.internal.protocol.InvalidResponse;
 import dev.pinwheel.etcd.internal.v2.json.ErrorBody;
 import dev.pinwheel.etcd.internal.v2.watch.Phase.Purpose;
 import dev.pinwheel.etcd.internal.v2.watch.Phase.Target;

@@ -1,4 +1,4 @@
-package dev.pinwheel.etcd.internal.engine;
+package dev.pinwheel.etcd.internal.protocol;
 
 import dev.pinwheel.etcd.CallCancelledException;
 import dev.pinwheel.etcd.ClusterException;
@@ -66,7 +66,7 @@ public final class CallExceptions {
      * The exception for a thread that was interrupted during a call, even if the call also failed for another reason
      * (F12).
      */
-    static EtcdException interrupted(Request request, CallResult result) {
+    public static EtcdException interrupted(Request request, CallResult result) {
         if (result instanceof CallFailure failure) {
             return unanswered(request, failure.interrupted());
         }

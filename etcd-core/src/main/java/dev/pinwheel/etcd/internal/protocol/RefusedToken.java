@@ -1,4 +1,4 @@
-package dev.pinwheel.etcd.internal.engine;
+package dev.pinwheel.etcd.internal.protocol;
 
 /**
  * The server wants a login, because the request had no valid token (K4). It has not processed the request.

@@ -1,4 +1,4 @@
-package dev.pinwheel.etcd.internal.engine;
+package dev.pinwheel.etcd.internal.protocol;
 
 /**
  * The body of a request.

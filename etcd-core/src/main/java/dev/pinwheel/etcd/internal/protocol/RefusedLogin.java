@@ -1,8 +1,8 @@
-package dev.pinwheel.etcd.internal.engine;
+package dev.pinwheel.etcd.internal.protocol;
 
 /**
  * A call without a response, because the server has refused the client's login.
  *
  * @param login reads the refusal, so that the caller's thread makes the exception
  */
-record RefusedLogin(Login login, Response response) implements CallResult {}
+public record RefusedLogin(Login login, Response response) implements CallResult {}

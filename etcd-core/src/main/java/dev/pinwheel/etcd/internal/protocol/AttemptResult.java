@@ -1,4 +1,4 @@
-package dev.pinwheel.etcd.internal.engine;
+package dev.pinwheel.etcd.internal.protocol;
 
 /** How an attempt at one endpoint ended (F4). */
 public sealed interface AttemptResult extends Verdict

@@ -1,4 +1,4 @@
-package dev.pinwheel.etcd.internal.engine;
+package dev.pinwheel.etcd.internal.protocol;
 
 import dev.pinwheel.etcd.EndpointFailure;
 import dev.pinwheel.etcd.spi.TransportException.Kind;
@@ -12,7 +12,7 @@ import dev.pinwheel.etcd.spi.TransportException.Kind;
 public record FailedAttempt(EndpointFailure failure, boolean isSilent) implements AttemptResult {
 
     /** Returns whether the transport has reported this kind of failure. */
-    boolean isOf(Kind kind) {
+    public boolean isOf(Kind kind) {
         return (failure instanceof EndpointFailure.NotSent notSent
                         && notSent.error().kind() == kind)
                 || (failure instanceof EndpointFailure.Interrupted interrupted

@@ -1,4 +1,4 @@
-package dev.pinwheel.etcd.internal.engine;
+package dev.pinwheel.etcd.internal.protocol;
 
 import dev.pinwheel.etcd.spi.Headers;
 import dev.pinwheel.etcd.spi.ServerText;
@@ -26,7 +26,7 @@ public record Response(
         this(endpoint, status, headers, body, trailers, false, 0);
     }
 
-    Response repeated() {
+    public Response repeated() {
         return new Response(endpoint, status, headers, body, trailers, true, sentAt);
     }
 

@@ -1,4 +1,4 @@
-package dev.pinwheel.etcd.internal.engine;
+package dev.pinwheel.etcd.internal.protocol;
 
 import dev.pinwheel.etcd.internal.failover.CallKind;
 import org.jspecify.annotations.Nullable;
@@ -78,7 +78,7 @@ public record Request(
     }
 
     /** Returns the bytes of its call, or of the largest one. Small calls take no longer to send if they are joined. */
-    long callBytes() {
+    public long callBytes() {
         if (subject instanceof Shared shared) {
             return shared.largestCall();
         }
@@ -89,7 +89,7 @@ public record Request(
      * Whether to try again while no endpoint processes the request. Serializable gets need no leader, so their
      * transaction was refused by a learner, which answers each of them alone.
      */
-    boolean waitsForLeader() {
+    public boolean waitsForLeader() {
         return !(subject instanceof Shared && kind.isLocal());
     }
 

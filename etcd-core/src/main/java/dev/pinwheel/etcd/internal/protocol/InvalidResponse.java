@@ -1,4 +1,4 @@
-package dev.pinwheel.etcd.internal.engine;
+package dev.pinwheel.etcd.internal.protocol;
 
 import dev.pinwheel.etcd.spi.ServerText;
 import java.net.URI;
@@ -31,7 +31,7 @@ public record InvalidResponse(
     }
 
     /** Describes a response that is not HTTP. */
-    static InvalidResponse notHttp(URI endpoint, Throwable cause) {
+    public static InvalidResponse notHttp(URI endpoint, Throwable cause) {
         return new InvalidResponse(endpoint, 0, "something that is not HTTP: " + cause.getMessage(), "", false, cause);
     }
 
