@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * (E13). It refuses no task: {@link SpareThreads} run those that the executor does not. Thread-safe.
  */
 public final class Callbacks implements Executor, AutoCloseable {
-    private static final int MOST_THREADS = 64;
+    private static final int MAX_THREADS = 64;
 
     @SuppressWarnings("ThreadLocalUsage") // Each client has its own tasks.
     private final ThreadLocal<@Nullable Task> current = new ThreadLocal<>();
@@ -29,7 +29,7 @@ public final class Callbacks implements Executor, AutoCloseable {
     public Callbacks(Optional<Executor> given, ClientRuntime runtime) {
         ThreadFactory threads = runtime.threads("etcd-callback");
         this.runtime = runtime;
-        this.own = new ThreadPool(MOST_THREADS, threads, runtime);
+        this.own = new ThreadPool(MAX_THREADS, threads, runtime);
         this.executor = given.orElse(own);
         this.spare = new SpareThreads(
                 threads,

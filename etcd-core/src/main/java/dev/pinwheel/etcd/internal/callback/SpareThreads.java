@@ -33,10 +33,10 @@ final class SpareThreads implements AutoCloseable {
     private static final long INTERVAL = Duration.ofMillis(10).toNanos();
 
     private static final long OVERDUE = Duration.ofSeconds(1).toNanos();
-    private static final long LONGEST_WAIT = Duration.ofSeconds(30).toNanos();
-    private static final int MOST_FOR_OTHERS = 64;
-    private static final int MOST_FOR_AWAITED = 128;
-    private static final int MOST_FOR_BLOCKED = 512;
+    private static final long MAX_WAIT = Duration.ofSeconds(30).toNanos();
+    private static final int MAX_FOR_OTHERS = 64;
+    private static final int MAX_FOR_AWAITED = 128;
+    private static final int MAX_FOR_BLOCKED = 512;
 
     private final ClientRuntime runtime;
     private final ThreadPool monitor;
@@ -66,9 +66,9 @@ final class SpareThreads implements AutoCloseable {
             ThreadFactory threads, ClientRuntime runtime, boolean isExecutorGiven, BooleanSupplier isExecutorShutDown) {
         this.runtime = runtime;
         this.monitor = new ThreadPool(1, threads, runtime);
-        this.forBlocked = new ThreadPool(MOST_FOR_BLOCKED, threads, runtime);
-        this.forAwaited = new ThreadPool(MOST_FOR_AWAITED, threads, runtime);
-        this.forOthers = new ThreadPool(MOST_FOR_OTHERS, threads, runtime);
+        this.forBlocked = new ThreadPool(MAX_FOR_BLOCKED, threads, runtime);
+        this.forAwaited = new ThreadPool(MAX_FOR_AWAITED, threads, runtime);
+        this.forOthers = new ThreadPool(MAX_FOR_OTHERS, threads, runtime);
         this.isExecutorGiven = isExecutorGiven;
         this.isExecutorShutDown = isExecutorShutDown;
     }
@@ -157,7 +157,7 @@ final class SpareThreads implements AutoCloseable {
         return !isExecutorGiven
                 || one.isWithOthers
                 || operation.isPastDeadline()
-                || age >= LONGEST_WAIT
+                || age >= MAX_WAIT
                 || isExecutorShutDown.getAsBoolean();
     }
 

@@ -21,10 +21,10 @@ import org.jspecify.annotations.Nullable;
  * the others can end. The executors of the JDK that queue tasks wake a thread for each, and all in turn.
  */
 public final class ThreadPool implements Executor, AutoCloseable {
-    private static final Duration LONGEST_IDLE = Duration.ofSeconds(5);
+    private static final Duration MAX_IDLE = Duration.ofSeconds(5);
 
     private final ClientRuntime runtime;
-    private final int most;
+    private final int max;
     private final ThreadFactory factory;
     private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
 
@@ -40,9 +40,9 @@ public final class ThreadPool implements Executor, AutoCloseable {
     private volatile boolean isClosed;
 
     /** Has no thread until there is a task. */
-    public ThreadPool(int most, ThreadFactory factory, ClientRuntime runtime) {
+    public ThreadPool(int max, ThreadFactory factory, ClientRuntime runtime) {
         this.runtime = runtime;
-        this.most = most;
+        this.max = max;
         this.factory = factory;
     }
 
@@ -115,7 +115,7 @@ public final class ThreadPool implements Executor, AutoCloseable {
             Worker next = idle.pollLast();
             if (next != null) {
                 next.isIdle = false;
-            } else if (count < most) {
+            } else if (count < max) {
                 next = new Worker();
                 count++;
             }
@@ -187,7 +187,7 @@ public final class ThreadPool implements Executor, AutoCloseable {
             while (isIdle) {
                 Thread.interrupted(); // With the flag set, the thread would not sleep.
 
-                long left = isClosed ? 0 : LONGEST_IDLE.toNanos() - (runtime.nanoTime() - since);
+                long left = isClosed ? 0 : MAX_IDLE.toNanos() - (runtime.nanoTime() - since);
                 if (left > 0) {
                     runtime.park(left);
                 } else if (stopsWaiting()) {

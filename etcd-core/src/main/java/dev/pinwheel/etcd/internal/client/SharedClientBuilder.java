@@ -56,7 +56,7 @@ abstract class SharedClientBuilder<B extends ClientBuilder<B, C>, C extends Clus
     private Optional<Duration> deadline = Optional.empty();
     private Duration responseTimeout = Duration.ofSeconds(2);
     private boolean isResponseTimeoutGiven;
-    private ProbeSettings probes = ProbeSettings.usual();
+    private ProbeSettings probes = ProbeSettings.defaults();
     private int bodyLimit = DEFAULT_BODY_LIMIT;
     private int maxConcurrentCalls = DEFAULT_CALLS;
     private @Nullable TlsConfig tls;

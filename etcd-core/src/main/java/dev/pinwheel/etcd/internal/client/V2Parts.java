@@ -30,13 +30,13 @@ record V2Parts(
         StatsOperations stats) {
 
     /** A directory takes two levels of JSON, and a request line has room for some 2,000 segments. */
-    private static final int DEEPEST_JSON = 5_000;
+    private static final int MAX_JSON_DEPTH = 5_000;
 
     /** Creates the parts of one client. The kind of unconditional sets says whether they may be repeated (F6). */
     static V2Parts create(ClientConfig config, Transport transport, RedirectPolicy policy, CallKind unconditionalSets) {
         JsonFactory json = JsonFactory.builder()
                 .streamReadConstraints(StreamReadConstraints.builder()
-                        .maxNestingDepth(DEEPEST_JSON)
+                        .maxNestingDepth(MAX_JSON_DEPTH)
                         .build())
                 .build();
         MembersOperations members = new MembersOperations(json);

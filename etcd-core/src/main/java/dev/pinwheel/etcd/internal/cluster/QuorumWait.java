@@ -23,7 +23,7 @@ import java.util.concurrent.CompletableFuture;
  */
 public final class QuorumWait {
     private static final Duration FIRST_PAUSE = Duration.ofMillis(100);
-    private static final Duration LONGEST_PAUSE = Duration.ofSeconds(1);
+    private static final Duration MAX_PAUSE = Duration.ofSeconds(1);
 
     private final Calls calls;
     private final Deadline deadline;
@@ -41,7 +41,7 @@ public final class QuorumWait {
 
     /** Returns when a quorum has answered. */
     public void await() {
-        for (Duration pause = FIRST_PAUSE; !isAnswered(); pause = shorter(pause.multipliedBy(2), LONGEST_PAUSE)) {
+        for (Duration pause = FIRST_PAUSE; !isAnswered(); pause = shorter(pause.multipliedBy(2), MAX_PAUSE)) {
             calls.await(pause(shorter(pause, deadline.left())));
             if (deadline.left().isZero()) {
                 throw new DeadlineExceededException(

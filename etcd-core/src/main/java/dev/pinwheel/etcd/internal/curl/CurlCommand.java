@@ -14,7 +14,7 @@ record CurlCommand(Secrets secrets) {
     private static final Set<String> PLAIN = Set.of("accept-encoding", "user-agent");
 
     /** Linux takes no longer argument than 128 KiB. */
-    private static final int LONGEST_ARGUMENT = 100_000;
+    private static final int MAX_ARGUMENT_LENGTH = 100_000;
 
     String of(HttpRequest request) {
         // -g: curl would take the brackets of an IPv6 address for a pattern.
@@ -36,7 +36,7 @@ record CurlCommand(Secrets secrets) {
 
     private static String withBody(StringBuilder line, byte[] body) {
         String text = new String(body, UTF_8);
-        boolean isPlain = body.length <= LONGEST_ARGUMENT
+        boolean isPlain = body.length <= MAX_ARGUMENT_LENGTH
                 && text.codePoints().allMatch(CurlCommand::isPrintable)
                 && text.indexOf('\uFFFD') < 0; // The replacement character: the body may not be UTF-8.
         return isPlain

@@ -90,7 +90,7 @@ abstract class Attempt implements ResponseListener {
 
     void start() {
         timeout.start();
-        engine.connections().execute(sent, this, options.caller(), this::broken);
+        engine.connections().execute(sent, this, options.caller(), this::onInternalError);
         timeout.handedOver();
     }
 
@@ -161,7 +161,7 @@ abstract class Attempt implements ResponseListener {
         try {
             judge();
         } catch (Throwable thrown) { // After the last signal, a transport has no way to report it.
-            broken(thrown);
+            onInternalError(thrown);
         }
     }
 
@@ -196,7 +196,7 @@ abstract class Attempt implements ResponseListener {
             sent = next.request().toBuilder().route(Route.DEFAULT).build(); // It may be for another server.
             head = null;
             body = new BodyBuffer(engine.settings().bodyLimit());
-            engine.connections().execute(sent, this, options.caller(), this::broken);
+            engine.connections().execute(sent, this, options.caller(), this::onInternalError);
         }
     }
 
@@ -206,15 +206,15 @@ abstract class Attempt implements ResponseListener {
      */
     Optional<FailedAttempt> checkCluster(Origin origin) {
         boolean isChecked = options.needsOwnCluster() || options.purpose() == CallOptions.Purpose.LOGIN;
-        Optional<String> objection =
+        Optional<String> exclusionReason =
                 isChecked ? engine.membership().check(connection.target(), origin) : Optional.empty();
-        return objection.isPresent() && options.needsOwnCluster()
-                ? Optional.of(failures().foreign(objection.get()))
+        return exclusionReason.isPresent() && options.needsOwnCluster()
+                ? Optional.of(failures().foreign(exclusionReason.get()))
                 : Optional.empty();
     }
 
     /** Ends the attempt, because code of the client has thrown. */
-    void broken(Throwable thrown) {
+    void onInternalError(Throwable thrown) {
         body = new BodyBuffer(0); // The heap may be full.
         if (hasEnded()) {
             Futures.log(thrown);
@@ -248,7 +248,7 @@ abstract class Attempt implements ResponseListener {
             }
             end(failures().aborted(why, failure, timeout.waited(), head != null));
         } else if (cause != null && (failure.kind() == Kind.LISTENER || cause instanceof VirtualMachineError)) {
-            broken(cause);
+            onInternalError(cause);
         } else {
             end(failures().reported(failure));
         }

@@ -17,7 +17,7 @@ import java.util.function.Consumer;
  * <p>One limit covers all exchanges of the attempt.
  */
 final class AttemptTimeout {
-    private static final Duration LONGEST_HAND_OVER = Duration.ofSeconds(10);
+    private static final Duration MAX_HAND_OVER = Duration.ofSeconds(10);
     private static final int LARGE_REQUEST = 16 * 1024;
 
     private final CallOptions options;
@@ -27,7 +27,7 @@ final class AttemptTimeout {
     private final Request request;
     private final int alternatives;
     private final long termBefore;
-    private final Duration usual;
+    private final Duration configured;
     private final Duration share;
     private final Consumer<Abort> abort;
     private final long startedAt;
@@ -57,7 +57,7 @@ final class AttemptTimeout {
         this.request = request;
         this.alternatives = alternatives;
         this.termBefore = membership.term();
-        this.usual = options.responseTimeout();
+        this.configured = options.responseTimeout();
         this.share = alternatives > 0 && deadline.isPresent() ? deadline.get().share(alternatives + 1) : Duration.ZERO;
         this.abort = abort;
         this.startedAt = options.runtime().nanoTime();
@@ -118,7 +118,7 @@ final class AttemptTimeout {
 
     /** Returns how long the attempt may wait for the head of its response, once the transport has the request. */
     private Duration allowed() {
-        return first.allowed(usual, share, startedAt);
+        return first.allowed(configured, share, startedAt);
     }
 
     /** Returns for how long the attempt was allowed to wait when its time ran out. */
@@ -128,17 +128,17 @@ final class AttemptTimeout {
 
     private Duration left() {
         Duration before = isHandedOver ? handOver : elapsed();
-        return allowed().minus(elapsed()).plus(before.compareTo(LONGEST_HAND_OVER) < 0 ? before : LONGEST_HAND_OVER);
+        return allowed().minus(elapsed()).plus(before.compareTo(MAX_HAND_OVER) < 0 ? before : MAX_HAND_OVER);
     }
 
     private boolean isLimited() {
-        return !usual.isZero() || !share.isZero();
+        return !configured.isZero() || !share.isZero();
     }
 
     /** Returns when to look again: {@link #allowed} becomes shorter when the first response arrives. */
     private Duration untilNextCheck(Duration left) {
-        boolean isFinal = usual.isZero() || first.isReceived() || left.compareTo(usual) < 0;
-        return isFinal ? left : usual;
+        boolean isFinal = configured.isZero() || first.isReceived() || left.compareTo(configured) < 0;
+        return isFinal ? left : configured;
     }
 
     private void check() {
@@ -155,13 +155,13 @@ final class AttemptTimeout {
     private void checkBody() {
         long since = progressedAt;
         Duration pause = Duration.ofNanos(options.runtime().nanoTime() - since);
-        if (!usual.isZero() && pause.compareTo(usual) >= 0) {
+        if (!configured.isZero() && pause.compareTo(configured) >= 0) {
             abort.accept(Abort.BODY_STALLED);
         } else if (probesPauses()) {
             Duration next = checkPause(since, pause);
-            checkAfter(usual.isZero() ? next : shorter(next, usual.minus(pause)));
-        } else if (!usual.isZero()) {
-            checkAfter(usual.minus(pause));
+            checkAfter(configured.isZero() ? next : shorter(next, configured.minus(pause)));
+        } else if (!configured.isZero()) {
+            checkAfter(configured.minus(pause));
         }
     }
 

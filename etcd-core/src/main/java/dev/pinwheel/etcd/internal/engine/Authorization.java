@@ -77,9 +77,9 @@ public final class Authorization {
             running.compareAndSet(mine, null);
             mine.complete(failure);
         };
-        Consumer<Throwable> broken = thrown -> end.accept(Optional.of(new BrokenStep(thrown, Outcome.NOT_APPLIED)));
-        Consumer<CallResult> ended = result -> Futures.guard(() -> end.accept(loggedIn(result)), broken);
-        Futures.guard(() -> send.accept(login.orElseThrow().request(), ended), broken);
+        Consumer<Throwable> onInternalError = thrown -> end.accept(Optional.of(new BrokenStep(thrown, Outcome.NOT_APPLIED)));
+        Consumer<CallResult> ended = result -> Futures.guard(() -> end.accept(loggedIn(result)), onInternalError);
+        Futures.guard(() -> send.accept(login.orElseThrow().request(), ended), onInternalError);
         return mine;
     }
 

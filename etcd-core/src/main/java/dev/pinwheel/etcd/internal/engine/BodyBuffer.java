@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class BodyBuffer {
     private static final int LARGE = 1024;
-    private static final int LARGEST_BLOCK = 64 * 1024;
+    private static final int MAX_BLOCK = 64 * 1024;
 
     private final int limit;
     private List<byte[]> full = List.of();
@@ -41,7 +41,7 @@ final class BodyBuffer {
                 used = own.length;
             } else {
                 // The first block is just as large as its chunk, because most bodies have only one.
-                int more = isFirst ? 0 : Math.min(LARGEST_BLOCK, length);
+                int more = isFirst ? 0 : Math.min(MAX_BLOCK, length);
                 last = new byte[Math.max(chunk.remaining(), more)];
                 used = 0;
                 fill(chunk);

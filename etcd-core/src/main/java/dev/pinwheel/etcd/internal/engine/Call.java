@@ -131,16 +131,16 @@ public final class Call {
             startedAt = options.runtime().nanoTime();
             attempt(FailoverCall.on(startedFrom, request.kind()));
         } catch (Throwable thrown) {
-            broken(thrown);
+            onInternalError(thrown);
         }
     }
 
     private void attempt(FailoverCall failover) {
         URI target = failover.endpoint();
-        Optional<String> objection =
-                options.needsOwnCluster() ? engine.membership().objection(target) : Optional.empty();
-        if (objection.isPresent()) {
-            skip(failover, objection.get());
+        Optional<String> exclusionReason =
+                options.needsOwnCluster() ? engine.membership().exclusionReason(target) : Optional.empty();
+        if (exclusionReason.isPresent()) {
+            skip(failover, exclusionReason.get());
             return;
         }
         boolean mayMove = request.kind().isRepeatable() && failover.untried() > 1;
@@ -152,7 +152,7 @@ public final class Call {
                 try {
                     attemptEnded(failover, this, checkRevision(target, result, seenBefore));
                 } catch (Throwable thrown) {
-                    Call.this.broken(thrown);
+                    Call.this.onInternalError(thrown);
                 }
             }
         };
@@ -199,7 +199,7 @@ public final class Call {
                     .afterRefusedToken(failover, refused, attempt.token())
                     .ifPresentOrElse(this::goOn, () -> responded(failover, refused.response()));
         } else if (result instanceof BrokenStep step) {
-            broken(step.cause());
+            onInternalError(step.cause());
         }
     }
 
@@ -244,11 +244,11 @@ public final class Call {
                             if (failure == null) {
                                 goOn(then.get());
                             } else {
-                                broken(failure);
+                                onInternalError(failure);
                             }
                         }
                     },
-                    this::broken);
+                    this::onInternalError);
         } else if (next instanceof Next.End end) {
             finish(end.result(), end.failed(), end.change());
         }
@@ -268,7 +268,7 @@ public final class Call {
     }
 
     /** Ends the call, because code of the client has thrown. */
-    private void broken(Throwable thrown) {
+    private void onInternalError(Throwable thrown) {
         if (hasEnded) {
             Futures.log(thrown);
         } else {
@@ -353,7 +353,7 @@ public final class Call {
                     : new Rings(all.current().pinnedTo(options.rings().current().first()));
             CallOptions forAll = options.to(CallOptions.Purpose.LOGIN, endpoints)
                     .within(LOGIN_TIMEOUT)
-                    .withUsualResponseTimeout()
+                    .withDefaultResponseTimeout()
                     .on(Runnable::run, Optional.empty()); // Other callers wait for it, too.
             new Call(forAll, login).start(then);
         });

@@ -24,8 +24,8 @@ public final class CallLimit {
     private volatile int waiting;
 
     /** Allows this many calls at a time, at least 1. */
-    public CallLimit(int most) {
-        this.free = new AtomicInteger(most);
+    public CallLimit(int max) {
+        this.free = new AtomicInteger(max);
     }
 
     /** The permit of one call. */

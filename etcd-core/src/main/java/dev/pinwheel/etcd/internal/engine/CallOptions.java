@@ -90,9 +90,9 @@ public record CallOptions(
         return new CallOptions(engine, purpose, rings, Duration.ZERO, deadline, callbacks, caller, observed);
     }
 
-    CallOptions withUsualResponseTimeout() {
-        Duration usual = engine.settings().responseTimeout();
-        return new CallOptions(engine, purpose, rings, usual, deadline, callbacks, caller, observed);
+    CallOptions withDefaultResponseTimeout() {
+        Duration configured = engine.settings().responseTimeout();
+        return new CallOptions(engine, purpose, rings, configured, deadline, callbacks, caller, observed);
     }
 
     /** Returns a copy with other threads for the futures and the exchanges. */

@@ -20,7 +20,7 @@ import java.util.function.Consumer;
 
 /** Holds the connection that takes the requests for each target of one engine, and replaces it (F19). Thread-safe. */
 public final class Connections {
-    private static final int MOST_UNUSED = 100;
+    private static final int MAX_UNUSED = 100;
 
     private final Transport transport;
     private final Protocol protocol;
@@ -48,7 +48,7 @@ public final class Connections {
             return known;
         }
         List<URI> used = rings.current().all();
-        if (current.size() > used.size() + MOST_UNUSED) { // Members and addresses come and go.
+        if (current.size() > used.size() + MAX_UNUSED) { // Members and addresses come and go.
             current.keySet().retainAll(used);
         }
         ConnectionLimits limits = ConnectionLimits.first(settings.responseTimeout());
@@ -67,16 +67,16 @@ public final class Connections {
     /**
      * Runs an exchange on the thread that waits for it, if that is free, or else on the threads of the transport.
      *
-     * @param broken gets what the transport throws, although it must not
+     * @param onInternalError gets what the transport throws, although it must not
      */
-    void execute(HttpRequest request, ResponseListener listener, Optional<Caller> caller, Consumer<Throwable> broken) {
+    void execute(HttpRequest request, ResponseListener listener, Optional<Caller> caller, Consumer<Throwable> onInternalError) {
         if (caller.isPresent()
                 && caller.get()
-                        .accepts(() -> Futures.guard(() -> transport.executeOnCaller(request, listener), broken))) {
+                        .accepts(() -> Futures.guard(() -> transport.executeOnCaller(request, listener), onInternalError))) {
             return;
         }
         boolean isInterrupted = Thread.interrupted(); // Or else some HTTP stacks refuse to connect.
-        Futures.guard(() -> transport.execute(request, listener), broken);
+        Futures.guard(() -> transport.execute(request, listener), onInternalError);
         if (isInterrupted) {
             Thread.currentThread().interrupt();
         }

@@ -18,7 +18,7 @@ import java.util.concurrent.CompletableFuture;
 
 /** Finds out what sent a response that cannot be read as one of the API: it may be a server without the API. */
 final class Diagnosis {
-    private static final int LONGEST = 64 * 1024;
+    private static final int MAX_BODY_BYTES = 64 * 1024;
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     private Diagnosis() {}
@@ -27,8 +27,8 @@ final class Diagnosis {
     static CompletableFuture<InvalidResponse> of(
             Response response, UnreadableResponseException unreadable, CallOptions options) {
         Protocol protocol = options.protocol();
-        List<Request> questions = protocol.questionsAbout(response);
-        if (questions.isEmpty()) {
+        List<Request> requests = protocol.diagnosticRequests(response);
+        if (requests.isEmpty()) {
             String hint = OtherServers.hint(response.endpoint(), response.headers(), response.bodyStart());
             return CompletableFuture.completedFuture(
                     InvalidResponse.of(response, unreadable.fault() + hint, unreadable.getCause()));
@@ -36,11 +36,11 @@ final class Diagnosis {
         Optional<Deadline> deadline = options.deadline()
                 .or(() -> Optional.of(Deadline.in(options.runtime(), TIMEOUT)));
         List<CompletableFuture<String>> answers = new ArrayList<>();
-        for (Request question : questions) {
+        for (Request request : requests) {
             CompletableFuture<String> answer = new CompletableFuture<>();
             answers.add(answer);
             new DirectCalls(options)
-                    .ask(response.endpoint(), question, deadline, result -> answer.complete(text(result)));
+                    .ask(response.endpoint(), request, deadline, result -> answer.complete(text(result)));
         }
         return Futures.allOf(answers)
                 .thenApply(all -> InvalidResponse.refusal(
@@ -55,6 +55,6 @@ final class Diagnosis {
             return "";
         }
         byte[] body = response.body();
-        return new String(body, 0, Math.min(body.length, LONGEST), StandardCharsets.UTF_8);
+        return new String(body, 0, Math.min(body.length, MAX_BODY_BYTES), StandardCharsets.UTF_8);
     }
 }

@@ -87,7 +87,7 @@ public final class Engine implements AutoCloseable {
         this.shared = new Shared(
                 Authorization.of(protocol, settings, rings.current().all()),
                 new HighestRevision(protocol, settings),
-                new CallLimit(settings.mostCalls()),
+                new CallLimit(settings.maxCalls()),
                 new WriteGate(),
                 new FirstResponse(settings.runtime()),
                 new Observers(settings.observers()),
@@ -201,7 +201,7 @@ public final class Engine implements AutoCloseable {
                 outage.isEmpty(),
                 endpoints.size(),
                 (int) endpoints.stream().filter(rings::isSuspectAnywhere).count(),
-                settings.mostCalls() - shared.limit().free(),
+                settings.maxCalls() - shared.limit().free(),
                 shared.limit().waiting(),
                 (int) watches.getCount(),
                 Duration.ofNanos(Math.max(0, watches.getMax())),

@@ -10,7 +10,7 @@ import java.time.Duration;
  * seconds, and says nothing about the endpoint. Thread-safe.
  */
 public final class FirstResponse {
-    private static final Duration LEAST = Duration.ofSeconds(20);
+    private static final Duration MIN_TIMEOUT = Duration.ofSeconds(20);
 
     private final ClientRuntime runtime;
     private volatile boolean received;
@@ -51,32 +51,32 @@ public final class FirstResponse {
      * <p>The share counts only if it is shorter than the usual timeout. A longer one must not end the first attempt of
      * a client that still loads classes.
      *
-     * @param usual the response timeout after the first response; zero for none
+     * @param configured the response timeout after the first response; zero for none
      * @param share the part of the call's deadline that the attempt may use; zero for no such limit
      * @param startedAt when the attempt began, as a reading of the runtime's clock
      */
-    Duration allowed(Duration usual, Duration share, long startedAt) {
-        boolean isShareShorter = !share.isZero() && share.compareTo(usual) < 0;
-        return usual.isZero() || isShareShorter ? share : extended(usual, startedAt);
+    Duration allowed(Duration configured, Duration share, long startedAt) {
+        boolean isShareShorter = !share.isZero() && share.compareTo(configured) < 0;
+        return configured.isZero() || isShareShorter ? share : extended(configured, startedAt);
     }
 
-    private Duration extended(Duration usual, long startedAt) {
-        if (usual.compareTo(LEAST) >= 0) {
-            return usual;
+    private Duration extended(Duration configured, long startedAt) {
+        if (configured.compareTo(MIN_TIMEOUT) >= 0) {
+            return configured;
         }
         if (!received) {
-            return LEAST;
+            return MIN_TIMEOUT;
         }
         long waitedBefore = receivedAt - startedAt;
         if (waitedBefore <= 0) {
-            return usual;
+            return configured;
         }
-        Duration inAll = usual.plusNanos(waitedBefore);
-        return inAll.compareTo(LEAST) < 0 ? inAll : LEAST;
+        Duration inAll = configured.plusNanos(waitedBefore);
+        return inAll.compareTo(MIN_TIMEOUT) < 0 ? inAll : MIN_TIMEOUT;
     }
 
     /** Returns how long the transport may take to connect: never less than an attempt may wait. */
-    public static Duration connectTimeout(Duration usual) {
-        return usual.isZero() || usual.compareTo(LEAST) > 0 ? usual : LEAST;
+    public static Duration connectTimeout(Duration configured) {
+        return configured.isZero() || configured.compareTo(MIN_TIMEOUT) > 0 ? configured : MIN_TIMEOUT;
     }
 }

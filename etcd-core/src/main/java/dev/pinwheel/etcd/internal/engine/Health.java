@@ -77,7 +77,7 @@ public interface Health {
         Optional<String> check(URI target, Origin origin);
 
         /** Returns why a target gets no calls; empty if it does. */
-        Optional<String> objection(URI target);
+        Optional<String> exclusionReason(URI target);
 
         /** Whether the target has to belong to the client's cluster. */
         boolean isChecked(URI target);

@@ -27,7 +27,7 @@ final class HighestRevision {
     /**
      * A larger step counts only if a second response confirms it, because one wrong index would block all later reads.
      */
-    private static final long LARGEST_STEP = 1_000_000;
+    private static final long MAX_STEP = 1_000_000;
 
     /** How long the read of {@link #probe} may take. */
     static final Duration PROBE_TIMEOUT = Duration.ofSeconds(2);
@@ -56,10 +56,10 @@ final class HighestRevision {
             if (!from.equals(cluster)) {
                 return new Seen(from, 0, now, 0).with(from, index, now);
             }
-            if (index - highest <= LARGEST_STEP) {
+            if (index - highest <= MAX_STEP) {
                 return index <= highest ? this : new Seen(cluster, index, now, doubtful);
             }
-            boolean isConfirmed = doubtful > 0 && Math.abs(index - doubtful) <= LARGEST_STEP;
+            boolean isConfirmed = doubtful > 0 && Math.abs(index - doubtful) <= MAX_STEP;
             return isConfirmed
                     ? new Seen(cluster, Math.max(index, doubtful), now, 0)
                     : new Seen(cluster, highest, since, index);

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * and asks them for their cluster (C10). Both take a bounded time, and neither can fail. Thread-safe.
  */
 final class Preparation {
-    private static final Duration LONGEST_LOOKUP = Duration.ofSeconds(1);
+    private static final Duration MAX_LOOKUP_TIME = Duration.ofSeconds(1);
 
     private final Lookups lookups;
     private final Pauses pauses;
@@ -52,7 +52,7 @@ final class Preparation {
         CompletableFuture<Boolean> found = lookups.lookUp();
         Timer.Task limit = found.isDone()
                 ? Timer.Task.NEVER
-                : pauses.after(LONGEST_LOOKUP, () -> found.complete(true));
+                : pauses.after(MAX_LOOKUP_TIME, () -> found.complete(true));
         Futures.whenDone(
                 found,
                 (yes, never) -> {

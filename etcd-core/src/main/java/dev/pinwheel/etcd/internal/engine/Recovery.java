@@ -26,17 +26,17 @@ import java.util.function.UnaryOperator;
 final class Recovery {
 
     /** How long to try again while every endpoint that is up says that it has not processed the request (F3). */
-    private static final Duration LONGEST_ELECTION = Duration.ofSeconds(2);
+    private static final Duration MAX_ELECTION_TIME = Duration.ofSeconds(2);
 
     /** How long to try again while rights or connections change, if the call has no deadline (K4, F3). */
-    private static final Duration LONGEST_CHANGES = Duration.ofSeconds(30);
+    private static final Duration MAX_TIME_FOR_CHANGES = Duration.ofSeconds(30);
 
     private static final Duration ELECTION_PAUSE = Duration.ofMillis(100);
     private static final Duration LAG_PAUSE = Duration.ofMillis(200);
-    private static final int MOST_LAG_PAUSES = 5;
-    private static final int MOST_LOGINS = 2;
-    private static final int MOST_REPLACEMENTS = 3;
-    private static final int LONGEST_PAUSE = 4; // As after so many failures: up to 0.2 s.
+    private static final int MAX_LAG_PAUSES = 5;
+    private static final int MAX_LOGINS = 2;
+    private static final int MAX_REPLACEMENTS = 3;
+    private static final int MAX_BACK_OFF_STEP = 4; // As after so many failures: up to 0.2 s.
 
     /** What the call does next. */
     sealed interface Next {
@@ -81,7 +81,7 @@ final class Recovery {
         if (reason.get() != Reason.EXHAUSTED) {
             return giveUp(failed, reason.get());
         }
-        if (isAnyReplaced && ++replacements <= MOST_REPLACEMENTS) {
+        if (isAnyReplaced && ++replacements <= MAX_REPLACEMENTS) {
             isAnyReplaced = false;
             return beginAgain(failed);
         }
@@ -94,7 +94,7 @@ final class Recovery {
         }
         boolean isElection = options.monitor().isPresent()
                 && request.waitsForLeader()
-                && isWithin(LONGEST_ELECTION)
+                && isWithin(MAX_ELECTION_TIME)
                 && failed.isUnprocessed();
         return isElection ? pause(failed, ELECTION_PAUSE, () -> beginAgain(failed)) : giveUp(failed, Reason.EXHAUSTED);
     }
@@ -106,7 +106,7 @@ final class Recovery {
         if (request.kind().isRepeatable() && failed.untried() > 0) {
             return new Next.Retry(failed);
         }
-        return failed.doubt().isEmpty()
+        return failed.uncertainFailure().isEmpty()
                         && failed.failures().stream().allMatch(EndpointFailure.Invalid.class::isInstance)
                 ? new Next.End(invalid, failed, failover.changeAfterInvalidResponse())
                 : giveUp(failed, failed.giveUp().orElse(Reason.EXHAUSTED));
@@ -124,11 +124,11 @@ final class Recovery {
         if (!canLogIn) {
             return Optional.empty();
         }
-        if (++logins <= MOST_LOGINS) {
+        if (++logins <= MAX_LOGINS) {
             return Optional.of(logIn(failover, token));
         }
         // Another member may have made the token, and this one knows it only after it has applied the login.
-        boolean mayLag = options.purpose() == CallOptions.Purpose.MEMBERS && ++lagPauses <= MOST_LAG_PAUSES;
+        boolean mayLag = options.purpose() == CallOptions.Purpose.MEMBERS && ++lagPauses <= MAX_LAG_PAUSES;
         return mayLag
                 ? Optional.of(pause(
                         failedFor(failover, "the member did not know the new token yet"),
@@ -158,12 +158,12 @@ final class Recovery {
     }
 
     private boolean hasTime() {
-        return options.deadline().isPresent() || isWithin(LONGEST_CHANGES);
+        return options.deadline().isPresent() || isWithin(MAX_TIME_FOR_CHANGES);
     }
 
     private Duration backOff(int failures) {
         return BackOff.before(
-                Math.min(failures, LONGEST_PAUSE), options.runtime().random());
+                Math.min(failures, MAX_BACK_OFF_STEP), options.runtime().random());
     }
 
     private Next pause(FailoverCall failed, Duration time, Supplier<Next> next) {

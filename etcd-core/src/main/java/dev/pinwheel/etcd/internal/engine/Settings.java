@@ -19,7 +19,7 @@ import javax.net.ssl.SSLContext;
  *     (F11)
  * @param waitsForSlowWrites whether a write waits beyond that timeout while its member is healthy (F20)
  * @param bodyLimit the longest body in bytes (TC5)
- * @param mostCalls how many calls may be in flight; streams, logins and probes do not count
+ * @param maxCalls how many calls may be in flight; streams, logins and probes do not count
  * @param credentials the user and password, if any (F10)
  * @param isMonotonic whether a read must not return an older state than an earlier one (F16)
  * @param tls the context of https connections, unless it is that of the platform (E11)
@@ -32,7 +32,7 @@ public record Settings(
         Duration responseTimeout,
         boolean waitsForSlowWrites,
         int bodyLimit,
-        int mostCalls,
+        int maxCalls,
         Optional<Credentials> credentials,
         boolean isMonotonic,
         Optional<SSLContext> tls,

@@ -120,13 +120,13 @@ final class TlsFailures {
         }
         String plain = "use " + ConnectionFailures.origin("http", asked);
         Throwable last = causes.get(causes.size() - 1);
-        boolean isBroken = last instanceof IOException && !(last instanceof SSLException);
+        boolean isInternalError = last instanceof IOException && !(last instanceof SSLException);
         if (last instanceof EOFException
-                || (isBroken && isUnasked)
+                || (isInternalError && isUnasked)
                 || NOT_TLS.matcher(String.valueOf(last.getMessage())).matches()) {
             return "the server does not speak TLS on this port; " + plain + ", or start etcd with --cert-file";
         }
-        if (isBroken) {
+        if (isInternalError) {
             return "the server ended the connection; if it requires a client certificate, pass one with tls(…);"
                     + " if it does not speak TLS on this port, " + plain;
         }

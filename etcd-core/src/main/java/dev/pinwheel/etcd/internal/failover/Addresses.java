@@ -19,7 +19,7 @@ public record Addresses(List<String> all) {
     /** The addresses of a name that stands for one server. */
     public static final Addresses NONE = new Addresses(List.of());
 
-    private static final int MOST_PER_VERSION = 16;
+    private static final int MAX_PER_VERSION = 16;
 
     public Addresses {
         all = List.copyOf(all);
@@ -42,7 +42,7 @@ public record Addresses(List<String> all) {
         List<String> next = byVersion.values().stream()
                 .flatMap(some -> EndpointRing.inRandomOrder(some, random).stream()
                         .sorted((one, other) -> Boolean.compare(all.contains(other), all.contains(one)))
-                        .limit(MOST_PER_VERSION))
+                        .limit(MAX_PER_VERSION))
                 .toList();
         return Set.copyOf(next).equals(Set.copyOf(all)) ? this : new Addresses(next);
     }

@@ -10,15 +10,15 @@ import java.time.Duration;
  * @param replacements how many connections before this one were replaced soon after they had begun
  */
 public record ConnectionLimits(Duration unit, int replacements) {
-    private static final Duration SHORTEST_UNIT = Duration.ofMillis(500);
-    private static final Duration LONGEST_UNIT = Duration.ofSeconds(15);
+    private static final Duration MIN_UNIT = Duration.ofMillis(500);
+    private static final Duration MAX_UNIT = Duration.ofSeconds(15);
     private static final int UNITS_PER_RESPONSE = 4;
-    private static final int MOST_REPLACEMENTS = 5;
+    private static final int MAX_REPLACEMENTS = 5;
 
     /** Returns the limits of the first connection. A longer response timeout says that the network is slow. */
     public static ConnectionLimits first(Duration responseTimeout) {
         Duration unit = responseTimeout.dividedBy(UNITS_PER_RESPONSE);
-        return new ConnectionLimits(min(unit.compareTo(SHORTEST_UNIT) < 0 ? SHORTEST_UNIT : unit, LONGEST_UNIT), 0);
+        return new ConnectionLimits(min(unit.compareTo(MIN_UNIT) < 0 ? MIN_UNIT : unit, MAX_UNIT), 0);
     }
 
     /**
@@ -27,13 +27,13 @@ public record ConnectionLimits(Duration unit, int replacements) {
      * @param isBusy whether the probe may wait behind a large request, or for the first classes of the process
      */
     public Duration silence(boolean isBusy) {
-        int halves = replacements < 2 ? 2 + replacements : 1 << Math.min(replacements, MOST_REPLACEMENTS - 1);
+        int halves = replacements < 2 ? 2 + replacements : 1 << Math.min(replacements, MAX_REPLACEMENTS - 1);
         return unit.multipliedBy(halves * (isBusy ? UNITS_PER_RESPONSE : 1L)).dividedBy(2);
     }
 
     /** Returns whether a new process may still load its classes. By default, its first four connections have 17 s. */
     public boolean isEarly() {
-        return replacements < MOST_REPLACEMENTS - 1;
+        return replacements < MAX_REPLACEMENTS - 1;
     }
 
     /**
@@ -47,7 +47,7 @@ public record ConnectionLimits(Duration unit, int replacements) {
     /** Returns the limits of the next connection, if this one is replaced at this age. */
     public ConnectionLimits next(Duration age) {
         boolean isSoon = age.compareTo(silence(true).plus(refusals())) < 0;
-        return new ConnectionLimits(unit, isSoon ? Math.min(replacements + 1, MOST_REPLACEMENTS) : 1);
+        return new ConnectionLimits(unit, isSoon ? Math.min(replacements + 1, MAX_REPLACEMENTS) : 1);
     }
 
     private static Duration min(Duration one, Duration other) {

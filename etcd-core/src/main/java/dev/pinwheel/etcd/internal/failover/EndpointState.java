@@ -38,13 +38,13 @@ public record EndpointState(
     static final Duration LIVENESS_INTERVAL = Duration.ofSeconds(1);
 
     /** Limits the probes of an endpoint that works, however soon its calls count as waiting. */
-    private static final Duration SHORTEST_PAUSE = Duration.ofMillis(250);
+    private static final Duration MIN_PAUSE = Duration.ofMillis(250);
 
     /** A pause of this process can make one probe fail, but not the next. */
     private static final int FAILURES_OF_A_STOPPED_MEMBER = 2;
 
     /** If the leader has stopped, no member answers a probe of v3 until the election. So many probes outlast that. */
-    private static final int MOST_FAILURES_WITHOUT_PAUSE = 10;
+    private static final int MAX_FAILURES_WITHOUT_PAUSE = 10;
 
     /** What the monitor is doing. */
     public enum Phase {
@@ -117,7 +117,7 @@ public record EndpointState(
         if (unanswered >= FAILURES_OF_A_STOPPED_MEMBER && uses.stream().noneMatch(Use::lasts)) {
             return with(phase, 0, livenessDue, quorumDue).used(uses, now); // They say nothing about the next use.
         }
-        if ((unanswered > 0 && unanswered < MOST_FAILURES_WITHOUT_PAUSE) || isLivenessDue(uses, now)) {
+        if ((unanswered > 0 && unanswered < MAX_FAILURES_WITHOUT_PAUSE) || isLivenessDue(uses, now)) {
             return probing(Probe.LIVENESS, quorumDue);
         }
         if (isQuorumDue(uses, now)) {
@@ -134,7 +134,7 @@ public record EndpointState(
      * follows that after {@link ProbeSettings#livenessAfter}, at least 250 ms, and not after the usual pause.
      */
     public Step callWaits(Set<Use> uses, long now) {
-        Duration pause = Collections.max(List.of(settings.livenessAfter(), SHORTEST_PAUSE));
+        Duration pause = Collections.max(List.of(settings.livenessAfter(), MIN_PAUSE));
         boolean isSooner = pause.compareTo(Duration.ofNanos(livenessDue - probedAt)) < 0;
         return isSooner && phase != Phase.PROBING && unanswered == 0 && suspectedBy.isEmpty()
                 ? with(Phase.IDLE, 0, probedAt + pause.toNanos(), quorumDue).used(uses, now)

@@ -22,14 +22,14 @@ import java.util.stream.Stream;
  * @param kind whether the call may be repeated
  * @param failures of the endpoints tried so far, in order
  * @param silent which of them did not respond within the response timeout
- * @param doubt a failure of an earlier round over the ring, after which the request may have been applied
+ * @param uncertainFailure a failure of an earlier round over the ring, after which the request may have been applied
  */
 public record FailoverCall(
         EndpointRing ring,
         CallKind kind,
         List<EndpointFailure> failures,
         Set<URI> silent,
-        Optional<EndpointFailure> doubt) {
+        Optional<EndpointFailure> uncertainFailure) {
 
     /** Why a call gives up. */
     public enum Reason {
@@ -55,7 +55,7 @@ public record FailoverCall(
 
     /** Returns this call at the start of another round. A write that may have been applied stays in doubt. */
     public FailoverCall again(EndpointRing now) {
-        Optional<EndpointFailure> first = doubt.or(() -> failures.stream()
+        Optional<EndpointFailure> first = uncertainFailure.or(() -> failures.stream()
                 .filter(failure -> kind.isWrite() && failure.outcome() == Outcome.UNKNOWN)
                 .findFirst());
         return new FailoverCall(now, kind, List.of(), Set.of(), first);
@@ -101,7 +101,7 @@ public record FailoverCall(
         if (isSilent) {
             nowSilent.add(endpoint());
         }
-        return new FailoverCall(ring, kind, more, nowSilent, doubt);
+        return new FailoverCall(ring, kind, more, nowSilent, uncertainFailure);
     }
 
     /** Why to give up after the last failure; empty if the call goes on at {@link #endpoint()}. */
@@ -119,7 +119,7 @@ public record FailoverCall(
 
     /** Whether a write that has ended with these failures may have been applied. */
     public Outcome outcome() {
-        boolean isHarmless = doubt.isEmpty();
+        boolean isHarmless = uncertainFailure.isEmpty();
         for (EndpointFailure failure : failures) { // Each response asks, and a stream would cost too much.
             isHarmless &= failure.outcome() == Outcome.NOT_APPLIED;
         }

@@ -11,13 +11,13 @@ import java.util.random.RandomGenerator;
  * @param quorumInterval the time between two quorum probes of an endpoint; zero for no such probes
  */
 public record ProbeSettings(Duration livenessAfter, Duration quorumInterval) {
-    private static final Duration USUAL_INTERVAL = Duration.ofSeconds(2);
-    private static final Duration LONGEST_INTERVAL = Duration.ofDays(365);
+    private static final Duration DEFAULT_INTERVAL = Duration.ofSeconds(2);
+    private static final Duration MAX_INTERVAL = Duration.ofDays(365);
     private static final double JITTER = 0.1;
 
     /** Returns the default settings. */
-    public static ProbeSettings usual() {
-        return new ProbeSettings(Duration.ofMillis(250), USUAL_INTERVAL);
+    public static ProbeSettings defaults() {
+        return new ProbeSettings(Duration.ofMillis(250), DEFAULT_INTERVAL);
     }
 
     boolean hasLivenessProbes() {
@@ -35,9 +35,9 @@ public record ProbeSettings(Duration livenessAfter, Duration quorumInterval) {
 
     /** Draws the time between two quorum probes, or between two probes of a suspect. */
     Duration drawInterval(RandomGenerator random) {
-        Duration interval = hasQuorumProbes() ? quorumInterval : USUAL_INTERVAL;
+        Duration interval = hasQuorumProbes() ? quorumInterval : DEFAULT_INTERVAL;
         double factor = 1 + JITTER * (2 * random.nextDouble() - 1);
-        Duration bounded = interval.compareTo(LONGEST_INTERVAL) < 0 ? interval : LONGEST_INTERVAL;
+        Duration bounded = interval.compareTo(MAX_INTERVAL) < 0 ? interval : MAX_INTERVAL;
         return Duration.ofNanos((long) (bounded.toNanos() * factor));
     }
 }

@@ -20,10 +20,10 @@ public record Succession(long candidate, int rounds, long since, boolean isDecid
     /** A balancer with one foreign member among three chooses it this often in a row once in 6,561 times. */
     private static final int ROUNDS = 8;
 
-    private static final Duration LONGEST_SILENCE = Duration.ofMinutes(1);
+    private static final Duration MAX_SILENCE = Duration.ofMinutes(1);
     private static final Duration SHORT_PAUSE = Duration.ofMillis(100);
     private static final Duration LONG_PAUSE = Duration.ofSeconds(2);
-    private static final int MOST_LONG_PAUSES = 15;
+    private static final int MAX_LONG_PAUSES = 15;
 
     /**
      * Returns the state after a round of probes of all targets.
@@ -38,18 +38,18 @@ public record Succession(long candidate, int rounds, long since, boolean isDecid
         long only = seen.iterator().next();
         int count = only == candidate ? rounds + 1 : 1;
         long first = only == candidate ? since : now;
-        boolean doAllAgree = !hasSilent || now - first >= LONGEST_SILENCE.toNanos();
+        boolean doAllAgree = !hasSilent || now - first >= MAX_SILENCE.toNanos();
         return new Succession(only, count, first, count >= ROUNDS && doAllAgree);
     }
 
     /**
      * Returns the time until the next round. It is short while calls wait for the decision.
      *
-     * @param vainRounds how many rounds in a row have changed nothing, while other targets serve the client
+     * @param roundsWithoutResult how many rounds in a row have changed nothing, while other targets serve the client
      */
-    public Duration pause(int vainRounds) {
+    public Duration pause(int roundsWithoutResult) {
         return rounds > 0 && rounds < ROUNDS
                 ? SHORT_PAUSE
-                : LONG_PAUSE.multipliedBy(Math.max(1, Math.min(vainRounds, MOST_LONG_PAUSES)));
+                : LONG_PAUSE.multipliedBy(Math.max(1, Math.min(roundsWithoutResult, MAX_LONG_PAUSES)));
     }
 }

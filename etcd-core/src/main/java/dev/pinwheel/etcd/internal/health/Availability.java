@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * @param outage the current one, which both engines of a client share. The engine that has begun it sends its probes
  */
 record Availability(Environment environment, Rings rings, Probes probes, Lookups lookups, AtomicReference<@Nullable Outage> outage) implements Health.Outages {
-    private static final Duration SHORTEST_OUTAGE = Duration.ofSeconds(5);
+    private static final Duration MIN_OUTAGE = Duration.ofSeconds(5);
     private static final Duration INTERVAL = Duration.ofSeconds(2);
     private static final Duration FORGET_AFTER = Duration.ofMinutes(1);
 
@@ -36,7 +36,7 @@ record Availability(Environment environment, Rings rings, Probes probes, Lookups
         if (current == null) {
             current = new Outage();
             if (outage.compareAndSet(null, current)) {
-                environment.timer().after(SHORTEST_OUTAGE, current::probe);
+                environment.timer().after(MIN_OUTAGE, current::probe);
             }
         }
         current.failed(endpoint, reason);
@@ -105,7 +105,7 @@ record Availability(Environment environment, Rings rings, Probes probes, Lookups
             if (!isUnknown) {
                 lookups.allFailed();
             }
-            boolean keepsFailing = lastFailure.compareTo(SHORTEST_OUTAGE) >= 0
+            boolean keepsFailing = lastFailure.compareTo(MIN_OUTAGE) >= 0
                     && reasons.keySet().containsAll(endpoints);
             if (!isReported && outage.get() == this && (!isUnknown || keepsFailing)) {
                 isReported = true;

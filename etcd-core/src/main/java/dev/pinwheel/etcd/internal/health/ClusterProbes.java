@@ -32,7 +32,7 @@ final class ClusterProbes {
     private Succession succession = Succession.NONE;
     private Optional<Known> doubted = Optional.empty(); // The identity that the succession is about.
     private long listeningSince;
-    private int vainRounds;
+    private int roundsWithoutResult;
     private boolean isInRound;
     private Timer.Task nextRound = Timer.Task.NEVER;
 
@@ -50,9 +50,9 @@ final class ClusterProbes {
     }
 
     /** Begins a round at once, because another target has turned out to be foreign. */
-    void hurry() {
+    void probeNow() {
         after(Duration.ZERO, () -> {
-            vainRounds = 0;
+            roundsWithoutResult = 0;
             if (!isInRound) {
                 nextRound.cancel();
                 round();
@@ -130,9 +130,9 @@ final class ClusterProbes {
     private void endRound() {
         boolean hasOthers = rings.current().all().stream()
                 .anyMatch(target -> foreign.idOf(target).isEmpty());
-        vainRounds = succession.rounds() == 0 && hasOthers ? vainRounds + 1 : 0;
+        roundsWithoutResult = succession.rounds() == 0 && hasOthers ? roundsWithoutResult + 1 : 0;
         isInRound = false;
-        nextRound = after(succession.pause(vainRounds), this::round);
+        nextRound = after(succession.pause(roundsWithoutResult), this::round);
     }
 
     private void ask(Probes over, List<URI> targets, BiConsumer<URI, Origin> answered, Runnable then) {

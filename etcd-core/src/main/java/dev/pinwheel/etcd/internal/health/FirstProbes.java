@@ -22,9 +22,9 @@ import java.util.function.Consumer;
  * wait for that only briefly. If most targets answer later and name another cluster, the client follows them.
  */
 final class FirstProbes {
-    private static final int SMALLEST_MAJORITY = 2;
+    private static final int MIN_MAJORITY = 2;
     private static final Duration AFTER_FIRST_ANSWER = Duration.ofMillis(100);
-    private static final Duration LONGEST_WAIT = Duration.ofSeconds(2);
+    private static final Duration MAX_WAIT = Duration.ofSeconds(2);
     private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(20);
 
     private final Timer timer;
@@ -52,11 +52,11 @@ final class FirstProbes {
     static CompletableFuture<Boolean> send(
             Environment environment, List<URI> targets, Probes probes, ForeignMembers foreign) {
         Optional<Request> probe = probes.identityProbe();
-        if (probe.isEmpty() || targets.size() <= SMALLEST_MAJORITY) {
+        if (probe.isEmpty() || targets.size() <= MIN_MAJORITY) {
             return CompletableFuture.completedFuture(true); // One target cannot be outvoted by one other.
         }
         FirstProbes first = new FirstProbes(environment.timer(), probes.authorization(), foreign, targets.size());
-        Timer.Task limit = environment.pauses().after(LONGEST_WAIT, () -> first.mayCall.complete(true));
+        Timer.Task limit = environment.pauses().after(MAX_WAIT, () -> first.mayCall.complete(true));
         Futures.onSuccess(first.mayCall, yes -> limit.cancel());
         for (URI target : targets) {
             Consumer<Optional<Origin>> then = origin -> first.after(Duration.ZERO, () -> first.probed(target, origin));
@@ -66,7 +66,7 @@ final class FirstProbes {
     }
 
     private void after(Duration time, Runnable step) {
-        timer.after(time, () -> Futures.guard(step, this::broken));
+        timer.after(time, () -> Futures.guard(step, this::onInternalError));
     }
 
     private void probed(URI target, Optional<Origin> origin) {
@@ -116,7 +116,7 @@ final class FirstProbes {
                 answers.values().stream().map(Origin::cluster).toList(), cluster);
     }
 
-    private void broken(Throwable thrown) {
+    private void onInternalError(Throwable thrown) {
         Futures.log(thrown);
         mayCall.complete(true); // The first response names the cluster.
     }

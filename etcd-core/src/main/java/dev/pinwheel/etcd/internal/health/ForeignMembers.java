@@ -59,13 +59,13 @@ final class ForeignMembers implements Health.Membership {
         }
         if (!mark.equals(marks.put(target, mark))) {
             report(target, describe(mark));
-            rounds.hurry();
+            rounds.probeNow();
         }
         return Optional.of(describe(mark));
     }
 
     @Override
-    public Optional<String> objection(URI target) {
+    public Optional<String> exclusionReason(URI target) {
         return marks.isEmpty() ? Optional.empty() : markOf(target).map(ForeignMembers::describe);
     }
 

@@ -36,8 +36,8 @@ public final class ClientEvents {
     private static final System.Logger LOG = System.getLogger("dev.pinwheel.etcd");
 
     // How many events may wait for a listener. A flood of failed attempts leaves room for the changes of state.
-    private static final int MOST_ATTEMPTS = 10_000;
-    private static final int MOST_EVENTS = 100_000;
+    private static final int MAX_ATTEMPTS = 10_000;
+    private static final int MAX_EVENTS = 100_000;
 
     private final List<ListenerCalls> listeners = new CopyOnWriteArrayList<>();
     private final Executor executor;
@@ -73,7 +73,7 @@ public final class ClientEvents {
             added.add(
                     to -> outage.ifPresent(
                             now -> added.unavailable(now, Duration.ofNanos(runtime.nanoTime() - now.began()))),
-                    MOST_EVENTS);
+                    MAX_EVENTS);
         }
     }
 
@@ -99,7 +99,7 @@ public final class ClientEvents {
                     Level.WARNING,
                     "etcd is not available: no endpoint has served a request for " + since.toSeconds()
                             + " s. Calls fail; watches wait. " + reason);
-            listeners.forEach(listener -> listener.add(to -> listener.unavailable(begun, since), MOST_EVENTS));
+            listeners.forEach(listener -> listener.add(to -> listener.unavailable(begun, since), MAX_EVENTS));
         }
     }
 
@@ -107,7 +107,7 @@ public final class ClientEvents {
         Optional<Outage> ended = outage;
         outage = Optional.empty();
         LOG.log(Level.INFO, "etcd is available again after " + after.toSeconds() + " s");
-        listeners.forEach(listener -> listener.add(to -> listener.available(ended, after), MOST_EVENTS));
+        listeners.forEach(listener -> listener.add(to -> listener.available(ended, after), MAX_EVENTS));
     }
 
     /** Reports that a lease has ended which the client kept alive. */
@@ -165,7 +165,7 @@ public final class ClientEvents {
     public void attemptFailed(Object request, URI endpoint, Duration took, String reason) {
         LOG.log(Level.DEBUG, () -> request + " failed at " + endpoint + " after " + inWords(took) + ": " + reason);
         Event event = new Event(endpoint, request.toString(), took, reason);
-        listeners.forEach(listener -> listener.add(to -> to.attemptFailed(event), MOST_ATTEMPTS));
+        listeners.forEach(listener -> listener.add(to -> to.attemptFailed(event), MAX_ATTEMPTS));
     }
 
     /** Reports that a call was answered by an endpoint after others had failed. */
@@ -180,7 +180,7 @@ public final class ClientEvents {
             }
         }
         Event event = new Event(answered, request.toString(), took, describe(before));
-        listeners.forEach(listener -> listener.add(to -> to.failedOver(event), MOST_ATTEMPTS));
+        listeners.forEach(listener -> listener.add(to -> to.failedOver(event), MAX_ATTEMPTS));
     }
 
     /** Reports what a call has changed in the ring. */
@@ -308,7 +308,7 @@ public final class ClientEvents {
     }
 
     private void tell(Consumer<ClientListener> event) {
-        listeners.forEach(listener -> listener.add(event, MOST_EVENTS));
+        listeners.forEach(listener -> listener.add(event, MAX_EVENTS));
     }
 
     private static String describe(List<EndpointFailure> failures) {

@@ -28,8 +28,8 @@ final class ListenerCalls {
         this.executor = executor;
     }
 
-    void add(Consumer<ClientListener> event, int mostWaiting) {
-        if (waiting.get() >= mostWaiting) {
+    void add(Consumer<ClientListener> event, int maxWaiting) {
+        if (waiting.get() >= maxWaiting) {
             if (!drops) {
                 drops = true;
                 LOG.log(System.Logger.Level.WARNING, "the ClientListener is too slow, so events are dropped");

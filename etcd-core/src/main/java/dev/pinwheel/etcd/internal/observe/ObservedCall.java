@@ -22,7 +22,7 @@ public final class ObservedCall {
     public static final String CAMPAIGN = "Election/Campaign";
 
     /** A wait for a lock can outlast an outage of hours. */
-    private static final int MOST_ATTEMPTS = 16;
+    private static final int MAX_ATTEMPTS = 16;
 
     private final Named call;
     private final AtomicReference<List<EndpointFailure>> failures = new AtomicReference<>(List.of());
@@ -58,7 +58,7 @@ public final class ObservedCall {
     }
 
     public void attemptFailed(EndpointFailure failure) {
-        failures.updateAndGet(before -> before.size() < MOST_ATTEMPTS
+        failures.updateAndGet(before -> before.size() < MAX_ATTEMPTS
                 ? Stream.concat(before.stream(), Stream.of(failure)).toList()
                 : before);
     }

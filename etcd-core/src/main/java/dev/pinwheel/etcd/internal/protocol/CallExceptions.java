@@ -79,7 +79,7 @@ public final class CallExceptions {
 
     private static EtcdException unanswered(Request request, CallFailure failure) {
         List<EndpointFailure> failures = Stream.concat(
-                        failure.call().doubt().stream(), failure.call().failures().stream())
+                        failure.call().uncertainFailure().stream(), failure.call().failures().stream())
                 .toList();
         Outcome outcome = failure.call().outcome();
         String tried = " (" + failure.call().failures().size() + " of "

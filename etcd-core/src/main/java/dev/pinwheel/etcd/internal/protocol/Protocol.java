@@ -109,12 +109,12 @@ public interface Protocol {
      * Returns the requests that find out why a server's response is not one of this API. Empty if the response does not
      * look as if the server lacks the API.
      */
-    List<Request> questionsAbout(Response invalid);
+    List<Request> diagnosticRequests(Response invalid);
 
     /**
      * Explains why the server does not serve this API.
      *
-     * @param responses the bodies that {@link #questionsAbout} led to, in the same order; empty texts for failures
+     * @param responses the bodies that {@link #diagnosticRequests} led to, in the same order; empty texts for failures
      */
     String explain(Response invalid, List<String> responses);
 }

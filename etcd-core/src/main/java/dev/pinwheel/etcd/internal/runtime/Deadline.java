@@ -9,7 +9,7 @@ import java.time.Duration;
  * @param endsAt when it ends, as a reading of the runtime's clock
  */
 public record Deadline(ClientRuntime runtime, Duration allowed, long endsAt) {
-    private static final Duration SMALLEST_SHARE = Duration.ofMillis(50);
+    private static final Duration MIN_SHARE = Duration.ofMillis(50);
 
     /** Returns a deadline that begins now. */
     public static Deadline in(ClientRuntime runtime, Duration allowed) {
@@ -33,6 +33,6 @@ public record Deadline(ClientRuntime runtime, Duration allowed, long endsAt) {
      */
     public Duration share(int untried) {
         Duration equal = left().dividedBy(untried);
-        return equal.compareTo(SMALLEST_SHARE) < 0 ? SMALLEST_SHARE : equal;
+        return equal.compareTo(MIN_SHARE) < 0 ? MIN_SHARE : equal;
     }
 }

@@ -24,7 +24,7 @@ final class EventSubscription<E> implements Flow.Subscription, Source.Listener<E
             Function<Source.Listener<E>, Source> opening,
             Flow.Subscriber<? super E> subscriber) {
         this.source = opening.apply(this);
-        this.signals = Mailbox.sharing(callbacks, runtime, this::broken);
+        this.signals = Mailbox.sharing(callbacks, runtime, this::onInternalError);
         this.subscriber = new AtomicReference<>(subscriber);
     }
 
@@ -78,7 +78,7 @@ final class EventSubscription<E> implements Flow.Subscription, Source.Listener<E
     }
 
     /** A step of the subscription itself has thrown, and not the subscriber. */
-    private void broken(Throwable cause) {
+    private void onInternalError(Throwable cause) {
         if (subscriber.get() == null) {
             Futures.log(cause);
         } else {

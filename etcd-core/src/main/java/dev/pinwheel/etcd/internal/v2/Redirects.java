@@ -19,7 +19,7 @@ import java.util.Locale;
  */
 public record Redirects(RedirectPolicy policy, Rings rings) {
 
-    private static final int MOST = 10;
+    private static final int MAX_REDIRECTS = 10;
 
     static boolean isRedirect(int status) {
         return (status >= 301 && status <= 303) || keepsMethod(status);
@@ -45,7 +45,7 @@ public record Redirects(RedirectPolicy policy, Rings rings) {
         } catch (IllegalArgumentException unparsable) {
             return InvalidResponse.of(response, what + "to an unusable Location: " + withoutQuery(location), null);
         }
-        String fault = objection(what + "to " + withoutQuery(to.toString()), request.uri(), to, followed);
+        String fault = refusalReason(what + "to " + withoutQuery(to.toString()), request.uri(), to, followed);
         return fault.isEmpty()
                 ? new Verdict.FollowUp(request.toBuilder()
                         .uri(to)
@@ -60,7 +60,7 @@ public record Redirects(RedirectPolicy policy, Rings rings) {
     }
 
     /** Returns why the redirect must not be followed; empty if it may. */
-    private String objection(String what, URI from, URI to, int followed) {
+    private String refusalReason(String what, URI from, URI to, int followed) {
         boolean secure = "https".equalsIgnoreCase(to.getScheme());
         if (HttpUris.host(to).isEmpty() || !(secure || "http".equalsIgnoreCase(to.getScheme()))) {
             return what + ", which is not an http or https URI";
@@ -68,7 +68,7 @@ public record Redirects(RedirectPolicy policy, Rings rings) {
             return what + ", a step down from https to http";
         } else if (to.getRawUserInfo() != null) {
             return "a redirect to a URI with user info";
-        } else if (followed >= MOST) {
+        } else if (followed >= MAX_REDIRECTS) {
             return what + ", the " + (followed + 1) + "th in a row";
         }
         try {

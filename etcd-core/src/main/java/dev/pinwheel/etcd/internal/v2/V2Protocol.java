@@ -34,7 +34,7 @@ import tools.jackson.core.json.JsonFactory;
 /** The HTTP and JSON of the v2 API, as far as the engine needs to know it. */
 public record V2Protocol(JsonFactory json, MembersOperations ofMembers, Redirects redirects) implements ClusterProtocol {
     /** Over http, etcd resets a new connection without a response if its first line is longer. */
-    private static final int LONGEST_LINE = 4094;
+    private static final int MAX_LINE_LENGTH = 4094;
 
     private static final int LINE_OVERHEAD = " ".length() + " HTTP/1.1".length();
 
@@ -61,11 +61,11 @@ public record V2Protocol(JsonFactory json, MembersOperations ofMembers, Redirect
                 + LINE_OVERHEAD
                 + endpoint.getRawPath().length()
                 + request.target().length();
-        if (line > LONGEST_LINE && endpoint.getScheme().toLowerCase(Locale.ROOT).equals("http")) {
+        if (line > MAX_LINE_LENGTH && endpoint.getScheme().toLowerCase(Locale.ROOT).equals("http")) {
             String path = request.path();
             throw new IllegalArgumentException("the request line of " + request.method() + " "
                     + path.substring(0, Math.min(path.length(), 60)) + "… would have " + line + " bytes, and over http"
-                    + " etcd takes " + LONGEST_LINE
+                    + " etcd takes " + MAX_LINE_LENGTH
                     + "; use a shorter key (or compare by prevIndex instead of prevValue), or https");
         }
     }
@@ -185,7 +185,7 @@ public record V2Protocol(JsonFactory json, MembersOperations ofMembers, Redirect
 
     /** A server without the API responds with a plain 404. A missing key is JSON. */
     @Override
-    public List<Request> questionsAbout(Response invalid) {
+    public List<Request> diagnosticRequests(Response invalid) {
         boolean isWithoutApi = invalid.status() == 404
                 && invalid.contentType().startsWith("text/plain")
                 && invalid.bodyStart().startsWith("404 page not found");

@@ -17,10 +17,10 @@ import java.util.function.Predicate;
  * with failover, logins and a deadline, and leaves nothing open while the application works on the result.
  *
  * @param enoughBytes the call ends with the message that reaches this size
- * @param mostBytes the call ends here even inside of a message, which is dropped
+ * @param maxBytes the call ends here even inside of a message, which is dropped
  * @param until the call ends with the first data after this time, in the same way
  */
-public record GrpcPieces(int enoughBytes, int mostBytes, Optional<Deadline> until) {
+public record GrpcPieces(int enoughBytes, int maxBytes, Optional<Deadline> until) {
 
     /** Reads the whole messages that have arrived. */
     @FunctionalInterface
@@ -73,7 +73,7 @@ public record GrpcPieces(int enoughBytes, int mostBytes, Optional<Deadline> unti
                 }
             }
             return inWholeMessages >= enoughBytes
-                    || received >= mostBytes
+                    || received >= maxBytes
                     || until.filter(time -> time.left().isZero()).isPresent();
         }
 

@@ -67,7 +67,7 @@ public final class V3Protocol implements ClusterProtocol {
             "/etcdserverpb.Lease/LeaseGrant",
             "/etcdserverpb.Lease/LeaseRevoke");
 
-    private static final long LONGEST_TIMEOUT = 99_999_999; // In milliseconds: gRPC allows eight digits.
+    private static final long MAX_TIMEOUT = 99_999_999; // In milliseconds: gRPC allows eight digits.
 
     /** What etcd's own health check reads: a key that need not exist. */
     private static final byte[] HEALTH =
@@ -82,7 +82,7 @@ public final class V3Protocol implements ClusterProtocol {
     public HttpRequest httpRequest(URI endpoint, Request request, String authorization, Optional<Deadline> deadline) {
         Headers headers = request.kind().isLocal() ? PLAIN : NEEDS_LEADER;
         if (deadline.isPresent() && !LIMITED_BY_MEMBER.contains(request.path())) {
-            long millis = Math.min(LONGEST_TIMEOUT, deadline.get().left().toMillis() + 1);
+            long millis = Math.min(MAX_TIMEOUT, deadline.get().left().toMillis() + 1);
             headers = headers.with("grpc-timeout", millis + "m");
         }
         if (!authorization.isEmpty()) {
@@ -325,7 +325,7 @@ public final class V3Protocol implements ClusterProtocol {
     }
 
     @Override
-    public List<Request> questionsAbout(Response invalid) {
+    public List<Request> diagnosticRequests(Response invalid) {
         return List.of();
     }
 

@@ -8,15 +8,15 @@ import org.junit.jupiter.api.Test;
 
 /** How long an attempt waits for its response (F11, F15). */
 final class FirstResponseTest {
-    private static final Duration USUAL = Duration.ofSeconds(2);
-    private static final Duration LEAST = Duration.ofSeconds(20);
+    private static final Duration TIMEOUT = Duration.ofSeconds(2);
+    private static final Duration MIN_TIMEOUT = Duration.ofSeconds(20);
 
     private final FirstResponse first = new FirstResponse(new SystemRuntime());
     private final long start = System.nanoTime();
 
     @Test // F11
     void noResponseYet_atLeastTwentySeconds() {
-        assertThat(first.allowed(USUAL, Duration.ZERO, start)).isEqualTo(LEAST);
+        assertThat(first.allowed(TIMEOUT, Duration.ZERO, start)).isEqualTo(MIN_TIMEOUT);
         assertThat(first.allowed(Duration.ofSeconds(30), Duration.ZERO, start)).isEqualTo(Duration.ofSeconds(30));
     }
 
@@ -24,7 +24,7 @@ final class FirstResponseTest {
     void responseReceivedBefore_usualTimeout() {
         first.received();
 
-        assertThat(first.allowed(USUAL, Duration.ZERO, System.nanoTime())).isEqualTo(USUAL);
+        assertThat(first.allowed(TIMEOUT, Duration.ZERO, System.nanoTime())).isEqualTo(TIMEOUT);
     }
 
     @Test // F11
@@ -33,26 +33,26 @@ final class FirstResponseTest {
         long threeSecondsAgo = System.nanoTime() - Duration.ofSeconds(3).toNanos();
         long nineteenSecondsAgo = System.nanoTime() - Duration.ofSeconds(19).toNanos();
 
-        assertThat(first.allowed(USUAL, Duration.ZERO, threeSecondsAgo))
+        assertThat(first.allowed(TIMEOUT, Duration.ZERO, threeSecondsAgo))
                 .isBetween(Duration.ofSeconds(4), Duration.ofSeconds(5));
-        assertThat(first.allowed(USUAL, Duration.ZERO, nineteenSecondsAgo)).isEqualTo(LEAST);
+        assertThat(first.allowed(TIMEOUT, Duration.ZERO, nineteenSecondsAgo)).isEqualTo(MIN_TIMEOUT);
     }
 
     @Test // F15
     void shareOfDeadline_limitsAlsoTheFirstCall() {
         Duration share = Duration.ofMillis(500);
 
-        assertThat(first.allowed(USUAL, share, start)).isEqualTo(share);
+        assertThat(first.allowed(TIMEOUT, share, start)).isEqualTo(share);
         assertThat(first.allowed(Duration.ZERO, share, start)).isEqualTo(share);
     }
 
     @Test // F15
     void longShareOfDeadline_doesNotLimitTheFirstCall() {
         Duration share = Duration.ofSeconds(3);
-        assertThat(first.allowed(USUAL, share, start)).isEqualTo(LEAST);
+        assertThat(first.allowed(TIMEOUT, share, start)).isEqualTo(MIN_TIMEOUT);
 
         first.received();
 
-        assertThat(first.allowed(USUAL, share, System.nanoTime())).isEqualTo(USUAL);
+        assertThat(first.allowed(TIMEOUT, share, System.nanoTime())).isEqualTo(TIMEOUT);
     }
 }

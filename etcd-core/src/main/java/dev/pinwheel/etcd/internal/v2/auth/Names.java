@@ -5,7 +5,7 @@ import dev.pinwheel.etcd.internal.v2.json.Utf8;
 /** Checks the names, passwords and patterns that users give. Refuses those that etcd would misunderstand (E6). */
 final class Names {
     /** etcd's hash ignores the bytes after these. */
-    private static final int LONGEST_PASSWORD = 72;
+    private static final int MAX_PASSWORD_BYTES = 72;
 
     private Names() {}
 
@@ -32,9 +32,9 @@ final class Names {
         if (length == 0) {
             throw new IllegalArgumentException("password is empty; give one, as etcd keeps no user without");
         }
-        if (length > LONGEST_PASSWORD) {
+        if (length > MAX_PASSWORD_BYTES) {
             throw new IllegalArgumentException("password has " + length + " bytes in UTF-8, and etcd looks at "
-                    + LONGEST_PASSWORD + " only; give a shorter one, as the rest would protect nothing");
+                    + MAX_PASSWORD_BYTES + " only; give a shorter one, as the rest would protect nothing");
         }
     }
 

@@ -27,7 +27,7 @@ import tools.jackson.core.json.JsonFactory;
  */
 public final class JsonObject {
     /** etcd's responses have up to six levels. */
-    private static final int DEEPEST = 32;
+    private static final int MAX_DEPTH = 32;
 
     // A value is a JsonObject, a List, a String, a Long, a Double, a Boolean or Null.
     private final Map<String, Object> fields;
@@ -57,7 +57,7 @@ public final class JsonObject {
             if (parser.nextToken() != JsonToken.START_OBJECT) {
                 throw new UnreadableResponseException("JSON that is not an object");
             }
-            JsonObject object = object(parser, DEEPEST);
+            JsonObject object = object(parser, MAX_DEPTH);
             if (parser.nextToken() != null) {
                 throw new UnreadableResponseException("something after the end of its JSON");
             }

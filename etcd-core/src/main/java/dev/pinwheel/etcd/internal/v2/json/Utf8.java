@@ -5,7 +5,7 @@ import java.nio.charset.StandardCharsets;
 /** Encodes text without loss. Refuses what UTF-8 cannot encode, and never replaces it (E6). */
 public final class Utf8 {
     private static final byte[] HEX = "0123456789ABCDEF".getBytes(StandardCharsets.US_ASCII);
-    private static final int LONGEST = "%00".length();
+    private static final int MAX_ESCAPE_LENGTH = "%00".length();
 
     private Utf8() {}
 
@@ -19,7 +19,7 @@ public final class Utf8 {
             return text;
         }
         byte[] bytes = encode(name, text);
-        byte[] encoded = new byte[bytes.length * LONGEST];
+        byte[] encoded = new byte[bytes.length * MAX_ESCAPE_LENGTH];
         int length = 0;
         for (byte b : bytes) {
             if (isUnreserved(b) || kept.indexOf(b) >= 0) {

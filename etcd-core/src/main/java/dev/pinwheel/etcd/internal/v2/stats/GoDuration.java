@@ -12,14 +12,14 @@ final class GoDuration {
     private static final Pattern PART = Pattern.compile("([0-9]+(?:\\.[0-9]+)?)(ns|us|µs|μs|ms|s|m|h)");
 
     /** Go writes no more than this, such as "-2562047h47m16.854775808s". */
-    private static final int LONGEST = 64;
+    private static final int MAX_LENGTH = 64;
 
     private GoDuration() {}
 
     static Duration parse(String name, String text) throws UnreadableResponseException {
         Matcher whole = WHOLE.matcher(text);
         // A long text would overflow the stack of the regular expression.
-        if (text.length() > LONGEST || !whole.matches()) {
+        if (text.length() > MAX_LENGTH || !whole.matches()) {
             throw wrong(name);
         }
         String parts = whole.group(2);

@@ -20,15 +20,15 @@ record ChangeRate(long index, Duration at, Duration pollTime, Duration window) {
     static final long CHANGES = 250;
 
     /** The least time that a poll has to be silent before that counts. */
-    static final Duration SHORTEST = Duration.ofMillis(250);
+    static final Duration MIN_POLL_TIME = Duration.ofMillis(250);
 
     /** The most that a poll may be open: many proxies end connections that are silent for 60 s. */
-    static final Duration LONGEST = Duration.ofSeconds(55);
+    static final Duration MAX_POLL_TIME = Duration.ofSeconds(55);
 
-    private static final Duration LONGEST_WINDOW = Duration.ofSeconds(10);
+    private static final Duration MAX_WINDOW = Duration.ofSeconds(10);
 
     static ChangeRate unknown() {
-        return new ChangeRate(-1, Duration.ZERO, LONGEST, Duration.ofSeconds(1));
+        return new ChangeRate(-1, Duration.ZERO, MAX_POLL_TIME, Duration.ofSeconds(1));
     }
 
     /** The rate after a member has reported its index. A higher rate counts at once, a lower one after a window. */
@@ -38,14 +38,14 @@ record ChangeRate(long index, Duration at, Duration pollTime, Duration window) {
         }
         long changes = reported - index;
         Duration elapsed = now.minus(at);
-        if (elapsed.compareTo(SHORTEST) < 0 && changes < CHANGES) {
+        if (elapsed.compareTo(MIN_POLL_TIME) < 0 && changes < CHANGES) {
             return this;
         }
         Duration affordable =
-                changes <= 0 ? LONGEST : elapsed.multipliedBy(CHANGES).dividedBy(changes);
-        Duration next = longer(SHORTEST, shorter(LONGEST, affordable));
+                changes <= 0 ? MAX_POLL_TIME : elapsed.multipliedBy(CHANGES).dividedBy(changes);
+        Duration next = longer(MIN_POLL_TIME, shorter(MAX_POLL_TIME, affordable));
         return next.compareTo(window) < 0 || isOver(elapsed)
-                ? new ChangeRate(reported, now, next, shorter(shorter(next, LONGEST_WINDOW), window.multipliedBy(2)))
+                ? new ChangeRate(reported, now, next, shorter(shorter(next, MAX_WINDOW), window.multipliedBy(2)))
                 : this;
     }
 
@@ -56,7 +56,7 @@ record ChangeRate(long index, Duration at, Duration pollTime, Duration window) {
 
     /** The time or up to a quarter less, so that watches do not all act at the same moment. */
     static Duration withJitter(Duration time, RandomGenerator random) {
-        return longer(SHORTEST, time.minusNanos(random.nextLong(time.toNanos() / 4)));
+        return longer(MIN_POLL_TIME, time.minusNanos(random.nextLong(time.toNanos() / 4)));
     }
 
     static Duration shorter(Duration one, Duration other) {

@@ -13,7 +13,7 @@ record FailureCount(int count, int invalid) {
     /** A poll that was open for this long counts as a success before its failure. */
     static final Duration LASTING = Duration.ofSeconds(1);
 
-    private static final int MOST_INVALID = 3;
+    private static final int MAX_INVALID = 3;
 
     FailureCount oneMore() {
         return new FailureCount(count + 1, invalid);
@@ -25,6 +25,6 @@ record FailureCount(int count, int invalid) {
 
     /** Whether so many responses were invalid that the watch gives up. */
     boolean isHopeless() {
-        return invalid >= MOST_INVALID;
+        return invalid >= MAX_INVALID;
     }
 }

@@ -36,7 +36,7 @@ record PollingState(
     /** The number of undecided changes at which a watch hurries, as members remember 1,000. */
     private static final long URGENT = 600;
 
-    private static final long LARGEST_INDEX = 999_999_999_999_999_999L;
+    private static final long MAX_INDEX = 999_999_999_999_999_999L;
 
     /** A watch that has done nothing yet. */
     static PollingState of(Scope scope, WatchOptions options) {
@@ -51,15 +51,15 @@ record PollingState(
      * store. Others than these would break the watch's arithmetic.
      */
     static boolean isIndex(long index) {
-        return index > 0 && index <= LARGEST_INDEX;
+        return index > 0 && index <= MAX_INDEX;
     }
 
     /** How long the open poll may last, counted from its head. */
     Duration pollTime() {
         if (((Waiting) phase).head().index() - next >= URGENT) {
-            return ChangeRate.SHORTEST;
+            return ChangeRate.MIN_POLL_TIME;
         }
-        return failures.count() > 0 ? AFTER_FAILURE : ChangeRate.LONGEST;
+        return failures.count() > 0 ? AFTER_FAILURE : ChangeRate.MAX_POLL_TIME;
     }
 
     /** Whether the read of this phase needs everything below the key, too. */
@@ -80,7 +80,7 @@ record PollingState(
     boolean isOvertaken(long index, Duration now) {
         return phase instanceof Waiting waiting
                 && index - waiting.head().index() >= ChangeRate.CHANGES
-                && now.minus(waiting.head().at()).compareTo(ChangeRate.SHORTEST) >= 0;
+                && now.minus(waiting.head().at()).compareTo(ChangeRate.MIN_POLL_TIME) >= 0;
     }
 
     /** The head of the poll's response has arrived. */
@@ -165,7 +165,7 @@ record PollingState(
         if (!head.isDirect()) {
             return interrupted(at);
         }
-        boolean isSudden = at.minus(head.at()).compareTo(ChangeRate.SHORTEST) < 0;
+        boolean isSudden = at.minus(head.at()).compareTo(ChangeRate.MIN_POLL_TIME) < 0;
         return decidedUpTo(
                 Math.max(next - 1, head.index()),
                 head.index() < next - 1 ? Target.ANOTHER_ENDPOINT : Target.SAME_ENDPOINT,
@@ -178,7 +178,7 @@ record PollingState(
      */
     private PollingState afterSilence(Duration at) {
         PollHead head = ((Waiting) phase).head();
-        if (!head.isDirect() || at.minus(head.at()).compareTo(ChangeRate.SHORTEST) < 0) {
+        if (!head.isDirect() || at.minus(head.at()).compareTo(ChangeRate.MIN_POLL_TIME) < 0) {
             return interrupted(at);
         }
         long then = Math.max(next, Math.min(searched, head.index()) + 1);

@@ -29,7 +29,7 @@ final class PollingWatch implements EventSource {
     private final Optional<KnownNodes> known;
     private final Calls calls;
     private final Listener<WatchEvent> listener;
-    private final Mailbox serial = new Mailbox(this::broken);
+    private final Mailbox serial = new Mailbox(this::onInternalError);
     private final WatchLag lag;
 
     private volatile WatchPosition position;
@@ -210,15 +210,15 @@ final class PollingWatch implements EventSource {
         });
     }
 
-    private void broken(Throwable cause) {
+    private void onInternalError(Throwable cause) {
         if (hasEnded) {
             Futures.log(cause);
         } else {
-            end(() -> watches.isClosed() ? clientWasClosed() : brokenBy(cause));
+            end(() -> watches.isClosed() ? clientWasClosed() : internalError(cause));
         }
     }
 
-    private RuntimeException brokenBy(Throwable cause) {
+    private RuntimeException internalError(Throwable cause) {
         return new IllegalStateException("the watch of " + key + " broke: " + cause, cause);
     }
 

@@ -8,9 +8,9 @@ import java.util.regex.Pattern;
 /** Checks what users give to administrative calls, before anything is sent (E6, E8). */
 final class Arguments {
     /** etcd's hash ignores the bytes after these. */
-    private static final int LONGEST_PASSWORD = 72;
+    private static final int MAX_PASSWORD_BYTES = 72;
 
-    private static final int LARGEST_PORT = 65_535;
+    private static final int MAX_PORT = 65_535;
     private static final Pattern ID = Pattern.compile("[0-9a-fA-F]{1,16}");
 
     /** A scheme, a host and a port; the host can have an underscore, which {@link java.net.URI} does not know. */
@@ -35,9 +35,9 @@ final class Arguments {
             throw new IllegalArgumentException(
                     "the password is empty; give one, or use addWithoutPassword(…) for a user with a client certificate");
         }
-        if (length > LONGEST_PASSWORD) {
+        if (length > MAX_PASSWORD_BYTES) {
             throw new IllegalArgumentException("the password has " + length + " bytes in UTF-8, and etcd looks at "
-                    + LONGEST_PASSWORD + " only; give a shorter one, as the rest would protect nothing");
+                    + MAX_PASSWORD_BYTES + " only; give a shorter one, as the rest would protect nothing");
         }
         return password;
     }
@@ -59,7 +59,7 @@ final class Arguments {
         for (String url : urls) {
             Matcher matcher = PEER_URL.matcher(url);
             int port = matcher.matches() ? Integer.parseInt(matcher.group(1)) : 0;
-            if (port < 1 || port > LARGEST_PORT) {
+            if (port < 1 || port > MAX_PORT) {
                 throw new IllegalArgumentException("the peer URL \"" + url
                         + "\" is not a scheme, a host and a port; give one such as \"http://10.0.0.4:2380\"");
             }

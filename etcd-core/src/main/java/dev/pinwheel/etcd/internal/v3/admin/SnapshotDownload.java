@@ -36,9 +36,9 @@ import java.util.function.Consumer;
  */
 final class SnapshotDownload {
     /** A member that sends nothing for this long has stopped, or its disk has. */
-    private static final Duration LONGEST_SILENCE = Duration.ofSeconds(30);
+    private static final Duration MAX_SILENCE = Duration.ofSeconds(30);
 
-    private static final int LARGEST_MESSAGE = 4 << 20;
+    private static final int MAX_MESSAGE_BYTES = 4 << 20;
     private static final Duration REPORT_INTERVAL = Duration.ofMillis(100);
 
     private static final Request REQUEST = GrpcCalls.of(
@@ -57,7 +57,7 @@ final class SnapshotDownload {
     /** A download that has not begun. Its deadline, if it has one, runs from now on. */
     SnapshotDownload(Calls calls, Consumer<SnapshotProgress> listener) {
         // On the connections of calls, because it would delay watches and leases on theirs.
-        this.streams = new GrpcStreams(calls.options(), LARGEST_MESSAGE);
+        this.streams = new GrpcStreams(calls.options(), MAX_MESSAGE_BYTES);
         this.deadline = calls.newDeadline();
         this.listener = listener;
         this.reportedAt = streams.options().runtime().nanoTime();
@@ -111,8 +111,8 @@ final class SnapshotDownload {
 
     private Duration allowedSilence() {
         return deadline.map(Deadline::left)
-                .filter(left -> left.compareTo(LONGEST_SILENCE) < 0)
-                .orElse(LONGEST_SILENCE);
+                .filter(left -> left.compareTo(MAX_SILENCE) < 0)
+                .orElse(MAX_SILENCE);
     }
 
     private void report(URI endpoint, SnapshotCheck check) {
@@ -134,7 +134,7 @@ final class SnapshotDownload {
 
     private Optional<EndpointFailure> silent(URI endpoint) {
         requireTimeLeft();
-        String silence = "sent nothing for " + LONGEST_SILENCE.toSeconds() + " s";
+        String silence = "sent nothing for " + MAX_SILENCE.toSeconds() + " s";
         return Optional.of(new EndpointFailure.Interrupted(
                 endpoint, silence, new TransportException(TransportException.Kind.CANCELLED, false, silence, null)));
     }

@@ -3,20 +3,20 @@ package dev.pinwheel.etcd.internal.v3.join;
 /** Learns how many calls fit into a transaction. etcd tells neither its limits nor the size of a value beforehand. */
 final class BatchSize {
     /** The aim for keys and values. By default, etcd accepts requests of 1.5 MiB in all, and nginx of 1 MiB. */
-    static final long MOST_BYTES = 1_000_000;
+    static final long MAX_BYTES = 1_000_000;
 
     private static final int REQUESTS_UNTIL_NEXT_TRY = 256;
 
-    private final int most;
+    private final int max;
     private final long responseBytes;
     private int accepted;
     private int untilNextTry;
     private long resultBytes; // The largest of the recent ones.
 
-    BatchSize(int most, int bodyLimit) {
-        this.most = most;
-        this.responseBytes = Math.min(MOST_BYTES, bodyLimit / 2);
-        this.accepted = most;
+    BatchSize(int max, int bodyLimit) {
+        this.max = max;
+        this.responseBytes = Math.min(MAX_BYTES, bodyLimit / 2);
+        this.accepted = max;
     }
 
     /** Returns the number of calls for the next transaction. */
@@ -37,8 +37,8 @@ final class BatchSize {
 
     /** A request has ended. The limit grows again, because a single large value may have caused a refusal. */
     void ended() {
-        if (accepted < most && --untilNextTry <= 0) {
-            accepted = Math.min(most, 2 * accepted);
+        if (accepted < max && --untilNextTry <= 0) {
+            accepted = Math.min(max, 2 * accepted);
             untilNextTry = REQUESTS_UNTIL_NEXT_TRY;
         }
     }

@@ -6,13 +6,13 @@ import java.time.Duration;
  * The numbers that a {@link Joiner} works with. Those of requests apply to each scope.
  *
  * @param fewCalls so many open calls are faster with a request each, so they do not wait
- * @param usualRequests calls wait while so many requests are under way
- * @param mostRequests the limit for calls that have waited too long, or fill a transaction
+ * @param defaultRequests calls wait while so many requests are under way
+ * @param maxRequests the limit for calls that have waited too long, or fill a transaction
  * @param firstWait how long calls wait behind one slow request. The time doubles with each further one
- * @param mostCalls of one transaction. Servers accept 128 operations by default
+ * @param maxCalls of one transaction. Servers accept 128 operations by default
  */
 public record JoinRules(
-        int fewCalls, int usualRequests, int mostRequests, Duration firstWait, Duration longestWait, int mostCalls) {
+        int fewCalls, int defaultRequests, int maxRequests, Duration firstWait, Duration maxWait, int maxCalls) {
 
     /** Only {@code maxConcurrentCalls} limits the requests of gets. */
     static final JoinRules GETS =
@@ -29,6 +29,6 @@ public record JoinRules(
 
     /** Returns how many nanoseconds calls wait behind so many requests, at least one. */
     long waitBehind(int requests) {
-        return Math.min(longestWait.toNanos(), firstWait.toNanos() << Math.min(requests - 1, 30));
+        return Math.min(maxWait.toNanos(), firstWait.toNanos() << Math.min(requests - 1, 30));
     }
 }

@@ -19,7 +19,7 @@ public abstract class Joinable {
     final @Nullable Bytes key;
     final long size;
     State state = State.OUTSIDE;
-    int mostTogether = Integer.MAX_VALUE;
+    int maxTogether = Integer.MAX_VALUE;
 
     /**
      * A call that no joiner has yet.

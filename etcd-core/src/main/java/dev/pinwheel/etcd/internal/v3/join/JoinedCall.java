@@ -97,7 +97,7 @@ final class JoinedCall<T extends OperationResult> extends Joinable {
                     this + " shared a request that has failed: " + Restatements.headline(known),
                     known.outcome()));
         } else {
-            broken(failure, true);
+            onInternalError(failure, true);
         }
     }
 
@@ -109,12 +109,12 @@ final class JoinedCall<T extends OperationResult> extends Joinable {
                 return known;
             });
         } else {
-            broken(failure, false);
+            onInternalError(failure, false);
         }
     }
 
     /** Code of the client has thrown (E14). */
-    void broken(Throwable cause, boolean isSent) {
+    void onInternalError(Throwable cause, boolean isSent) {
         fail(() -> new CallCancelledException(
                 this + " failed in this client" + describe(outcome(isSent)) + ". It threw " + cause,
                 outcome(isSent),

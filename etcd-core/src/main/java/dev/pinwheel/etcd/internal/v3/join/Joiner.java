@@ -54,7 +54,7 @@ public final class Joiner<C extends Joinable> {
     /** {@code bodyLimit} is the longest response that the client accepts. */
     public Joiner(JoinRules rules, int bodyLimit) {
         this.rules = rules;
-        this.size = new BatchSize(rules.mostCalls(), bodyLimit);
+        this.size = new BatchSize(rules.maxCalls(), bodyLimit);
     }
 
     /** Gives a call its place among those of its key. */
@@ -79,7 +79,7 @@ public final class Joiner<C extends Joinable> {
     /** Returns the calls of the next request; none if it is not time for one. */
     public List<C> next(long now) {
         for (Lane lane : withCalls) {
-            if (lane.requests < rules.mostRequests() && isTimeFor(lane, now)) {
+            if (lane.requests < rules.maxRequests() && isTimeFor(lane, now)) {
                 List<C> calls = take(lane.repeated.isEmpty() ? lane.fresh : lane.repeated);
                 lane.requests++;
                 tidy(lane);
@@ -90,7 +90,7 @@ public final class Joiner<C extends Joinable> {
     }
 
     private boolean isTimeFor(Lane lane, long now) {
-        if (untilCalm == 0 || lane.requests < rules.usualRequests() || lane.fresh.size() >= size.calls()) {
+        if (untilCalm == 0 || lane.requests < rules.defaultRequests() || lane.fresh.size() >= size.calls()) {
             return true;
         }
         if (lane.waitsSince.isEmpty()) {
@@ -100,14 +100,14 @@ public final class Joiner<C extends Joinable> {
     }
 
     private List<C> take(Set<C> waiting) {
-        int most = Math.min(size.calls(), waiting.size());
-        List<C> calls = new ArrayList<>(most);
+        int max = Math.min(size.calls(), waiting.size());
+        List<C> calls = new ArrayList<>(max);
         long bytes = 0;
-        for (Iterator<C> all = waiting.iterator(); calls.size() < most; ) {
+        for (Iterator<C> all = waiting.iterator(); calls.size() < max; ) {
             C call = all.next();
-            most = Math.min(most, call.mostTogether);
+            max = Math.min(max, call.maxTogether);
             bytes += call.size;
-            if (!calls.isEmpty() && (calls.size() >= most || bytes > BatchSize.MOST_BYTES)) {
+            if (!calls.isEmpty() && (calls.size() >= max || bytes > BatchSize.MAX_BYTES)) {
                 break;
             }
             all.remove();
@@ -121,7 +121,7 @@ public final class Joiner<C extends Joinable> {
     OptionalLong due() {
         OptionalLong first = OptionalLong.empty();
         for (Lane lane : withCalls) {
-            if (lane.requests < rules.mostRequests() && (first.isEmpty() || lane.due() - first.getAsLong() < 0)) {
+            if (lane.requests < rules.maxRequests() && (first.isEmpty() || lane.due() - first.getAsLong() < 0)) {
                 first = OptionalLong.of(lane.due());
             }
         }
@@ -153,9 +153,9 @@ public final class Joiner<C extends Joinable> {
     }
 
     /** Sends a call again before all new ones, in a request of at most so many calls. */
-    public void again(C call, int mostTogether) {
+    public void again(C call, int maxTogether) {
         call.state = State.WAITING;
-        call.mostTogether = mostTogether;
+        call.maxTogether = maxTogether;
         laneFor(call).repeated.add(call);
     }
 

@@ -12,8 +12,8 @@ import java.util.Set;
 
 /** Divides writes into transactions that etcd accepts: not too many, not too large, and each key only once. */
 final class Batches implements Iterator<Txn> {
-    private static final int MOST_WRITES = 127; // One less than etcd accepts, for the guard of exactly-once writes.
-    private static final long MOST_BYTES = 1024 * 1024;
+    private static final int MAX_WRITES = 127; // One less than etcd accepts, for the guard of exactly-once writes.
+    private static final long MAX_BYTES = 1024 * 1024;
 
     private final Iterator<Put> puts;
     private final List<Put> batch = new ArrayList<>();
@@ -39,7 +39,7 @@ final class Batches implements Iterator<Txn> {
         while (puts.hasNext()) {
             Put put = puts.next();
             long size = put.keyBytes().length() + (long) put.valueBytes().length();
-            boolean fits = batch.size() < MOST_WRITES && bytes + size <= MOST_BYTES && !keys.contains(put.keyBytes());
+            boolean fits = batch.size() < MAX_WRITES && bytes + size <= MAX_BYTES && !keys.contains(put.keyBytes());
             if (!fits && !batch.isEmpty()) {
                 Txn full = take();
                 add(put, size);

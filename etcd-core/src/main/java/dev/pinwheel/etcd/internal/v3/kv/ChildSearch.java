@@ -21,11 +21,11 @@ import java.util.TreeSet;
  */
 final class ChildSearch {
     private static final byte SEPARATOR = '/';
-    private static final int MOST_KEYS_OF_READ = 100;
-    private static final int MOST_KEYS_OF_REQUEST = 4000;
+    private static final int MAX_KEYS_OF_READ = 100;
+    private static final int MAX_KEYS_OF_REQUEST = 4000;
 
     /** Each byte that names share can cost a read, so ranges are divided only within the first ones. */
-    private static final int DEEPEST_CUT = 128;
+    private static final int MAX_CUT = 128;
 
     private final int prefixLength;
     private final Queue<Get> unread = new ArrayDeque<>();
@@ -34,16 +34,16 @@ final class ChildSearch {
     /** Searches ranges whose keys are all longer than the prefix, and begin with it. */
     ChildSearch(Bytes prefix, List<KeyRange> ranges) {
         this.prefixLength = prefix.length();
-        ranges.forEach(range -> add(range, MOST_KEYS_OF_READ));
+        ranges.forEach(range -> add(range, MAX_KEYS_OF_READ));
     }
 
     /** Returns the reads of the next request; none if the search is complete. */
-    List<Get> next(int mostReads) {
+    List<Get> next(int maxReads) {
         List<Get> reads = new ArrayList<>();
         long keys = 0;
         for (Get read : unread) {
             keys += read.limit();
-            if (reads.size() == mostReads || keys > MOST_KEYS_OF_REQUEST) {
+            if (reads.size() == maxReads || keys > MAX_KEYS_OF_REQUEST) {
                 break;
             }
             reads.add(read);
@@ -65,7 +65,7 @@ final class ChildSearch {
         }
         if (result.hasMore() && !keys.isEmpty()) {
             // Reads grow only as long as they find names, and not the keys below them.
-            int limit = Math.max(2, Math.min(MOST_KEYS_OF_READ, 2 * (names.size() - known)));
+            int limit = Math.max(2, Math.min(MAX_KEYS_OF_READ, 2 * (names.size() - known)));
             goOnAfter(keys.get(keys.size() - 1).toByteArray(), range, result.count() - keys.size(), limit);
         }
     }
@@ -100,12 +100,12 @@ final class ChildSearch {
      */
     private SortedSet<Bytes> cuts(byte[] start, byte[] key, int endOfName) {
         int differs = Math.max(prefixLength, Arrays.mismatch(start, key));
-        int deepest = Math.min(Math.min(differs, endOfName - 1), prefixLength + DEEPEST_CUT);
+        int deepest = Math.min(Math.min(differs, endOfName - 1), prefixLength + MAX_CUT);
         SortedSet<Bytes> cuts = new TreeSet<>();
         for (int index = prefixLength; index <= deepest; index++) {
             int value = Byte.toUnsignedInt(key[index]);
-            int longestStep = index == deepest ? 64 : 1;
-            for (int step = 1; step <= longestStep && value + step <= 0xff; step *= 2) {
+            int maxStep = index == deepest ? 64 : 1;
+            for (int step = 1; step <= maxStep && value + step <= 0xff; step *= 2) {
                 cuts.add(withByte(key, index, value + step));
             }
         }

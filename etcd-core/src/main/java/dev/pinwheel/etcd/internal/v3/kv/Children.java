@@ -19,7 +19,7 @@ import java.util.stream.IntStream;
  */
 record Children(KvView view, String prefix) {
     private static final int ATTEMPTS = 3;
-    private static final int MOST_READS = 128; // As many as etcd accepts in a transaction by default.
+    private static final int MAX_READS = 128; // As many as etcd accepts in a transaction by default.
 
     private record Found(List<Get.Result> results, long revision, String cluster) {}
 
@@ -36,7 +36,7 @@ record Children(KvView view, String prefix) {
     /** If the cluster has compacted the revision of the first request, begins again. */
     private Steps<List<String>> attempt(Calls calls, int attemptsLeft) {
         ChildSearch search = new ChildSearch(Bytes.utf8(prefix), ranges());
-        return readOn(calls, search, 0, OneCluster.UNKNOWN, MOST_READS).then(Steps::done, failure -> {
+        return readOn(calls, search, 0, OneCluster.UNKNOWN, MAX_READS).then(Steps::done, failure -> {
             if (attemptsLeft > 1 && Refusals.is(failure, Reason.COMPACTED)) {
                 return attempt(calls, attemptsLeft - 1);
             }
@@ -57,8 +57,8 @@ record Children(KvView view, String prefix) {
                 .orElseGet(() -> List.of(below));
     }
 
-    private Steps<List<String>> readOn(Calls calls, ChildSearch search, long revision, String cluster, int mostReads) {
-        Get[] reads = search.next(mostReads).stream()
+    private Steps<List<String>> readOn(Calls calls, ChildSearch search, long revision, String cluster, int maxReads) {
+        Get[] reads = search.next(maxReads).stream()
                 .map(read -> read.atRevision(revision))
                 .toArray(Get[]::new);
         if (reads.length == 0) {
@@ -69,7 +69,7 @@ record Children(KvView view, String prefix) {
                 found -> {
                     String source = OneCluster.require(cluster, found.cluster());
                     found.results().forEach(search::found);
-                    return readOn(calls, search, revision == 0 ? found.revision() : revision, source, mostReads);
+                    return readOn(calls, search, revision == 0 ? found.revision() : revision, source, maxReads);
                 },
                 failure -> {
                     if (reads.length == 1 || !Refusals.is(failure, Reason.TOO_LARGE)) {

@@ -29,7 +29,7 @@ import java.util.stream.LongStream;
  */
 record ConditionalWrite(Txn txn, Bytes key, Optional<KeyValue> before, Optional<Put> put) {
 
-    private static final int MOST_READS = 128; // As many as etcd accepts in one transaction.
+    private static final int MAX_READS = 128; // As many as etcd accepts in one transaction.
 
     /**
      * How the last copy of the transaction has ended.
@@ -165,7 +165,7 @@ record ConditionalWrite(Txn txn, Bytes key, Optional<KeyValue> before, Optional<
             return Steps.done(false);
         }
         Get[] creations = LongStream.rangeClosed(first, last)
-                .limit(MOST_READS)
+                .limit(MAX_READS)
                 .mapToObj(revision ->
                         Get.range(KeyRange.key(key)).atRevision(revision).createdBetween(revision, revision))
                 .toArray(Get[]::new);

@@ -12,8 +12,8 @@ import java.util.function.Supplier;
  */
 final class ConflictPauses implements AutoCloseable {
     private static final long FIRST_PAUSE = Duration.ofMillis(4).toNanos();
-    private static final int MOST_DOUBLINGS = 7; // So the longest pause is half a second.
-    private static final long LONGEST_WAIT = Duration.ofSeconds(1).toNanos();
+    private static final int MAX_DOUBLINGS = 7; // So the longest pause is half a second.
+    private static final long MAX_WAIT = Duration.ofSeconds(1).toNanos();
     private static final int ATTEMPTS_LEFT = 4; // At least these fit into the time until the deadline.
 
     private final Supplier<Optional<Duration>> timeLeft;
@@ -35,9 +35,9 @@ final class ConflictPauses implements AutoCloseable {
     void pauseAfter(Bytes conflictingKey) {
         Optional<Duration> left = timeLeft.get();
         if (turn.isEmpty()) {
-            turn = turns.await(conflictingKey, limited(LONGEST_WAIT, left));
+            turn = turns.await(conflictingKey, limited(MAX_WAIT, left));
         } else {
-            long longest = longestPause(conflicts, left);
+            long longest = maxPause(conflicts, left);
             sleep(longest > 0 ? turns.runtime().random().nextLong(longest) : 0);
         }
         conflicts++;
@@ -55,8 +55,8 @@ final class ConflictPauses implements AutoCloseable {
      * Returns the limit of a random pause in nanoseconds. It grows with the conflicts, so that the attempts of many
      * writers do not meet. Near the deadline it shrinks, so that transactions that have waited long get their turn.
      */
-    static long longestPause(int conflicts, Optional<Duration> left) {
-        return limited(FIRST_PAUSE << Math.min(conflicts, MOST_DOUBLINGS), left);
+    static long maxPause(int conflicts, Optional<Duration> left) {
+        return limited(FIRST_PAUSE << Math.min(conflicts, MAX_DOUBLINGS), left);
     }
 
     private static long limited(long pause, Optional<Duration> left) {

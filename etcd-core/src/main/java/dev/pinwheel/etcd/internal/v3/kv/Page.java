@@ -34,8 +34,8 @@ record Page(List<KeyValue> entries, WatchPosition position, Optional<Request> ne
      */
     record Request(Get rest, long size, long keysLeft, PageWidth width, Optional<KeyRange> hidden, String cluster) {
         private static final int FIRST_SIZE = 250;
-        private static final int LARGEST_SIZE = 10_000;
-        private static final int USUAL_BYTES = 1024 * 1024;
+        private static final int MAX_SIZE = 10_000;
+        private static final int TARGET_BYTES = 1024 * 1024;
         private static final int BYTES_BESIDE_TEXT = 32; // Revisions, version and lease.
 
         /** For so few pages, counting the rest each time costs less than avoiding it. */
@@ -127,7 +127,7 @@ record Page(List<KeyValue> entries, WatchPosition position, Optional<Request> ne
                             + entry.keyBytes().length()
                             + entry.valueBytes().length())
                     .sum();
-            return Math.max(1, Math.min(LARGEST_SIZE, USUAL_BYTES * (long) entries.size() / bytes));
+            return Math.max(1, Math.min(MAX_SIZE, TARGET_BYTES * (long) entries.size() / bytes));
         }
     }
 }

@@ -29,7 +29,7 @@ record PageWidth(BigInteger width, BigInteger last, int misses, Set<Integer> gap
     private static final int KEY_BYTES = 256;
 
     private static final int PRECISION_BITS = 16;
-    private static final int MOST_GROWTH = 4;
+    private static final int MAX_GROWTH = 4;
 
     /** Returns where a page at the start of this range ends; empty if it takes the whole range. */
     Optional<Bytes> end(KeyRange range) {
@@ -59,7 +59,7 @@ record PageWidth(BigInteger width, BigInteger last, int misses, Set<Integer> gap
         long aim = size + size / 2; // Counting a key costs etcd far less than another request.
         BigInteger next = isFull
                 ? scale(newLast.subtract(first), aim, entries.size())
-                : scale(width, Math.min(aim, MOST_GROWTH * (long) entries.size()), entries.size());
+                : scale(width, Math.min(aim, MAX_GROWTH * (long) entries.size()), entries.size());
         return new PageWidth(next, newLast, 0, known);
     }
 

@@ -17,7 +17,7 @@ final class ScanSource implements Source {
     private final Calls calls;
     private final KvOperations operations;
     private final Listener<KeyValue> listener;
-    private final Mailbox steps = new Mailbox(this::broken);
+    private final Mailbox steps = new Mailbox(this::onInternalError);
 
     // Only the steps use the fields below.
     private Iterator<KeyValue> page = Collections.emptyIterator();
@@ -97,7 +97,7 @@ final class ScanSource implements Source {
     }
 
     /** A step has thrown, for example because the client is closed. */
-    private void broken(Throwable cause) {
+    private void onInternalError(Throwable cause) {
         if (isEnded) {
             Futures.log(cause);
         } else {

@@ -38,7 +38,7 @@ record StreamedPage(KvOperations operations, Get rest, long count) {
     static final int FIRST_ENTRIES = 10;
 
     private static final int ENOUGH_BYTES = 2 * 1024 * 1024;
-    private static final int MOST_BYTES = 3 * ENOUGH_BYTES; // A message has up to 3 MiB, unless values grow.
+    private static final int MAX_BYTES = 3 * ENOUGH_BYTES; // A message has up to 3 MiB, unless values grow.
 
     /** The pieces of a stream, and the endpoint that has sent them. */
     private record Streamed(RangePieces pieces, URI endpoint) {}
@@ -86,7 +86,7 @@ record StreamedPage(KvOperations operations, Get rest, long count) {
         CallKind kind = rest.isSerializable() ? CallKind.LOCAL_READ : CallKind.READ;
         Request request = GrpcCalls.of(V3Names.KV_RANGE_STREAM, message, kind, rest, unread -> unread)
                 .request();
-        return new GrpcPieces(ENOUGH_BYTES, MOST_BYTES, until)
+        return new GrpcPieces(ENOUGH_BYTES, MAX_BYTES, until)
                 .call(
                         request,
                         (messages, response) ->

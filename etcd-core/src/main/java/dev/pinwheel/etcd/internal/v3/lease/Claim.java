@@ -28,7 +28,7 @@ final class Claim {
 
     private final KeptSession session;
     private final Put put;
-    private final Mailbox steps = new Mailbox(this::broke);
+    private final Mailbox steps = new Mailbox(this::onInternalError);
     private final CompletableFuture<Optional<Won>> result = new CompletableFuture<>();
     private volatile @Nullable Won trying;
 
@@ -174,8 +174,8 @@ final class Claim {
         result.completeExceptionally(isInDoubt ? Outcomes.unknown(failure) : failure);
     }
 
-    private void broke(Throwable thrown) {
-        if (!result.completeExceptionally(Outcomes.broken(toString(), thrown, Outcome.UNKNOWN))) {
+    private void onInternalError(Throwable thrown) {
+        if (!result.completeExceptionally(Outcomes.internalError(toString(), thrown, Outcome.UNKNOWN))) {
             Futures.log(thrown);
         }
     }

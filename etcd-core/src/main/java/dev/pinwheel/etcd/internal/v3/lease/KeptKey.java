@@ -34,7 +34,7 @@ final class KeptKey {
     private final KeyHost host;
     private final Put first;
     private final @Nullable Tenure tenure;
-    private final Mailbox steps = new Mailbox(this::broke);
+    private final Mailbox steps = new Mailbox(this::onInternalError);
     private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
     private volatile boolean isGivenUp;
 
@@ -265,21 +265,21 @@ final class KeptKey {
 
     /** Ends the key because its session has failed. */
     void abort(Throwable thrown) {
-        steps.execute(() -> endBroken(thrown));
+        steps.execute(() -> endWithInternalError(thrown));
     }
 
-    private void broke(Throwable thrown) {
+    private void onInternalError(Throwable thrown) {
         Futures.log(thrown);
-        endBroken(thrown);
+        endWithInternalError(thrown);
     }
 
-    private void endBroken(Throwable thrown) {
+    private void endWithInternalError(Throwable thrown) {
         if (!isClosed) {
             if (tenure != null) {
                 tenure.lose("the client has failed: " + thrown);
             }
-            end(change -> Outcomes.broken("the " + this, thrown, change.outcome()));
-            reports.ended(Outcomes.broken("the " + this, thrown, Outcome.NOT_APPLIED));
+            end(change -> Outcomes.internalError("the " + this, thrown, change.outcome()));
+            reports.ended(Outcomes.internalError("the " + this, thrown, Outcome.NOT_APPLIED));
         }
     }
 

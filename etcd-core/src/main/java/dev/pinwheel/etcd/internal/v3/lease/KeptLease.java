@@ -134,10 +134,10 @@ public final class KeptLease {
         next.cancel();
         Duration pause =
                 Duration.ofNanos(Math.max(0, timing.wakesAt() - timer.runtime().nanoTime()));
-        next = timer.after(pause, () -> Futures.guard(this::follow, this::broke));
+        next = timer.after(pause, () -> Futures.guard(this::follow, this::onInternalError));
     }
 
-    private void broke(Throwable thrown) {
+    private void onInternalError(Throwable thrown) {
         lose("the client has failed: " + thrown);
         Futures.log(thrown);
     }

@@ -28,7 +28,7 @@ final class KeptSession {
     private final Calls calls;
     private final Namespace namespace;
     private final KvOperations operations = KvOperations.of(""); // Fences belong to no namespace.
-    private final Mailbox steps = new Mailbox(this::broke);
+    private final Mailbox steps = new Mailbox(this::onInternalError);
     private final SessionKeys keys = new SessionKeys();
     private final Set<Claim> claims = new OrderedSet<>();
     private final SessionLease lease;
@@ -49,7 +49,7 @@ final class KeptSession {
         this.services = services;
         this.calls = calls;
         this.namespace = Namespace.of(namespace);
-        this.batches = new KeyBatches(calls, this::broke);
+        this.batches = new KeyBatches(calls, this::onInternalError);
         this.log = new SessionLog(calls.runtime());
         this.fences = services.guards().prefix().utf8() + Long.toHexString(first.id()) + "/";
         this.lease = new SessionLease(this, steps, ttl);
@@ -167,7 +167,7 @@ final class KeptSession {
         }
     }
 
-    private void broke(Throwable thrown) {
+    private void onInternalError(Throwable thrown) {
         Futures.log(thrown);
         keys.all().forEach(key -> key.kept().abort(thrown));
         discard();

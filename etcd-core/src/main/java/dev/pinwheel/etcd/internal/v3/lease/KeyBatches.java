@@ -29,9 +29,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class KeyBatches {
     /** etcd accepts 128 operations, and counts those of a nested transaction on top. */
-    private static final int MOST_KEYS = 100;
+    private static final int MAX_KEYS = 100;
 
-    private static final int MOST_BYTES = 256 * 1024;
+    private static final int MAX_BYTES = 256 * 1024;
 
     /** One key's part of a transaction. A read has no lease. */
     private static final class Request {
@@ -120,9 +120,9 @@ final class KeyBatches {
     private static List<Request> take(Deque<Request> queue) {
         List<Request> batch = new ArrayList<>();
         long bytes = 0;
-        while (!queue.isEmpty() && batch.size() < MOST_KEYS) {
+        while (!queue.isEmpty() && batch.size() < MAX_KEYS) {
             Request next = queue.element();
-            if (!batch.isEmpty() && (batch.get(0).mustBeAlone || bytes + next.size > MOST_BYTES)) {
+            if (!batch.isEmpty() && (batch.get(0).mustBeAlone || bytes + next.size > MAX_BYTES)) {
                 break;
             }
             queue.remove();

@@ -83,7 +83,7 @@ final class KeyRemoval {
                         failed(failure, revision);
                     }
                 },
-                this::broke);
+                this::onInternalError);
     }
 
     /** Compares the revision, so that a late copy cannot delete the key after the session has written it again. */
@@ -127,14 +127,14 @@ final class KeyRemoval {
             result.complete(true);
             session.services()
                     .leases()
-                    .after(Retries.shortPause(++failures), () -> Futures.guard(() -> send(revision), this::broke));
+                    .after(Retries.shortPause(++failures), () -> Futures.guard(() -> send(revision), this::onInternalError));
         } else {
-            broke(failure);
+            onInternalError(failure);
         }
     }
 
     /** The key must not stay for as long as the session. */
-    private void broke(Throwable thrown) {
+    private void onInternalError(Throwable thrown) {
         Futures.log(thrown);
         lease.lose("the client has failed: " + thrown);
         end(true);

@@ -31,7 +31,7 @@ record KeyState(
         Optional<KeyValue> seen,
         long writtenAt) {
     /** A key on an older lease counts as that of another process, until the lease expires. */
-    private static final int MOST_REMEMBERED = 16;
+    private static final int MAX_REMEMBERED = 16;
 
     /** How the key differs from what the registration wants. */
     enum Finding {
@@ -123,7 +123,7 @@ record KeyState(
     }
 
     private static <T> List<T> append(List<T> latest, T next) {
-        return Stream.concat(latest.stream().skip(latest.size() < MOST_REMEMBERED ? 0 : 1), Stream.of(next))
+        return Stream.concat(latest.stream().skip(latest.size() < MAX_REMEMBERED ? 0 : 1), Stream.of(next))
                 .toList();
     }
 }

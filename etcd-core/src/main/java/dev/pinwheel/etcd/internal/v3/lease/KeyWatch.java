@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /** Tells a registration when it has to read its key. Only the steps of the registration call it. */
 final class KeyWatch {
     /** A watch can miss a restore, and some versions of etcd lose a deletion after a compaction. */
-    private static final Duration LONGEST_WAIT = Duration.ofSeconds(30);
+    private static final Duration MAX_WAIT = Duration.ofSeconds(30);
 
     private final LeaseServices services;
     private final WatchedRange range;
@@ -82,8 +82,8 @@ final class KeyWatch {
     }
 
     private void readRegularly() {
-        long elapsed = isAligned ? Math.floorMod(services.environment().nanoTime(), LONGEST_WAIT.toNanos()) : 0;
-        readAfter(LONGEST_WAIT.minusNanos(elapsed), true);
+        long elapsed = isAligned ? Math.floorMod(services.environment().nanoTime(), MAX_WAIT.toNanos()) : 0;
+        readAfter(MAX_WAIT.minusNanos(elapsed), true);
     }
 
     private void readAfter(Duration pause, boolean isRegular) {

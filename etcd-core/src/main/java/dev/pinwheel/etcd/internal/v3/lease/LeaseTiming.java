@@ -32,11 +32,11 @@ record LeaseTiming(
         boolean isLost) {
     private static final int RENEWALS_PER_TTL = 3;
     private static final int ANSWERS_PER_TTL = 6;
-    private static final long LONGEST_WAIT = Duration.ofSeconds(2).toNanos();
+    private static final long MAX_WAIT = Duration.ofSeconds(2).toNanos();
     private static final int MARGINS_PER_TTL = 10;
-    private static final long SMALLEST_MARGIN = Duration.ofMillis(500).toNanos();
+    private static final long MIN_MARGIN = Duration.ofMillis(500).toNanos();
     private static final long FIRST_PAUSE = Duration.ofMillis(50).toNanos();
-    private static final int MOST_DOUBLINGS = 6;
+    private static final int MAX_DOUBLINGS = 6;
 
     /** A lease that was just granted or renewed by a request that was sent at this time. */
     static LeaseTiming startingAt(long sentAt, Duration granted) {
@@ -60,7 +60,7 @@ record LeaseTiming(
 
     /** From this moment on, the lease counts as lost. */
     long lostAt() {
-        return renewedAt + ttl() - Math.max(ttl() / MARGINS_PER_TTL, SMALLEST_MARGIN);
+        return renewedAt + ttl() - Math.max(ttl() / MARGINS_PER_TTL, MIN_MARGIN);
     }
 
     /** Returns the state at a later time. Nothing makes a lost lease alive again. */
@@ -89,11 +89,11 @@ record LeaseTiming(
     /** A renewal is sent. If it is not answered in time, another one follows. */
     LeaseTiming sending(long now) {
         long first = firstSentAt - answeredAt > 0 ? firstSentAt : now;
-        return new LeaseTiming(granted, renewedAt, answeredAt, first, now, now + longestWait(), failures, isLost);
+        return new LeaseTiming(granted, renewedAt, answeredAt, first, now, now + maxWait(), failures, isLost);
     }
 
-    private long longestWait() {
-        return Math.min(ttl() / ANSWERS_PER_TTL, LONGEST_WAIT);
+    private long maxWait() {
+        return Math.min(ttl() / ANSWERS_PER_TTL, MAX_WAIT);
     }
 
     /** The renewal of this time was answered. Says nothing new if another answer has come since it was sent. */
@@ -106,8 +106,8 @@ record LeaseTiming(
         if (whenSent != sentAt) {
             return this;
         }
-        long pause = failures == 0 ? 0 : FIRST_PAUSE << Math.min(failures - 1, MOST_DOUBLINGS);
-        long next = now + Math.min(pause, longestWait());
+        long pause = failures == 0 ? 0 : FIRST_PAUSE << Math.min(failures - 1, MAX_DOUBLINGS);
+        long next = now + Math.min(pause, maxWait());
         return new LeaseTiming(granted, renewedAt, answeredAt, firstSentAt, sentAt, next, failures + 1, isLost);
     }
 

@@ -10,7 +10,7 @@ import dev.pinwheel.etcd.internal.runtime.Futures;
  * has threads of its own, which end when they are idle (E13). Thread-safe.
  */
 public final class LossNotices implements AutoCloseable {
-    private static final int MOST_THREADS = 64;
+    private static final int MAX_THREADS = 64;
 
     private final ClientEvents events;
     private final ThreadPool threads;
@@ -19,7 +19,7 @@ public final class LossNotices implements AutoCloseable {
     /** Has no thread until there is a notice. */
     public LossNotices(ClientEvents events, ClientRuntime runtime) {
         this.events = events;
-        this.threads = new ThreadPool(MOST_THREADS, runtime.threads("etcd-loss-notice"), runtime);
+        this.threads = new ThreadPool(MAX_THREADS, runtime.threads("etcd-loss-notice"), runtime);
     }
 
     void run(Runnable notice) {

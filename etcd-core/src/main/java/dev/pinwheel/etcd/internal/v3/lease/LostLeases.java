@@ -8,13 +8,13 @@ import java.util.Optional;
 
 /** Remembers when and why the last leases were lost, for the messages of writes that still use them. Thread-safe. */
 final class LostLeases {
-    private static final int MOST = 1_000;
+    private static final int MAX_ENTRIES = 1_000;
 
     private final Map<Long, String> losses = new LinkedHashMap<>(); // Guarded by this. The oldest is the first.
 
     synchronized void add(long id, String reason, Instant now) {
         losses.put(id, reason + " (" + now.truncatedTo(ChronoUnit.SECONDS) + ")");
-        if (losses.size() > MOST) {
+        if (losses.size() > MAX_ENTRIES) {
             losses.remove(losses.keySet().iterator().next());
         }
     }

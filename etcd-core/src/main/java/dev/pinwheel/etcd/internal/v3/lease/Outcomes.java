@@ -26,11 +26,11 @@ public final class Outcomes {
         }
         return failure instanceof IllegalStateException closed
                 ? new CallCancelledException(closed.getMessage() + earlier, Outcome.UNKNOWN)
-                : broken("the call", failure, Outcome.UNKNOWN);
+                : internalError("the call", failure, Outcome.UNKNOWN);
     }
 
     /** Returns the exception for work of which a step has thrown. */
-    public static EtcdException broken(String work, Throwable cause, Outcome outcome) {
+    public static EtcdException internalError(String work, Throwable cause, Outcome outcome) {
         return new CallCancelledException(
                 work + " was cancelled, because the client has failed: " + cause, outcome, cause);
     }

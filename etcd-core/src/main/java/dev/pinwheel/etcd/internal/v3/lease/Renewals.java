@@ -35,8 +35,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class Renewals {
     private static final Duration COLLECTED_FOR = Duration.ofMillis(10);
-    private static final int MOST_TOGETHER = 100;
-    private static final Duration LONGEST_STREAM = Duration.ofSeconds(10);
+    private static final int MAX_TOGETHER = 100;
+    private static final Duration MAX_STREAM_TIME = Duration.ofSeconds(10);
 
     private final GrpcStreams streams;
     private final Queue<Due> waiting = new ConcurrentLinkedQueue<>();
@@ -86,8 +86,8 @@ final class Renewals {
                 .collect(Collectors.groupingBy(one -> new Target(
                         one.lease().chooseEndpoint(endpoints),
                         one.lease().isRefused() ? one.lease().id() : 0)));
-        byTarget.forEach((target, leases) -> IntStream.iterate(0, i -> i < leases.size(), i -> i + MOST_TOGETHER)
-                .mapToObj(i -> leases.subList(i, Math.min(leases.size(), i + MOST_TOGETHER)))
+        byTarget.forEach((target, leases) -> IntStream.iterate(0, i -> i < leases.size(), i -> i + MAX_TOGETHER)
+                .mapToObj(i -> leases.subList(i, Math.min(leases.size(), i + MAX_TOGETHER)))
                 .forEach(part -> new RenewalStream(part).open(target.endpoint())));
     }
 
@@ -112,7 +112,7 @@ final class Renewals {
             try {
                 GrpcStream opened = streams.open(endpoint, request, this);
                 stream = opened;
-                timeout = streams.timer().after(LONGEST_STREAM, opened::close);
+                timeout = streams.timer().after(MAX_STREAM_TIME, opened::close);
                 opened.send(messages.toByteArray());
                 opened.fetch(Long.MAX_VALUE);
             } catch (IllegalStateException closed) {

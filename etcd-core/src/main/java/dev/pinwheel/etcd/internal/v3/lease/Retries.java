@@ -26,10 +26,10 @@ import org.jspecify.annotations.Nullable;
 public final class Retries {
     private static final System.Logger LOG = System.getLogger("dev.pinwheel.etcd");
     private static final Duration LONG_OUTAGE = Duration.ofSeconds(10);
-    private static final Duration SHORTEST_ATTEMPT = Duration.ofMillis(50);
+    private static final Duration MIN_ATTEMPT = Duration.ofMillis(50);
 
     /** Limits the pauses after refusals to 1.6 s. After outages they are longer, because all clients return at once. */
-    private static final int MOST_REFUSALS = 6;
+    private static final int MAX_REFUSALS = 6;
 
     private final String work;
     private final Calls calls;
@@ -79,7 +79,7 @@ public final class Retries {
             isLogged = true;
             LOG.log(Level.WARNING, work + " fails, and is repeated until it succeeds: " + failure.getMessage());
         }
-        return pause(isRefused ? Math.min(failures, MOST_REFUSALS) : failures, calls.random());
+        return pause(isRefused ? Math.min(failures, MAX_REFUSALS) : failures, calls.random());
     }
 
     /** The work is done. It may have to be done again. */
@@ -98,7 +98,7 @@ public final class Retries {
         }
         Duration pause = pause(++failures, calls.random());
         Duration left = calls.newDeadline().map(Deadline::left).orElse(pause.multipliedBy(2));
-        return calls.isOutage(failure) && left.compareTo(SHORTEST_ATTEMPT) > 0
+        return calls.isOutage(failure) && left.compareTo(MIN_ATTEMPT) > 0
                 ? Optional.of(pause.compareTo(left.dividedBy(2)) < 0 ? pause : left.dividedBy(2))
                 : Optional.empty();
     }
@@ -133,7 +133,7 @@ public final class Retries {
             return;
         }
         Consumer<Throwable> broke = thrown -> {
-            if (!result.completeExceptionally(Outcomes.broken(work, thrown, Outcome.UNKNOWN))) {
+            if (!result.completeExceptionally(Outcomes.internalError(work, thrown, Outcome.UNKNOWN))) {
                 Futures.log(thrown);
             }
         };

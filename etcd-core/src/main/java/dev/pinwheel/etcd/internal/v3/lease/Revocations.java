@@ -23,11 +23,11 @@ import org.jspecify.annotations.Nullable;
  */
 final class Revocations {
     private static final System.Logger LOG = System.getLogger("dev.pinwheel.etcd");
-    private static final int MOST_AT_ONCE = 16;
+    private static final int MAX_AT_ONCE = 16;
     private static final Duration GRANT_UNDER_WAY = Duration.ofSeconds(2);
 
     private final Calls calls;
-    private final Mailbox steps = new Mailbox(this::broke);
+    private final Mailbox steps = new Mailbox(this::onInternalError);
 
     /** The leases whose revocation no member has answered yet. */
     private final Set<Long> open = ConcurrentHashMap.newKeySet();
@@ -108,8 +108,8 @@ final class Revocations {
     }
 
     private void next() {
-        int most = failures == 0 ? MOST_AT_ONCE : 1; // In an outage, one is enough to notice its end.
-        while (!isPausing && running < most && !waiting.isEmpty()) {
+        int max = failures == 0 ? MAX_AT_ONCE : 1; // In an outage, one is enough to notice its end.
+        while (!isPausing && running < max && !waiting.isEmpty()) {
             long id = waiting.iterator().next();
             waiting.remove(id);
             if (open.contains(id)) {
@@ -144,7 +144,7 @@ final class Revocations {
     }
 
     /** The leases that wait end by themselves. Later ones are revoked as usual. */
-    private void broke(Throwable thrown) {
+    private void onInternalError(Throwable thrown) {
         open.removeAll(waiting);
         waiting.clear();
         isPausing = false;

@@ -7,7 +7,7 @@ import java.time.Duration;
 /** Limits the lines about single keys of a session: a lost lease would cause two for each. Thread-safe. */
 final class SessionLog {
     private static final System.Logger LOG = System.getLogger("dev.pinwheel.etcd");
-    private static final int MOST_LINES = 10;
+    private static final int MAX_LINES = 10;
     private static final Duration PERIOD = Duration.ofMinutes(1);
 
     private final ClientRuntime runtime;
@@ -29,10 +29,10 @@ final class SessionLog {
     /** Counts a line, and returns whether to log it. */
     boolean hasRoom() {
         int line = count();
-        if (line == MOST_LINES + 1) {
+        if (line == MAX_LINES + 1) {
             LOG.log(Level.INFO, "more keys of a session are affected; the log leaves them out for up to a minute");
         }
-        return line <= MOST_LINES;
+        return line <= MAX_LINES;
     }
 
     private synchronized int count() {

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * the request is open.
  */
 final class SingleRenewal implements GrpcStream.Listener {
-    private static final Duration LONGEST_STREAM = Duration.ofSeconds(10);
+    private static final Duration MAX_STREAM_TIME = Duration.ofSeconds(10);
 
     private final GrpcStreams streams;
     private final long id;
@@ -50,7 +50,7 @@ final class SingleRenewal implements GrpcStream.Listener {
             GrpcStream opened = streams.open(
                     GrpcCalls.stream(V3Names.LEASE_RPC_KEEP_ALIVE, "the renewal of " + LeaseOperations.name(id)), this);
             stream = opened;
-            timeout = streams.timer().after(LONGEST_STREAM, this::giveUp);
+            timeout = streams.timer().after(MAX_STREAM_TIME, this::giveUp);
             opened.send(LeaseMessages.renew(id));
             opened.fetch(Long.MAX_VALUE);
         } catch (IllegalStateException closed) {
@@ -61,7 +61,7 @@ final class SingleRenewal implements GrpcStream.Listener {
     private void giveUp() {
         requireNonNull(stream, "set before the timer").close();
         result.completeExceptionally(new DeadlineExceededException(
-                "the renewal of " + LeaseOperations.name(id) + " was not answered within " + LONGEST_STREAM.toSeconds()
+                "the renewal of " + LeaseOperations.name(id) + " was not answered within " + MAX_STREAM_TIME.toSeconds()
                         + " s",
                 Outcome.NOT_APPLIED));
     }

@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Acquisition {
     /** Some versions of etcd lose an event after a compaction, so a contender also looks by itself. */
-    private static final Duration LONGEST_WAIT = Duration.ofSeconds(30);
+    private static final Duration MAX_WAIT = Duration.ofSeconds(30);
 
     private final Queues queues;
     private final LockQueue queue;
@@ -42,7 +42,7 @@ final class Acquisition {
     private final Optional<WaitLimit> limit;
     private final Optional<Caller> waiting;
     private final CompletableFuture<Optional<Holding>> result = new CompletableFuture<>();
-    private final Mailbox steps = new Mailbox(this::broke);
+    private final Mailbox steps = new Mailbox(this::onInternalError);
     private final Retries retries;
 
     // Only the steps use the fields below.
@@ -130,7 +130,7 @@ final class Acquisition {
         } else if (task instanceof Contender.Look) {
             request(queues.look(queue, lease().id(), state.entered()), this::arrived);
         } else if (task instanceof Contender.Wait wait) {
-            sleep(deletionOf(wait.place()), LONGEST_WAIT);
+            sleep(deletionOf(wait.place()), MAX_WAIT);
         } else if (task instanceof Contender.Pause pause) {
             Duration time = retries.pauseAfter(pause.failure());
             sleep(new CompletableFuture<>(), time);
@@ -269,8 +269,8 @@ final class Acquisition {
         Futures.whenDone(left, (isGone, failure) -> steps.execute(() -> last.accept(failure == null && isGone)));
     }
 
-    private void broke(Throwable thrown) {
-        if (result.completeExceptionally(Outcomes.broken("acquiring the " + queue, thrown, state.outcome()))) {
+    private void onInternalError(Throwable thrown) {
+        if (result.completeExceptionally(Outcomes.internalError("acquiring the " + queue, thrown, state.outcome()))) {
             leave();
         } else {
             Futures.log(thrown);

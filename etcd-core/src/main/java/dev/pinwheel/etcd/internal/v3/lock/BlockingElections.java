@@ -23,11 +23,11 @@ import org.jspecify.annotations.Nullable;
 
 /** The blocking API for elections. Thread-safe. */
 public record BlockingElections(Queues queues, Duration ttl) implements Elections {
-    private static final int MOST_CAUSES = 16;
+    private static final int MAX_CAUSES = 16;
 
     /** Uses these calls for each step. */
     public BlockingElections(LockServices services, Calls calls, String namespace) {
-        this(Queues.of(services, calls, namespace), Ttl.USUAL);
+        this(Queues.of(services, calls, namespace), Ttl.DEFAULT);
     }
 
     @Override
@@ -92,7 +92,7 @@ public record BlockingElections(Queues queues, Duration ttl) implements Election
     /** Jobs often wrap what an interrupt has thrown. Causes can form a cycle. */
     private static boolean followsFromLoss(Throwable thrown) {
         return Stream.iterate(thrown, Objects::nonNull, Throwable::getCause)
-                .limit(MOST_CAUSES)
+                .limit(MAX_CAUSES)
                 .anyMatch(cause -> cause instanceof InterruptedException
                         || cause instanceof CallCancelledException
                         || cause instanceof LockLostException);

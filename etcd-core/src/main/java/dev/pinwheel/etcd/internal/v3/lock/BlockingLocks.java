@@ -17,7 +17,7 @@ public record BlockingLocks(Queues queues, Duration ttl) implements Locks, Recip
 
     /** Uses these calls for each step. */
     public BlockingLocks(LockServices services, Calls calls, String namespace) {
-        this(Queues.of(services, calls, namespace), Ttl.USUAL);
+        this(Queues.of(services, calls, namespace), Ttl.DEFAULT);
     }
 
     @Override

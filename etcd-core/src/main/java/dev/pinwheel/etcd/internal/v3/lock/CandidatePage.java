@@ -24,10 +24,10 @@ import java.util.Optional;
  */
 record CandidatePage(int nameLength, KeyRange rest, long size) {
     private static final int FIRST_SIZE = 32; // Values of the largest size then fit into the default body limit.
-    private static final int LARGEST_SIZE = 10_000;
+    private static final int MAX_SIZE = 10_000;
     private static final int GROWTH = 8;
-    private static final int USUAL_BYTES = 1024 * 1024;
-    private static final int LONGEST_ID = 16;
+    private static final int TARGET_BYTES = 1024 * 1024;
+    private static final int MAX_ID_LENGTH = 16;
 
     static CandidatePage first(LockQueue queue) {
         KeyRange keys = queue.contenders();
@@ -63,7 +63,7 @@ record CandidatePage(int nameLength, KeyRange rest, long size) {
                 .mapToLong(
                         entry -> entry.keyBytes().length() + entry.valueBytes().length())
                 .sum();
-        long fitting = Math.max(1, Math.min(LARGEST_SIZE, USUAL_BYTES * (long) entries.size() / bytes));
+        long fitting = Math.max(1, Math.min(MAX_SIZE, TARGET_BYTES * (long) entries.size() / bytes));
         return rest.contains(start)
                 ? Optional.of(new CandidatePage(
                         nameLength, new KeyRange(start, rest.end()), Math.min(fitting, size * GROWTH)))
@@ -73,11 +73,11 @@ record CandidatePage(int nameLength, KeyRange rest, long size) {
     /** Returns a key after the given one. No candidate's key is between them. */
     private Bytes nextPossible(byte[] key) {
         int end = Math.min(nameLength, key.length);
-        while (end < key.length && end < nameLength + LONGEST_ID && isDigit(key[end])) {
+        while (end < key.length && end < nameLength + MAX_ID_LENGTH && isDigit(key[end])) {
             end++;
         }
         int other = end < key.length ? Byte.toUnsignedInt(key[end]) : 0;
-        if (end == nameLength + LONGEST_ID || other > 'f') {
+        if (end == nameLength + MAX_ID_LENGTH || other > 'f') {
             return KeyRange.prefix(Bytes.of(key, 0, end)).end();
         }
         byte[] next = Arrays.copyOf(key, end + 1);

@@ -105,11 +105,11 @@ record Contender(Task task, long entered, boolean isTimeUp, boolean mayHaveKey) 
     /**
      * The task has failed.
      *
-     * @param canPass whether a repetition can succeed, as after an outage
+     * @param isRetryable whether a repetition can succeed, as after an outage
      */
-    Contender failed(Throwable failure, boolean canPass) {
+    Contender failed(Throwable failure, boolean isRetryable) {
         boolean isInDoubt = task instanceof Enter && Outcomes.mayBeApplied(failure);
-        Task next = canPass && !isTimeUp ? new Pause(failure, task) : new Fail(failure);
+        Task next = isRetryable && !isTimeUp ? new Pause(failure, task) : new Fail(failure);
         return new Contender(next, entered, isTimeUp, mayHaveKey || isInDoubt);
     }
 

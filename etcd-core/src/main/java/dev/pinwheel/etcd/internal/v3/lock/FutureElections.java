@@ -13,7 +13,7 @@ public record FutureElections(Queues queues, Duration ttl) implements AsyncElect
 
     /** Uses these calls for each step. */
     public FutureElections(LockServices services, Calls calls, String namespace) {
-        this(Queues.of(services, calls, namespace), Ttl.USUAL);
+        this(Queues.of(services, calls, namespace), Ttl.DEFAULT);
     }
 
     @Override

@@ -14,7 +14,7 @@ public record FutureLocks(Queues queues, Duration ttl) implements AsyncLocks {
 
     /** Uses these calls for each step. */
     public FutureLocks(LockServices services, Calls calls, String namespace) {
-        this(Queues.of(services, calls, namespace), Ttl.USUAL);
+        this(Queues.of(services, calls, namespace), Ttl.DEFAULT);
     }
 
     @Override

@@ -78,7 +78,7 @@ final class KeyDeletion implements Source.Listener<WatchEvent> {
     }
 
     private Timer.Task after(Duration pause, Runnable step) {
-        return services.lease().environment().timer().after(pause, () -> Futures.guard(step, this::broke));
+        return services.lease().environment().timer().after(pause, () -> Futures.guard(step, this::onInternalError));
     }
 
     private void read() {
@@ -98,11 +98,11 @@ final class KeyDeletion implements Source.Listener<WatchEvent> {
                         watchAfter(found.revision());
                     }
                 },
-                this::broke);
+                this::onInternalError);
     }
 
-    private void broke(Throwable thrown) {
-        deleted.completeExceptionally(Outcomes.broken("the watch of " + Bytes.utf8(key), thrown, Outcome.NOT_APPLIED));
+    private void onInternalError(Throwable thrown) {
+        deleted.completeExceptionally(Outcomes.internalError("the watch of " + Bytes.utf8(key), thrown, Outcome.NOT_APPLIED));
         Futures.log(thrown);
     }
 }

@@ -16,7 +16,7 @@ import java.util.function.Consumer;
  * <p>As many writes can be under way as a client has calls in flight by default. Others wait.
  */
 final class GuardPool {
-    private static final int MOST_WRITES = 256;
+    private static final int MAX_WRITES = 256;
 
     /** A write whose time is up releases its guard at once. With thousands of them, direct calls overflow the stack. */
     private final Mailbox handovers = new Mailbox(Futures::log);
@@ -32,7 +32,7 @@ final class GuardPool {
         Optional<GuardKey> guard;
         lock.lock();
         try {
-            if (used == MOST_WRITES) {
+            if (used == MAX_WRITES) {
                 waiting.add(write);
                 return;
             }

@@ -30,7 +30,7 @@ final class JoinedPuts {
     static final String CLOSED = "the client was closed";
 
     private final ExactlyOnce client;
-    private final Mailbox steps = new Mailbox(this::broken);
+    private final Mailbox steps = new Mailbox(this::onInternalError);
 
     // Only the steps use the fields below.
     private final Joiner<JoinedPut> joiner;
@@ -189,7 +189,7 @@ final class JoinedPuts {
     }
 
     /** A step has thrown. Ends the puts that wait for a further step. The transactions that are under way go on. */
-    private void broken(Throwable cause) {
+    private void onInternalError(Throwable cause) {
         Futures.log(cause);
         List.copyOf(unsent).forEach(put -> endUnsent(put, failures(put).notApplied(cause)));
         new LinkedHashMap<>(sent).forEach((put, transaction) -> {

@@ -53,7 +53,7 @@ final class OnceFailures {
     }
 
     /** A step of the client itself has thrown. Returns false if one has before. */
-    boolean broke(Throwable cause) {
+    boolean recordInternalError(Throwable cause) {
         boolean isFirst = thrown == null;
         thrown = isFirst ? cause : thrown;
         return isFirst;
@@ -223,7 +223,7 @@ final class OnceFailures {
     }
 
     /** A step has thrown, and the write may have been applied. */
-    Ending broken(Throwable cause, CompletableFuture<Boolean> wasApplied) {
+    Ending internalError(Throwable cause, CompletableFuture<Boolean> wasApplied) {
         return () -> {
             CallCancelledException broken = new CallCancelledException(
                     subject + " may have been applied, outcome UNKNOWN: the client has failed: " + cause, wasApplied);

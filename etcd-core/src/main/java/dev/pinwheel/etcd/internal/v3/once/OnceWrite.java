@@ -37,7 +37,7 @@ final class OnceWrite implements PendingWrite {
     private final OnceFailures failures;
     private final WriteGuard guard;
     private final WriteResult result;
-    private final Mailbox steps = new Mailbox(this::broken);
+    private final Mailbox steps = new Mailbox(this::onInternalError);
     private final CurrentWork work = new CurrentWork(steps);
 
     // Only the steps use the fields below.
@@ -160,14 +160,14 @@ final class OnceWrite implements PendingWrite {
 
     private void failed(Throwable failure) {
         Throwable thrown = failure instanceof CallCancelledException ? failure.getCause() : null;
-        if (thrown != null && failures.broke(thrown)) { // The client has failed within the call (E14).
+        if (thrown != null && failures.recordInternalError(thrown)) { // The client has failed within the call (E14).
             Futures.log(thrown);
             isStopped = true;
         }
         if (failure instanceof EtcdException known) {
             replied(Reply.failed(known));
         } else {
-            broken(failure);
+            onInternalError(failure);
         }
     }
 
@@ -229,13 +229,13 @@ final class OnceWrite implements PendingWrite {
     }
 
     /** A step has thrown. The write is settled as if its caller had given up, unless that throws, too. */
-    private void broken(Throwable cause) {
+    private void onInternalError(Throwable cause) {
         Futures.log(cause); // The caller does not see it if the write turns out to be applied.
-        if (failures.broke(cause) && !hasEnded) {
+        if (failures.recordInternalError(cause) && !hasEnded) {
             isStopped = true;
-            Futures.guard(this::dropWork, this::broken);
+            Futures.guard(this::dropWork, this::onInternalError);
         } else if (hasEnded) {
-            result.broken(cause);
+            result.onInternalError(cause);
         } else {
             abandon(cause);
         }
@@ -244,9 +244,9 @@ final class OnceWrite implements PendingWrite {
     /** Deletes the guard, which also keeps late copies from being applied. */
     private void abandon(Throwable cause) {
         release(0);
-        Futures.guard(() -> deleteGuard(() -> result.broken(cause)), thrown -> {
+        Futures.guard(() -> deleteGuard(() -> result.onInternalError(cause)), thrown -> {
             Futures.log(thrown);
-            result.broken(cause);
+            result.onInternalError(cause);
         });
     }
 
@@ -323,7 +323,7 @@ final class OnceWrite implements PendingWrite {
                 result.stillOpen(client.calls());
             }
             release(0);
-            result.broken(ClientClosed.exception());
+            result.onInternalError(ClientClosed.exception());
         });
     }
 }

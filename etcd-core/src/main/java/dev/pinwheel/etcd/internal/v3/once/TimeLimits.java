@@ -13,10 +13,10 @@ import java.util.Optional;
  */
 record TimeLimits(Optional<Deadline> deadline) {
     private static final int SHARE_OF_THE_FENCE = 3;
-    private static final Duration SHORTEST = Duration.ofMillis(50);
+    private static final Duration MIN_TIME = Duration.ofMillis(50);
     private static final Duration FIRST_FENCE = Duration.ofSeconds(1);
-    private static final int MOST_DOUBLINGS = 4;
-    private static final Duration LONGEST_READ = Duration.ofSeconds(10);
+    private static final int MAX_DOUBLINGS = 4;
+    private static final Duration MAX_READ = Duration.ofSeconds(10);
 
     /** Returns the limits of a write that begins now. Earlier writes may have used a part of the same deadline. */
     static TimeLimits of(Optional<Deadline> deadline) {
@@ -45,7 +45,7 @@ record TimeLimits(Optional<Deadline> deadline) {
                 deadline.map(until -> calls.within(atLeastShortest(timeToWrite(until))))
                         .orElse(calls);
             case FENCE, DELETE_GUARD ->
-                calls.within(FIRST_FENCE.multipliedBy(1L << Math.min(repetitions, MOST_DOUBLINGS)));
+                calls.within(FIRST_FENCE.multipliedBy(1L << Math.min(repetitions, MAX_DOUBLINGS)));
             case READ_HISTORY -> calls.within(timeToRead());
         };
     }
@@ -55,10 +55,10 @@ record TimeLimits(Optional<Deadline> deadline) {
         return deadline.map(Deadline::left)
                 .filter(left -> !left.isZero())
                 .map(TimeLimits::atLeastShortest)
-                .orElse(LONGEST_READ);
+                .orElse(MAX_READ);
     }
 
     private static Duration atLeastShortest(Duration time) {
-        return time.compareTo(SHORTEST) < 0 ? SHORTEST : time;
+        return time.compareTo(MIN_TIME) < 0 ? MIN_TIME : time;
     }
 }

@@ -68,7 +68,7 @@ final class WriteResult {
                 calls.startInBackground(lost.steps(requests.view())),
                 (read, failure) -> forCaller.complete(
                         failure == null ? () -> read : failures.withoutResult(revision, settled.join(), failure)),
-                this::broken);
+                this::onInternalError);
     }
 
     /** Returns the ending after conditions that did not hold. With locks, only theirs can keep the guard unchanged. */
@@ -107,10 +107,10 @@ final class WriteResult {
     }
 
     /** The write cannot go on, for example because the client was closed. */
-    void broken(Throwable cause) {
+    void onInternalError(Throwable cause) {
         settled.completeExceptionally(new IllegalStateException(
                 "the client cannot find out whether the write was applied: " + cause.getMessage(), cause));
         boolean isNotApplied = !settled.isCompletedExceptionally() && !settled.join();
-        forCaller.complete(isNotApplied ? failures.notApplied(cause) : failures.broken(cause, settled));
+        forCaller.complete(isNotApplied ? failures.notApplied(cause) : failures.internalError(cause, settled));
     }
 }

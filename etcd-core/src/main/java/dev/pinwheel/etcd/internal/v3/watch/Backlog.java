@@ -16,8 +16,8 @@ import java.util.concurrent.atomic.AtomicLong;
 final class Backlog {
     private static final long MEBIBYTE = 1024L * 1024;
     private static final long LARGE = MEBIBYTE;
-    private static final long LARGEST = 16 * MEBIBYTE;
-    private static final long LARGEST_OF_ALL = 64 * MEBIBYTE;
+    private static final long MAX_BYTES = 16 * MEBIBYTE;
+    private static final long MAX_BYTES_OF_ALL = 64 * MEBIBYTE;
     private static final long BYTES_BESIDE_TEXT = 200;
 
     private record Waiting(WatchEvent event, long since) {}
@@ -50,7 +50,7 @@ final class Backlog {
     /** Returns whether this backlog is very large, or all of them together are and this one has a part in it. */
     boolean isFull() {
         long own = bytes.get();
-        return own > LARGEST || (own > 0 && bytesOfAll.total() > LARGEST_OF_ALL);
+        return own > MAX_BYTES || (own > 0 && bytesOfAll.total() > MAX_BYTES_OF_ALL);
     }
 
     /** Counts bytes that are under way to the backlog. */

@@ -25,7 +25,7 @@ import java.util.function.Supplier;
 final class MirrorWatch {
     private static final Duration INTERVAL = Duration.ofSeconds(5);
     private static final Duration FIRST_PAUSE = Duration.ofMillis(20);
-    private static final Duration LONGEST_PAUSE = Duration.ofSeconds(1);
+    private static final Duration MAX_PAUSE = Duration.ofSeconds(1);
 
     /** Reports have stayed away for 300 ms when the pause is so long. A new watch delays them for 100 ms. */
     private static final Duration PAUSE_WITHOUT_REPORTS = FIRST_PAUSE.multipliedBy(16);
@@ -102,7 +102,7 @@ final class MirrorWatch {
 
     private void ended(Supplier<RuntimeException> reason) {
         RuntimeException exception = reason.get();
-        if (!(exception instanceof CallCancelledException) || WatchExceptions.isBroken(exception)) {
+        if (!(exception instanceof CallCancelledException) || WatchExceptions.isInternalError(exception)) {
             environment.events().mirrorEnded(name, exception);
         }
         waiters.forEach(this::fail);
@@ -137,7 +137,7 @@ final class MirrorWatch {
                     }
                     confirmAfter(INTERVAL.minusNanos(environment.nanoTime() - askedAt));
                 },
-                watch::broke);
+                watch::onInternalError);
     }
 
     /** A read of a restored cluster, or of another, says nothing about the copy. */
@@ -161,12 +161,12 @@ final class MirrorWatch {
                 watch.end(() -> known);
             }
         } else if (copy.isOpen()) {
-            watch.broke(failure);
+            watch.onInternalError(failure);
         }
     }
 
     private void after(Duration pause, Runnable step) {
-        environment.timer().after(pause, () -> Futures.guard(step, watch::broke));
+        environment.timer().after(pause, () -> Futures.guard(step, watch::onInternalError));
     }
 
     /** Waits until the copy includes all changes up to a revision. */
@@ -174,7 +174,7 @@ final class MirrorWatch {
         Waiter waiter = new Waiter(revision);
         waiters.add(waiter);
         moved();
-        Futures.guard(() -> ask(waiter, FIRST_PAUSE), watch::broke);
+        Futures.guard(() -> ask(waiter, FIRST_PAUSE), watch::onInternalError);
         return waiter;
     }
 
@@ -200,7 +200,7 @@ final class MirrorWatch {
                 copy.latest().ifPresent(this::compare);
             }
             Duration longer = pause.multipliedBy(2);
-            after(pause, () -> ask(waiter, longer.compareTo(LONGEST_PAUSE) < 0 ? longer : LONGEST_PAUSE));
+            after(pause, () -> ask(waiter, longer.compareTo(MAX_PAUSE) < 0 ? longer : MAX_PAUSE));
         }
     }
 
@@ -227,6 +227,6 @@ final class MirrorWatch {
                         watch.skipTo(found.position(), () -> copy.isAt(now));
                     }
                 },
-                watch::broke);
+                watch::onInternalError);
     }
 }

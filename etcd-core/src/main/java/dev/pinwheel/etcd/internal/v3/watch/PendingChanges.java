@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * queue is full it takes nothing, so its next element covers several revisions.
  */
 final class PendingChanges {
-    private static final long MOST_BYTES = 4L * 1024 * 1024;
+    private static final long MAX_BYTES = 4L * 1024 * 1024;
 
     private final LocalCopy copy;
     private final Queue<Mirror.Changes> queue = new ArrayDeque<>();
@@ -41,7 +41,7 @@ final class PendingChanges {
     /** Adds what has changed in the copy, if there is room. */
     synchronized void update() {
         Optional<LocalCopy.State> now = copy.latest();
-        if (last == null || bytes >= MOST_BYTES || now.isEmpty()) {
+        if (last == null || bytes >= MAX_BYTES || now.isEmpty()) {
             return;
         }
         List<KeyChange> keys = now.get().entries().changesSince(last);
@@ -59,7 +59,7 @@ final class PendingChanges {
     synchronized Optional<Mirror.Changes> take() {
         Mirror.Changes next = queue.poll();
         if (next != null) {
-            boolean wasFull = bytes >= MOST_BYTES;
+            boolean wasFull = bytes >= MAX_BYTES;
             bytes -= sizeOf(next.keys());
             if (wasFull) {
                 update(); // The copy may never change again.

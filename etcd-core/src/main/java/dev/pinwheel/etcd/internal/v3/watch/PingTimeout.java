@@ -7,7 +7,7 @@ package dev.pinwheel.etcd.internal.v3.watch;
  * time doubles whenever it is over, or else such a response would never arrive.
  */
 final class PingTimeout {
-    private static final int MOST_CHECKS = 64;
+    private static final int MAX_CHECKS = 64;
     private static final int CHECKS_TO_RECOVER = 120;
 
     private int allowed = 1;
@@ -20,7 +20,7 @@ final class PingTimeout {
      */
     synchronized boolean isOver(int silent) {
         if (silent > allowed) {
-            allowed = Math.min(2 * allowed, MOST_CHECKS);
+            allowed = Math.min(2 * allowed, MAX_CHECKS);
             answered = 0;
             return true;
         }

@@ -14,7 +14,7 @@ import java.util.RandomAccess;
  * about the same in a list of 100 and one of 100,000 entries.
  */
 final class SortedEntries extends AbstractList<KeyValue> implements RandomAccess {
-    private static final int LARGEST_BLOCK = 512;
+    private static final int MAX_BLOCK = 512;
 
     /** No entries. */
     static final SortedEntries NONE = new SortedEntries(new KeyValue[0][]);
@@ -32,7 +32,7 @@ final class SortedEntries extends AbstractList<KeyValue> implements RandomAccess
 
     /** Returns these entries, which are in key order. */
     static SortedEntries of(List<KeyValue> entries) {
-        int half = LARGEST_BLOCK / 2; // Leaves room for new entries.
+        int half = MAX_BLOCK / 2; // Leaves room for new entries.
         KeyValue[][] blocks = new KeyValue[(entries.size() + half - 1) / half][];
         for (int i = 0; i < blocks.length; i++) {
             blocks[i] = entries.subList(i * half, Math.min(entries.size(), (i + 1) * half))
@@ -84,7 +84,7 @@ final class SortedEntries extends AbstractList<KeyValue> implements RandomAccess
         System.arraycopy(block, 0, longer, 0, before);
         longer[before] = entry;
         System.arraycopy(block, before, longer, before + 1, block.length - before);
-        return longer.length <= LARGEST_BLOCK
+        return longer.length <= MAX_BLOCK
                 ? replace(index, longer)
                 : replace(
                         index,

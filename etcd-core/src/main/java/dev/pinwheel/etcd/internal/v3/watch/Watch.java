@@ -34,7 +34,7 @@ final class Watch implements EventSource {
     private final Backlog backlog;
     private final Delivery delivery;
     private final WatchLag withoutStream;
-    private final WatchSteps steps = new WatchSteps(this::endBroken);
+    private final WatchSteps steps = new WatchSteps(this::endWithInternalError);
 
     /** Ends when the watch has read where it starts, or has ended. */
     private final CompletableFuture<Void> firstRead = new CompletableFuture<>();
@@ -157,7 +157,7 @@ final class Watch implements EventSource {
     }
 
     /** Ends the watch because another part of the client has thrown while it worked for the watch. */
-    void broke(Throwable cause) {
+    void onInternalError(Throwable cause) {
         steps.addFailure(cause);
     }
 
@@ -228,7 +228,7 @@ final class Watch implements EventSource {
     /** A watch that has begun waits for the cluster as long as it takes. */
     private void readFailed(Throwable failure) {
         if (!(failure instanceof EtcdException reason)) {
-            endBroken(failure);
+            endWithInternalError(failure);
         } else if (WatchExceptions.isFinal(reason) || state.task() instanceof WatchTask.Begin) {
             endNow(() -> reason);
         } else {
@@ -256,8 +256,8 @@ final class Watch implements EventSource {
         steps.stopCurrent();
     }
 
-    private void endBroken(Throwable cause) {
-        endNow(() -> watches.isClosed() ? WatchExceptions.clientClosed(range) : WatchExceptions.broken(range, cause));
+    private void endWithInternalError(Throwable cause) {
+        endNow(() -> watches.isClosed() ? WatchExceptions.clientClosed(range) : WatchExceptions.internalError(range, cause));
     }
 
     private void endNow(Supplier<RuntimeException> reason) {

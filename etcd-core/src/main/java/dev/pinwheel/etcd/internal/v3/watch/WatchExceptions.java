@@ -15,14 +15,14 @@ final class WatchExceptions {
      * between two pages ends only that read.
      */
     static boolean isFinal(RuntimeException failure) {
-        return isBroken(failure)
+        return isInternalError(failure)
                 || (failure instanceof RefusedException refused
                         && refused.reason() != RefusedException.Reason.OTHER
                         && refused.reason() != RefusedException.Reason.COMPACTED);
     }
 
     /** Returns whether work has ended because the client's own code threw. */
-    static boolean isBroken(RuntimeException failure) {
+    static boolean isInternalError(RuntimeException failure) {
         return failure instanceof CallCancelledException && failure.getCause() != null;
     }
 
@@ -32,7 +32,7 @@ final class WatchExceptions {
     }
 
     /** The client itself has a fault. */
-    static RuntimeException broken(WatchedRange range, Throwable cause) {
+    static RuntimeException internalError(WatchedRange range, Throwable cause) {
         return new CallCancelledException(
                 "the watch of " + range + " was cancelled, because the client threw " + cause,
                 Outcome.NOT_APPLIED,

@@ -46,7 +46,7 @@ final class WatchResponses implements GrpcStream.Listener {
 
     @Override
     public void received(byte[] message) {
-        Futures.guard(() -> read(message), stream::broke);
+        Futures.guard(() -> read(message), stream::onInternalError);
     }
 
     private void read(byte[] message) {
@@ -104,7 +104,7 @@ final class WatchResponses implements GrpcStream.Listener {
             List<MemberWatch> group = groups.receiving(response.id());
             Futures.guard(
                     () -> receive(group, response, size),
-                    cause -> group.forEach(one -> one.watch().broke(cause)));
+                    cause -> group.forEach(one -> one.watch().onInternalError(cause)));
         }
     }
 
@@ -164,7 +164,7 @@ final class WatchResponses implements GrpcStream.Listener {
     /** What the action throws for one watch ends only that watch. */
     private static void tell(List<MemberWatch> group, Consumer<MemberWatch> action) {
         for (MemberWatch one : group) {
-            Futures.guard(() -> action.accept(one), one.watch()::broke);
+            Futures.guard(() -> action.accept(one), one.watch()::onInternalError);
         }
     }
 
@@ -185,7 +185,7 @@ final class WatchResponses implements GrpcStream.Listener {
                     }
                     one.watch().ended(one, end);
                 })),
-                one.watch()::broke); // The stream no longer has this watch.
+                one.watch()::onInternalError); // The stream no longer has this watch.
     }
 
     /** Fetches the next part when the slow watch has room for it. */

@@ -29,7 +29,7 @@ final class WatchStream {
     private final WatchResponses responses;
 
     /** Requests for watches and for reports have to leave in the order in which they are counted. */
-    private final Mailbox requests = new Mailbox(this::broke);
+    private final Mailbox requests = new Mailbox(this::onInternalError);
 
     private volatile @Nullable GrpcStream stream;
     private volatile MemberVersion version = MemberVersion.UNKNOWN;
@@ -226,13 +226,13 @@ final class WatchStream {
     }
 
     /** A step of the client has thrown. Ends all watches of the stream with that cause. */
-    void broke(Throwable cause) {
+    void onInternalError(Throwable cause) {
         ifOpen(GrpcStream::close); // At once: a response may be lost, so none after it must count.
         requests.execute(() -> {
             if (members.isEmpty()) {
                 Futures.log(cause);
             }
-            endAll(one -> one.watch().broke(cause));
+            endAll(one -> one.watch().onInternalError(cause));
         });
     }
 

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /** The responses of etcd's service {@code KV}, without gRPC's prefix. */
 public record KvResponses(Namespace namespace) {
     private static final Bytes EMPTY = Bytes.utf8("");
-    private static final int USUAL_ENTRY_BYTES = 100;
+    private static final int ESTIMATED_ENTRY_BYTES = 100;
 
     // The fields of an entry. A range has thousands of them, and their tags are faster to compare than number and type.
     private static final int KEY = 1 << 3 | ProtoReader.LENGTH_DELIMITED;
@@ -61,7 +61,7 @@ public record KvResponses(Namespace namespace) {
 
     private Get.Result get(Get request, ProtoReader reader, @Nullable Header outer) throws MalformedMessageException {
         Header own = null;
-        List<KeyValue> entries = new ArrayList<>(reader.remaining() / USUAL_ENTRY_BYTES);
+        List<KeyValue> entries = new ArrayList<>(reader.remaining() / ESTIMATED_ENTRY_BYTES);
         boolean hasMore = false;
         long count = 0;
         while (reader.next()) {

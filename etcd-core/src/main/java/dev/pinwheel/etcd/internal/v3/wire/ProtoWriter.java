@@ -8,7 +8,7 @@ import java.util.Arrays;
 final class ProtoWriter {
     private static final int VARINT = 0;
     private static final int LENGTH_DELIMITED = 2;
-    private static final int LONGEST_VARINT = 10;
+    private static final int MAX_VARINT_BYTES = 10;
 
     private byte[] data = new byte[64];
     private int length;
@@ -81,7 +81,7 @@ final class ProtoWriter {
     }
 
     private void varint(long value) {
-        makeRoom(LONGEST_VARINT);
+        makeRoom(MAX_VARINT_BYTES);
         long rest = value;
         while ((rest & ~0x7fL) != 0) {
             data[length++] = (byte) (rest | 0x80);

@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ChangeRateTest {
     private static final Duration MINUTE = Duration.ofSeconds(60);
 
-    private final ChangeRate quiet = new ChangeRate(100, Duration.ZERO, ChangeRate.LONGEST, ChangeRate.LONGEST);
+    private final ChangeRate quiet = new ChangeRate(100, Duration.ZERO, ChangeRate.MAX_POLL_TIME, ChangeRate.MAX_POLL_TIME);
 
     @Test // W2
     void onQuietStore_pollsAreOpenForAlmostAMinute() {
@@ -65,7 +65,7 @@ class ChangeRateTest {
 
     @Test // W4
     void lowerIndex_countsAsNoChange() {
-        assertThat(quiet.after(7, Duration.ofSeconds(50)).pollTime()).isEqualTo(ChangeRate.LONGEST);
+        assertThat(quiet.after(7, Duration.ofSeconds(50)).pollTime()).isEqualTo(ChangeRate.MAX_POLL_TIME);
     }
 
     @Test // W2
@@ -73,7 +73,7 @@ class ChangeRateTest {
         Random random = new Random(7);
         for (int i = 0; i < 1_000; i++) {
             assertThat(ChangeRate.withJitter(MINUTE, random)).isBetween(Duration.ofSeconds(45), MINUTE);
-            assertThat(ChangeRate.withJitter(ChangeRate.SHORTEST, random)).isEqualTo(ChangeRate.SHORTEST);
+            assertThat(ChangeRate.withJitter(ChangeRate.MIN_POLL_TIME, random)).isEqualTo(ChangeRate.MIN_POLL_TIME);
         }
         assertThat(ChangeRate.withJitter(MINUTE, random)).isNotEqualTo(ChangeRate.withJitter(MINUTE, random));
     }

@@ -37,16 +37,16 @@ class JoinerProperties {
         void send() {
             for (List<Call> next = joiner.next(++now); !next.isEmpty(); next = joiner.next(now)) {
                 Object scope = next.get(0).scope;
-                assertThat(next).hasSizeLessThanOrEqualTo(RULES.mostCalls()).allMatch(call -> call.scope.equals(scope));
+                assertThat(next).hasSizeLessThanOrEqualTo(RULES.maxCalls()).allMatch(call -> call.scope.equals(scope));
                 assertThat(next)
                         .noneMatch(held::contains)
                         .noneMatch(this::isSent)
                         .allMatch(this::isFirstOfItsKey);
-                assertThat(next.stream().mapToLong(call -> call.size).sum()).isLessThanOrEqualTo(BatchSize.MOST_BYTES);
+                assertThat(next.stream().mapToLong(call -> call.size).sum()).isLessThanOrEqualTo(BatchSize.MAX_BYTES);
                 requests.add(next);
                 assertThat(requests)
                         .filteredOn(calls -> calls.get(0).scope.equals(scope))
-                        .hasSizeLessThanOrEqualTo(RULES.mostRequests());
+                        .hasSizeLessThanOrEqualTo(RULES.maxRequests());
             }
         }
 
@@ -108,7 +108,7 @@ class JoinerProperties {
     void limits_areThoseOfEtcd() {
         assertThat(filled(JoinRules.PUTS, 1).next(0)).hasSize(128);
         assertThat(filled(JoinRules.EXACTLY_ONCE, 1).next(0)).hasSize(127);
-        assertThat(filled(JoinRules.PUTS, 2 * BatchSize.MOST_BYTES).next(0)).hasSize(1);
+        assertThat(filled(JoinRules.PUTS, 2 * BatchSize.MAX_BYTES).next(0)).hasSize(1);
     }
 
     @Test
@@ -122,7 +122,7 @@ class JoinerProperties {
     @Test
     void size_afterARefusalOrLargeValues_recovers() {
         BatchSize size = new BatchSize(128, BODY_LIMIT);
-        size.answered(BatchSize.MOST_BYTES / 4);
+        size.answered(BatchSize.MAX_BYTES / 4);
         assertThat(size.calls()).isEqualTo(4);
         size.refused(2);
         assertThat(size.calls()).isEqualTo(1);

@@ -49,7 +49,7 @@ class ConflictPausesTest {
                 attempts.add(new Attempt(now, now + duration(random), 0, revision));
             } else {
                 Duration left = Duration.ofNanos(DEADLINE - (now - next.began()));
-                long longest = ConflictPauses.longestPause(next.conflicts(), Optional.of(left));
+                long longest = ConflictPauses.maxPause(next.conflicts(), Optional.of(left));
                 long pause = (long) (random.nextDouble() * longest);
                 attempts.add(new Attempt(next.began(), now + pause, next.conflicts() + 1, -1));
             }

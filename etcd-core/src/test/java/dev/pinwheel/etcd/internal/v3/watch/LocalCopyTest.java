@@ -25,7 +25,7 @@ class LocalCopyTest {
     private final List<String> seen = new ArrayList<>();
     private final List<Throwable> failures = new ArrayList<>();
     private final Deque<Runnable> callbacks = new ArrayDeque<>();
-    private boolean isBroken;
+    private boolean isInternalError;
 
     @BeforeEach
     void begin() {
@@ -89,7 +89,7 @@ class LocalCopyTest {
 
     private void see(List<KeyValue> entries) {
         seen.add(text(entries));
-        if (isBroken) {
+        if (isInternalError) {
             throw new IllegalStateException("broken");
         }
     }
@@ -110,14 +110,14 @@ class LocalCopyTest {
 
     @Test // E13
     void brokenListener_isRefusedAtOnceAndReportedLater() {
-        isBroken = true;
+        isInternalError = true;
         assertThatThrownBy(this::listen).hasMessage("broken");
         put("a", 6, true);
         assertThat(callbacks).isEmpty();
 
-        isBroken = false;
+        isInternalError = false;
         listen();
-        isBroken = true;
+        isInternalError = true;
         put("a", 7, true);
         callbacks.remove().run();
         assertThat(failures).extracting(Throwable::getMessage).containsExactly("broken");
