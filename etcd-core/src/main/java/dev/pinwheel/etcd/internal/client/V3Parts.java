@@ -9,9 +9,9 @@ import dev.pinwheel.etcd.internal.observe.UnclosedResources;
 import dev.pinwheel.etcd.internal.v3.GrpcStreams;
 import dev.pinwheel.etcd.internal.v3.V3Protocol;
 import dev.pinwheel.etcd.internal.v3.join.KvJoins;
+import dev.pinwheel.etcd.internal.v3.kv.ConflictQueues;
 import dev.pinwheel.etcd.internal.v3.kv.GuardKeys;
 import dev.pinwheel.etcd.internal.v3.kv.KvServices;
-import dev.pinwheel.etcd.internal.v3.kv.Turns;
 import dev.pinwheel.etcd.internal.v3.lease.KeptLeases;
 import dev.pinwheel.etcd.internal.v3.lease.LeaseServices;
 import dev.pinwheel.etcd.internal.v3.lease.LossNotices;
@@ -67,7 +67,7 @@ record V3Parts(
                         once,
                         new KvJoins(calls.timer(), engine.settings().bodyLimit()),
                         guards,
-                        new Turns(calls.runtime())),
+                        new ConflictQueues(calls.runtime())),
                 once);
     }
 

@@ -57,7 +57,7 @@ public record ApiCall<T>(Request request, ResponseReader<T> reader) implements S
         } catch (UnreadableResponseException unreadable) {
             options.rings().moveOnFrom(response.endpoint()); // Later calls start at another endpoint (F8).
             Futures.whenDone(
-                    Diagnosis.of(response, unreadable, options),
+                    ResponseDiagnosis.of(response, unreadable, options),
                     (invalid, failure) -> {
                         if (failure == null) {
                             deliver(future, invalid, options);

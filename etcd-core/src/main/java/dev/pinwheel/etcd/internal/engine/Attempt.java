@@ -5,9 +5,9 @@ import static java.util.Objects.requireNonNull;
 import dev.pinwheel.etcd.EndpointFailure;
 import dev.pinwheel.etcd.Outcome;
 import dev.pinwheel.etcd.internal.protocol.AttemptResult;
-import dev.pinwheel.etcd.internal.protocol.BrokenStep;
 import dev.pinwheel.etcd.internal.protocol.Cutoff;
 import dev.pinwheel.etcd.internal.protocol.FailedAttempt;
+import dev.pinwheel.etcd.internal.protocol.InternalFailure;
 import dev.pinwheel.etcd.internal.protocol.Origin;
 import dev.pinwheel.etcd.internal.protocol.Request;
 import dev.pinwheel.etcd.internal.protocol.Response;
@@ -219,7 +219,7 @@ abstract class Attempt implements ResponseListener {
         if (hasEnded()) {
             Futures.log(thrown);
         } else {
-            end(new BrokenStep(thrown, Outcome.UNKNOWN));
+            end(new InternalFailure(thrown, Outcome.UNKNOWN));
             withExchange(Exchange::cancel);
         }
     }
@@ -275,7 +275,7 @@ abstract class Attempt implements ResponseListener {
             timeout.stop();
             grace.cancel();
             Response enough = cutOff; // How the rest of its exchange has ended does not matter.
-            ended(enough == null || result instanceof BrokenStep ? result : enough);
+            ended(enough == null || result instanceof InternalFailure ? result : enough);
         }
     }
 

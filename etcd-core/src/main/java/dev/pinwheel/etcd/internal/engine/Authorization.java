@@ -2,8 +2,8 @@ package dev.pinwheel.etcd.internal.engine;
 
 import dev.pinwheel.etcd.EtcdException;
 import dev.pinwheel.etcd.Outcome;
-import dev.pinwheel.etcd.internal.protocol.BrokenStep;
 import dev.pinwheel.etcd.internal.protocol.CallResult;
+import dev.pinwheel.etcd.internal.protocol.InternalFailure;
 import dev.pinwheel.etcd.internal.protocol.InvalidResponse;
 import dev.pinwheel.etcd.internal.protocol.Login;
 import dev.pinwheel.etcd.internal.protocol.Protocol;
@@ -77,7 +77,7 @@ public final class Authorization {
             running.compareAndSet(mine, null);
             mine.complete(failure);
         };
-        Consumer<Throwable> onInternalError = thrown -> end.accept(Optional.of(new BrokenStep(thrown, Outcome.NOT_APPLIED)));
+        Consumer<Throwable> onInternalError = thrown -> end.accept(Optional.of(new InternalFailure(thrown, Outcome.NOT_APPLIED)));
         Consumer<CallResult> ended = result -> Futures.guard(() -> end.accept(loggedIn(result)), onInternalError);
         Futures.guard(() -> send.accept(login.orElseThrow().request(), ended), onInternalError);
         return mine;

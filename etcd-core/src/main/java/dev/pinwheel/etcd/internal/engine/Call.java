@@ -10,10 +10,10 @@ import dev.pinwheel.etcd.internal.failover.RingChange;
 import dev.pinwheel.etcd.internal.failover.Rings;
 import dev.pinwheel.etcd.internal.failover.Targets;
 import dev.pinwheel.etcd.internal.protocol.AttemptResult;
-import dev.pinwheel.etcd.internal.protocol.BrokenStep;
 import dev.pinwheel.etcd.internal.protocol.CallFailure;
 import dev.pinwheel.etcd.internal.protocol.CallResult;
 import dev.pinwheel.etcd.internal.protocol.FailedAttempt;
+import dev.pinwheel.etcd.internal.protocol.InternalFailure;
 import dev.pinwheel.etcd.internal.protocol.InvalidResponse;
 import dev.pinwheel.etcd.internal.protocol.RefusedToken;
 import dev.pinwheel.etcd.internal.protocol.Request;
@@ -198,7 +198,7 @@ public final class Call {
             recovery()
                     .afterRefusedToken(failover, refused, attempt.token())
                     .ifPresentOrElse(this::goOn, () -> responded(failover, refused.response()));
-        } else if (result instanceof BrokenStep step) {
+        } else if (result instanceof InternalFailure step) {
             onInternalError(step.cause());
         }
     }
@@ -272,7 +272,7 @@ public final class Call {
         if (hasEnded) {
             Futures.log(thrown);
         } else {
-            end(new BrokenStep(thrown, mayBeApplied ? Outcome.UNKNOWN : Outcome.NOT_APPLIED));
+            end(new InternalFailure(thrown, mayBeApplied ? Outcome.UNKNOWN : Outcome.NOT_APPLIED));
         }
     }
 

@@ -48,7 +48,7 @@ public final class Engine implements AutoCloseable {
             Observers observers,
 
             Lookups lookups,
-            Preparation preparation,
+            EndpointPreparation preparation,
             UnservedPaths unserved,
             AtomicBoolean isClosed) {}
 
@@ -92,7 +92,7 @@ public final class Engine implements AutoCloseable {
                 new FirstResponse(settings.runtime()),
                 new Observers(settings.observers()),
                 lookups,
-                new Preparation(lookups, environment.pauses(), () -> membership().askTargets()),
+                new EndpointPreparation(lookups, environment.pauses(), () -> membership().askTargets()),
                 new UnservedPaths(settings.runtime()),
                 new AtomicBoolean());
         this.connections = new Connections(transport, protocol, settings, rings, timer, shared.first());

@@ -1,8 +1,8 @@
 package dev.pinwheel.etcd.internal.health;
 
 import dev.pinwheel.etcd.internal.engine.Environment;
+import dev.pinwheel.etcd.internal.failover.ClusterReplacement;
 import dev.pinwheel.etcd.internal.failover.Rings;
-import dev.pinwheel.etcd.internal.failover.Succession;
 import dev.pinwheel.etcd.internal.health.ClusterIdentity.Known;
 import dev.pinwheel.etcd.internal.protocol.Origin;
 import dev.pinwheel.etcd.internal.runtime.Futures;
@@ -29,8 +29,8 @@ final class ClusterProbes {
     private volatile Probes ofSibling;
 
     // Only the timer's thread uses the fields below.
-    private Succession succession = Succession.NONE;
-    private Optional<Known> doubted = Optional.empty(); // The identity that the succession is about.
+    private ClusterReplacement replacement = ClusterReplacement.NONE;
+    private Optional<Known> doubted = Optional.empty(); // The identity that may be replaced.
     private long listeningSince;
     private int roundsWithoutResult;
     private boolean isInRound;
@@ -64,19 +64,19 @@ final class ClusterProbes {
     private void round() {
         List<URI> targets = rings.current().all();
         if (!foreign.hasAnyOf(targets)) {
-            succession = Succession.NONE;
+            replacement = ClusterReplacement.NONE;
             return;
         }
         Known known = identity().known();
-        if (succession.rounds() == 0 || !doubted.equals(Optional.of(known))) {
-            succession = Succession.NONE;
+        if (replacement.rounds() == 0 || !doubted.equals(Optional.of(known))) {
+            replacement = ClusterReplacement.NONE;
             doubted = Optional.of(known);
             listeningSince = identity().listen();
         }
         isInRound = true;
         targets.stream()
                 .filter(target ->
-                        succession.rounds() > 0 || foreign.idOf(target).isPresent())
+                        replacement.rounds() > 0 || foreign.idOf(target).isPresent())
                 .forEach(probes.connections()::replace);
         Set<Long> seen = new HashSet<>();
         Set<URI> silent = new HashSet<>(targets);
@@ -109,9 +109,9 @@ final class ClusterProbes {
         if (identity().hasAnsweredSince(listeningSince)) {
             seen.add(known.id());
         }
-        succession =
-                succession.after(known.id(), seen, hasSilent, environment.nanoTime());
-        if (succession.isDecided()) {
+        replacement =
+                replacement.after(known.id(), seen, hasSilent, environment.nanoTime());
+        if (replacement.isDecided()) {
             // Its open connections may still lead to the client's cluster, if a balancer avoids the members in use.
             ask(ofSibling, ofSibling.connections().used(), (target, origin) -> identity().accepts(origin), () -> follow(known));
         } else {
@@ -121,18 +121,18 @@ final class ClusterProbes {
 
     private void follow(Known known) {
         if (!identity().hasAnsweredSince(listeningSince)) {
-            identity().follow(known, succession.candidate(), "no endpoint shows another one");
+            identity().follow(known, replacement.candidate(), "no endpoint shows another one");
         }
-        succession = Succession.NONE;
+        replacement = ClusterReplacement.NONE;
         endRound();
     }
 
     private void endRound() {
         boolean hasOthers = rings.current().all().stream()
                 .anyMatch(target -> foreign.idOf(target).isEmpty());
-        roundsWithoutResult = succession.rounds() == 0 && hasOthers ? roundsWithoutResult + 1 : 0;
+        roundsWithoutResult = replacement.rounds() == 0 && hasOthers ? roundsWithoutResult + 1 : 0;
         isInRound = false;
-        nextRound = after(succession.pause(roundsWithoutResult), this::round);
+        nextRound = after(replacement.pause(roundsWithoutResult), this::round);
     }
 
     private void ask(Probes over, List<URI> targets, BiConsumer<URI, Origin> answered, Runnable then) {
@@ -161,7 +161,7 @@ final class ClusterProbes {
                         time,
                         () -> Futures.guard(step, thrown -> {
                             Futures.log(thrown);
-                            succession = Succession.NONE;
+                            replacement = ClusterReplacement.NONE;
                             nextRound.cancel();
                             endRound();
                         }));

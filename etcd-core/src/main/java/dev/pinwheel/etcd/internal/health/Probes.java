@@ -13,10 +13,10 @@ import dev.pinwheel.etcd.internal.failover.FailoverCall.Reason;
 import dev.pinwheel.etcd.internal.failover.Probe;
 import dev.pinwheel.etcd.internal.failover.ProbeSettings;
 import dev.pinwheel.etcd.internal.failover.Targets;
-import dev.pinwheel.etcd.internal.protocol.BrokenStep;
 import dev.pinwheel.etcd.internal.protocol.CallExceptions;
 import dev.pinwheel.etcd.internal.protocol.CallFailure;
 import dev.pinwheel.etcd.internal.protocol.CallResult;
+import dev.pinwheel.etcd.internal.protocol.InternalFailure;
 import dev.pinwheel.etcd.internal.protocol.InvalidResponse;
 import dev.pinwheel.etcd.internal.protocol.Origin;
 import dev.pinwheel.etcd.internal.protocol.Protocol;
@@ -92,7 +92,7 @@ public record Probes(
     }
 
     private Probe.Result read(Probe probe, CallResult result) {
-        if (result instanceof BrokenStep broken) {
+        if (result instanceof InternalFailure broken) {
             Futures.log(broken.cause());
             return Probe.Result.INCONCLUSIVE;
         }
@@ -226,7 +226,7 @@ public record Probes(
     }
 
     private EndpointHealth healthOf(URI endpoint, CallResult result) {
-        if (result instanceof BrokenStep) {
+        if (result instanceof InternalFailure) {
             throw CallExceptions.of(protocol.healthCheck(), result);
         }
         if (result instanceof Response response) {

@@ -8,7 +8,7 @@ import dev.pinwheel.etcd.GapReason;
 import dev.pinwheel.etcd.MemberAddress;
 import dev.pinwheel.etcd.internal.failover.RingChange;
 import dev.pinwheel.etcd.internal.failover.Targets;
-import dev.pinwheel.etcd.internal.observe.Suspicions.Suspicion;
+import dev.pinwheel.etcd.internal.observe.ReportedSuspects.Suspicion;
 import dev.pinwheel.etcd.internal.runtime.ClientRuntime;
 import dev.pinwheel.etcd.internal.runtime.SystemRuntime;
 import dev.pinwheel.etcd.spi.ServerText;
@@ -42,7 +42,7 @@ public final class ClientEvents {
     private final List<ListenerCalls> listeners = new CopyOnWriteArrayList<>();
     private final Executor executor;
     private final ClientRuntime runtime;
-    private final Suspicions suspicions;
+    private final ReportedSuspects suspicions;
     private final Set<URI> unreachable = ConcurrentHashMap.newKeySet();
     private final Set<URI> suspectedInOutage = ConcurrentHashMap.newKeySet();
     private volatile Optional<Outage> outage = Optional.empty();
@@ -59,7 +59,7 @@ public final class ClientEvents {
     /** Calls the listeners on the executor, and tells them about whole endpoints, not about single targets. */
     public ClientEvents(
             List<ClientListener> listeners, Executor executor, Supplier<List<URI>> targets, ClientRuntime runtime) {
-        this.suspicions = new Suspicions(targets, runtime);
+        this.suspicions = new ReportedSuspects(targets, runtime);
         this.executor = executor;
         this.runtime = runtime;
         listeners.forEach(listener -> this.listeners.add(new ListenerCalls(listener, executor)));

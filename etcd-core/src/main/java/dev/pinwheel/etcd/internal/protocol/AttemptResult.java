@@ -2,4 +2,4 @@ package dev.pinwheel.etcd.internal.protocol;
 
 /** How an attempt at one endpoint ended (F4). */
 public sealed interface AttemptResult extends Verdict
-        permits Response, InvalidResponse, FailedAttempt, RefusedToken, BrokenStep {}
+        permits Response, InvalidResponse, FailedAttempt, RefusedToken, InternalFailure {}

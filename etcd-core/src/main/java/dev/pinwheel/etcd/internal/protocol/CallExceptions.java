@@ -22,7 +22,7 @@ public final class CallExceptions {
         if (result instanceof RefusedLogin refused) {
             return refusal(refused);
         }
-        if (result instanceof BrokenStep step) {
+        if (result instanceof InternalFailure step) {
             Outcome outcome = request.kind().isWrite() ? step.outcome() : Outcome.NOT_APPLIED;
             return new CallCancelledException(
                     request + " failed in this client" + describe(request, outcome) + ". It threw "

@@ -1,4 +1,4 @@
 package dev.pinwheel.etcd.internal.protocol;
 
 /** How a call ended. A value, so that the caller's thread makes the exception, with its stack trace. */
-public sealed interface CallResult permits Response, InvalidResponse, CallFailure, RefusedLogin, BrokenStep {}
+public sealed interface CallResult permits Response, InvalidResponse, CallFailure, RefusedLogin, InternalFailure {}

@@ -55,11 +55,11 @@ public interface ClientRuntime {
 
     /** Waits until a future has ended in any way. Returns false if the time is over before. */
     default boolean await(CompletableFuture<?> future, long nanos) throws InterruptedException {
-        Sleepers sleepers = new Sleepers(this);
+        WaitingThreads waitingThreads = new WaitingThreads(this);
         CompletableFuture<Void> over = new CompletableFuture<>();
-        var unused = CompletableFuture.anyOf(future, over).whenComplete((value, failure) -> sleepers.wakeAll());
+        var unused = CompletableFuture.anyOf(future, over).whenComplete((value, failure) -> waitingThreads.wakeAll());
         try {
-            return sleepers.await(future::isDone, nanos);
+            return waitingThreads.await(future::isDone, nanos);
         } finally {
             over.complete(null); // Otherwise a future that lasts would keep a stage for each wait.
         }

@@ -4,8 +4,8 @@ import dev.pinwheel.etcd.CallCancelledException;
 import dev.pinwheel.etcd.Outcome;
 import dev.pinwheel.etcd.WatchPosition;
 import dev.pinwheel.etcd.internal.runtime.ClientRuntime;
-import dev.pinwheel.etcd.internal.runtime.Sleepers;
 import dev.pinwheel.etcd.internal.runtime.Timer;
+import dev.pinwheel.etcd.internal.runtime.WaitingThreads;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.Optional;
@@ -22,7 +22,7 @@ public final class BlockingWatcher<E> implements Source.Listener<E> {
     private final String awaited;
     private final Function<E, WatchPosition> positionOf;
     private final ClientRuntime runtime;
-    private final Sleepers sleepers;
+    private final WaitingThreads waitingThreads;
     private final AtomicLong changes = new AtomicLong();
     private final EventSource source;
 
@@ -47,7 +47,7 @@ public final class BlockingWatcher<E> implements Source.Listener<E> {
             Function<E, WatchPosition> positionOf,
             Function<Source.Listener<E>, EventSource> opening) {
         this.runtime = runtime;
-        this.sleepers = new Sleepers(runtime);
+        this.waitingThreads = new WaitingThreads(runtime);
         this.awaited = awaited;
         this.positionOf = positionOf;
         this.source = opening.apply(this);
@@ -126,7 +126,7 @@ public final class BlockingWatcher<E> implements Source.Listener<E> {
             long seen = changes.get();
             lock.unlock();
             try {
-                sleepers.await(() -> changes.get() != seen, left);
+                waitingThreads.await(() -> changes.get() != seen, left);
             } finally {
                 lock.lock();
             }
@@ -205,7 +205,7 @@ public final class BlockingWatcher<E> implements Source.Listener<E> {
         } finally {
             lock.unlock();
         }
-        sleepers.wakeAll();
+        waitingThreads.wakeAll();
     }
 
     private CallCancelledException interrupted() {

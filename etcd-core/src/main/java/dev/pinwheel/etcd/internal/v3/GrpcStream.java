@@ -4,14 +4,14 @@ import dev.pinwheel.etcd.internal.engine.CallOptions;
 import dev.pinwheel.etcd.internal.engine.MessageStream;
 import dev.pinwheel.etcd.internal.engine.StreamTargets;
 import dev.pinwheel.etcd.internal.protocol.AttemptResult;
-import dev.pinwheel.etcd.internal.protocol.BrokenStep;
+import dev.pinwheel.etcd.internal.protocol.InternalFailure;
 import dev.pinwheel.etcd.internal.protocol.InvalidResponse;
 import dev.pinwheel.etcd.internal.protocol.RefusedToken;
 import dev.pinwheel.etcd.internal.protocol.Request;
 import dev.pinwheel.etcd.internal.protocol.Response;
 import dev.pinwheel.etcd.internal.v3.wire.GrpcMessageReader;
 import dev.pinwheel.etcd.internal.v3.wire.MalformedMessageException;
-import dev.pinwheel.etcd.internal.v3.wire.Origins;
+import dev.pinwheel.etcd.internal.v3.wire.OriginReader;
 import java.net.URI;
 import java.nio.ByteBuffer;
 import java.util.function.Consumer;
@@ -154,7 +154,7 @@ public final class GrpcStream {
         public boolean received(ByteBuffer part) {
             try {
                 for (byte[] message : reader.read(part)) {
-                    if (!stream.accepts(Origins.read(message, 0))) {
+                    if (!stream.accepts(OriginReader.read(message, 0))) {
                         return true;
                     }
                     if (!isClosed) {
@@ -179,7 +179,7 @@ public final class GrpcStream {
             } else if (result instanceof Response response) {
                 GrpcStatus status = statusOf(response);
                 end(status.isSuccess() ? new End(End.Kind.COMPLETED, () -> completed(response)) : refused(status));
-            } else if (result instanceof BrokenStep) {
+            } else if (result instanceof InternalFailure) {
                 end(new End(End.Kind.REFUSED, () -> stream.exception(result)));
             } else {
                 if (!isFinished) {

@@ -29,7 +29,7 @@ import dev.pinwheel.etcd.internal.v3.wire.KvResponses;
 import dev.pinwheel.etcd.internal.v3.wire.MaintenanceMessages;
 import dev.pinwheel.etcd.internal.v3.wire.MalformedMessageException;
 import dev.pinwheel.etcd.internal.v3.wire.Namespace;
-import dev.pinwheel.etcd.internal.v3.wire.Origins;
+import dev.pinwheel.etcd.internal.v3.wire.OriginReader;
 import dev.pinwheel.etcd.internal.v3.wire.QuorumReads;
 import dev.pinwheel.etcd.spi.Headers;
 import dev.pinwheel.etcd.spi.HttpRequest;
@@ -195,7 +195,7 @@ public final class V3Protocol implements ClusterProtocol {
 
     @Override
     public Origin origin(Response response) {
-        return Origins.read(response.body(), GrpcCalls.PREFIX_LENGTH);
+        return OriginReader.read(response.body(), GrpcCalls.PREFIX_LENGTH);
     }
 
     @Override

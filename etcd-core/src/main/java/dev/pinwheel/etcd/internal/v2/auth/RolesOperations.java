@@ -40,8 +40,8 @@ record RolesOperations(JsonApi api) {
     }
 
     private ApiCall<Role> put(String name, String field, Permissions permissions) {
-        permissions.read().forEach(Names::requirePattern);
-        permissions.write().forEach(Names::requirePattern);
+        permissions.read().forEach(AuthArguments::requirePattern);
+        permissions.write().forEach(AuthArguments::requirePattern);
         return api.operation(
                 Request.write("PUT", pathOf(name), api.body(json -> {
                     json.writeStringProperty("role", name);
@@ -64,7 +64,7 @@ record RolesOperations(JsonApi api) {
     }
 
     private static String pathOf(String name) {
-        return Names.pathOf(PATH, "role", name);
+        return AuthArguments.pathOf(PATH, "role", name);
     }
 
     private static Role role(JsonObject role) throws UnreadableResponseException {

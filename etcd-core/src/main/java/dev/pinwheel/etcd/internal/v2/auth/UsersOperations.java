@@ -29,7 +29,7 @@ record UsersOperations(JsonApi api) {
     }
 
     Steps<User> add(String name, String password, String... roles) {
-        Names.requirePassword(password);
+        AuthArguments.requirePassword(password);
         List<String> granted = checked(roles);
         ApiCall<User> add = put(name, json -> {
             json.writeStringProperty("password", password);
@@ -55,7 +55,7 @@ record UsersOperations(JsonApi api) {
     }
 
     Steps<User> changePassword(String name, String password) {
-        Names.requirePassword(password);
+        AuthArguments.requirePassword(password);
         ApiCall<User> change = put(name, json -> json.writeStringProperty("password", password));
         return requirePresent(name).then(present -> change);
     }
@@ -112,7 +112,7 @@ record UsersOperations(JsonApi api) {
     }
 
     private static String pathOf(String name) {
-        return Names.pathOf(PATH, "user", name);
+        return AuthArguments.pathOf(PATH, "user", name);
     }
 
     private static List<String> atLeastOne(String... roles) {

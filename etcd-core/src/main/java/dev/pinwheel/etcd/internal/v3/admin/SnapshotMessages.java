@@ -2,7 +2,7 @@ package dev.pinwheel.etcd.internal.v3.admin;
 
 import dev.pinwheel.etcd.internal.protocol.Request;
 import dev.pinwheel.etcd.internal.runtime.ClientRuntime;
-import dev.pinwheel.etcd.internal.runtime.Sleepers;
+import dev.pinwheel.etcd.internal.runtime.WaitingThreads;
 import dev.pinwheel.etcd.internal.v3.GrpcStream;
 import dev.pinwheel.etcd.internal.v3.GrpcStreams;
 import java.net.URI;
@@ -36,12 +36,12 @@ final class SnapshotMessages implements GrpcStream.Listener, AutoCloseable {
 
     private final Queue<Event> events = new ConcurrentLinkedQueue<>();
     private final ClientRuntime runtime;
-    private final Sleepers reader;
+    private final WaitingThreads reader;
     private final GrpcStream stream;
 
     SnapshotMessages(GrpcStreams streams, URI endpoint, Request request) {
         runtime = streams.options().runtime();
-        reader = new Sleepers(runtime);
+        reader = new WaitingThreads(runtime);
         stream = streams.open(endpoint, request, this);
         stream.fetch(IN_MEMORY);
     }

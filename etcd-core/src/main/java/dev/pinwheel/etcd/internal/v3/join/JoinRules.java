@@ -6,13 +6,13 @@ import java.time.Duration;
  * The numbers that a {@link Joiner} works with. Those of requests apply to each scope.
  *
  * @param fewCalls so many open calls are faster with a request each, so they do not wait
- * @param defaultRequests calls wait while so many requests are under way
+ * @param normalRequests calls wait while so many requests are under way
  * @param maxRequests the limit for calls that have waited too long, or fill a transaction
  * @param firstWait how long calls wait behind one slow request. The time doubles with each further one
  * @param maxCalls of one transaction. Servers accept 128 operations by default
  */
 public record JoinRules(
-        int fewCalls, int defaultRequests, int maxRequests, Duration firstWait, Duration maxWait, int maxCalls) {
+        int fewCalls, int normalRequests, int maxRequests, Duration firstWait, Duration maxWait, int maxCalls) {
 
     /** Only {@code maxConcurrentCalls} limits the requests of gets. */
     static final JoinRules GETS =

@@ -14,7 +14,7 @@ import dev.pinwheel.etcd.internal.runtime.Caller;
 import dev.pinwheel.etcd.internal.runtime.Futures;
 import dev.pinwheel.etcd.internal.runtime.Timer;
 import dev.pinwheel.etcd.internal.v3.kv.KvOperations;
-import dev.pinwheel.etcd.internal.v3.kv.Restatements;
+import dev.pinwheel.etcd.internal.v3.kv.RestatedFailures;
 import dev.pinwheel.etcd.v3.kv.Operation;
 import dev.pinwheel.etcd.v3.kv.OperationResult;
 import dev.pinwheel.etcd.v3.kv.Put;
@@ -92,9 +92,9 @@ final class JoinedCall<T extends OperationResult> extends Joinable {
     /** The transaction of this call and others has failed. */
     void failWithOthers(Throwable failure) {
         if (failure instanceof EtcdException known) {
-            fail(() -> Restatements.of(
+            fail(() -> RestatedFailures.of(
                     known,
-                    this + " shared a request that has failed: " + Restatements.headline(known),
+                    this + " shared a request that has failed: " + RestatedFailures.headline(known),
                     known.outcome()));
         } else {
             onInternalError(failure, true);

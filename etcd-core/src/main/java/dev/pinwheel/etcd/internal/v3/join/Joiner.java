@@ -90,7 +90,7 @@ public final class Joiner<C extends Joinable> {
     }
 
     private boolean isTimeFor(Lane lane, long now) {
-        if (untilCalm == 0 || lane.requests < rules.defaultRequests() || lane.fresh.size() >= size.calls()) {
+        if (untilCalm == 0 || lane.requests < rules.normalRequests() || lane.fresh.size() >= size.calls()) {
             return true;
         }
         if (lane.waitsSince.isEmpty()) {

@@ -36,7 +36,7 @@ record Children(KvView view, String prefix) {
     /** If the cluster has compacted the revision of the first request, begins again. */
     private Steps<List<String>> attempt(Calls calls, int attemptsLeft) {
         ChildSearch search = new ChildSearch(Bytes.utf8(prefix), ranges());
-        return readOn(calls, search, 0, OneCluster.UNKNOWN, MAX_READS).then(Steps::done, failure -> {
+        return readOn(calls, search, 0, SameClusterCheck.UNKNOWN, MAX_READS).then(Steps::done, failure -> {
             if (attemptsLeft > 1 && Refusals.is(failure, Reason.COMPACTED)) {
                 return attempt(calls, attemptsLeft - 1);
             }
@@ -67,7 +67,7 @@ record Children(KvView view, String prefix) {
         Steps<Found> request = options -> request(reads).start(options.until(calls.newDeadline()));
         return request.then(
                 found -> {
-                    String source = OneCluster.require(cluster, found.cluster());
+                    String source = SameClusterCheck.require(cluster, found.cluster());
                     found.results().forEach(search::found);
                     return readOn(calls, search, revision == 0 ? found.revision() : revision, source, maxReads);
                 },

@@ -1,7 +1,7 @@
 package dev.pinwheel.etcd.internal.v3.kv;
 
 import dev.pinwheel.etcd.Bytes;
-import dev.pinwheel.etcd.internal.runtime.Sleepers;
+import dev.pinwheel.etcd.internal.runtime.WaitingThreads;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -17,12 +17,12 @@ final class ConflictPauses implements AutoCloseable {
     private static final int ATTEMPTS_LEFT = 4; // At least these fit into the time until the deadline.
 
     private final Supplier<Optional<Duration>> timeLeft;
-    private final Turns turns;
-    private Optional<Turns.Turn> turn = Optional.empty();
+    private final ConflictQueues turns;
+    private Optional<ConflictQueues.Turn> turn = Optional.empty();
     private int conflicts;
 
     /** No conflict yet. */
-    ConflictPauses(Supplier<Optional<Duration>> timeLeft, Turns turns) {
+    ConflictPauses(Supplier<Optional<Duration>> timeLeft, ConflictQueues turns) {
         this.timeLeft = timeLeft;
         this.turns = turns;
     }
@@ -45,7 +45,7 @@ final class ConflictPauses implements AutoCloseable {
 
     private void sleep(long nanos) {
         try {
-            new Sleepers(turns.runtime()).await(() -> false, nanos);
+            new WaitingThreads(turns.runtime()).await(() -> false, nanos);
         } catch (InterruptedException interrupt) {
             Thread.currentThread().interrupt();
         }
@@ -66,6 +66,6 @@ final class ConflictPauses implements AutoCloseable {
     /** Lets the next transaction of this client go on. */
     @Override
     public void close() {
-        turn.ifPresent(Turns.Turn::end);
+        turn.ifPresent(ConflictQueues.Turn::end);
     }
 }

@@ -14,7 +14,7 @@ import dev.pinwheel.etcd.v3.kv.Put;
  * @param turns of transactions that have met a conflict
  */
 public record KvServices(
-        KeyLeases leases, Watches watches, OnceWrites once, Joins joins, GuardKeys guards, Turns turns) {
+        KeyLeases leases, Watches watches, OnceWrites once, Joins joins, GuardKeys guards, ConflictQueues turns) {
 
     /**
      * Checks that a put does not use a lease that the client has lost.

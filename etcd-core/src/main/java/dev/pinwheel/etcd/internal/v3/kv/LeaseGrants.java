@@ -56,6 +56,6 @@ final class LeaseGrants {
     private static EtcdException notWritten(EtcdException failure) {
         return failure.outcome() == Outcome.NOT_APPLIED
                 ? failure
-                : Restatements.of(failure, "nothing was written, because a lease was not granted", Outcome.NOT_APPLIED);
+                : RestatedFailures.of(failure, "nothing was written, because a lease was not granted", Outcome.NOT_APPLIED);
     }
 }

@@ -46,14 +46,14 @@ record Page(List<KeyValue> entries, WatchPosition position, Optional<Request> ne
                 throw new IllegalArgumentException("a scan reads entries in key order; leave out countOnly() and"
                         + " sortBy(), or use get, which returns everything in one response");
             }
-            return new Request(get, FIRST_SIZE, 0, PageWidth.UNKNOWN, hidden, OneCluster.UNKNOWN);
+            return new Request(get, FIRST_SIZE, 0, PageWidth.UNKNOWN, hidden, SameClusterCheck.UNKNOWN);
         }
 
         /** Returns how to read the page. {@code Range} gets a new deadline after a stream has failed (F11.3). */
         Steps<Page> steps(KvOperations operations, Calls calls) {
             Steps<Page> ranged = ranged(operations, size);
             Steps<Page> substitute = options -> ranged.start(options.until(calls.newDeadline()));
-            return isMany(withinLimit(keysLeft)) && size >= StreamedPage.FIRST_ENTRIES && !Gets.hasFilters(rest)
+            return isMany(withinLimit(keysLeft)) && size >= StreamedPage.FIRST_ENTRIES && !ScanGets.hasFilters(rest)
                     ? new StreamedPage(operations, rest, keysLeft)
                             .steps(result -> page(result, Optional.empty()), substitute)
                     : ranged;
@@ -64,7 +64,7 @@ record Page(List<KeyValue> entries, WatchPosition position, Optional<Request> ne
             long asked = withinLimit(entries);
             Optional<Bytes> end = isMany(keysLeft) ? width.end(rest.range()) : Optional.empty();
             Get get = end.map(key ->
-                            Gets.withRange(rest, new KeyRange(rest.range().start(), key)))
+                            ScanGets.withRange(rest, new KeyRange(rest.range().start(), key)))
                     .orElse(rest);
             return operations.get(get.limit(asked)).then(result -> Steps.done(page(result, end)), failure -> {
                 if (asked == 1 || !isTooLarge(failure)) {
@@ -92,7 +92,7 @@ record Page(List<KeyValue> entries, WatchPosition position, Optional<Request> ne
 
         /** Returns the page of a read that has reached to {@code end}, or without one to the end of the scan. */
         private Page page(Get.Result result, Optional<Bytes> end) {
-            String source = OneCluster.require(cluster, result.header().clusterId());
+            String source = SameClusterCheck.require(cluster, result.header().clusterId());
             List<KeyValue> all = result.entries();
             List<KeyValue> entries = hidden.isEmpty()
                     ? all
@@ -103,7 +103,7 @@ record Page(List<KeyValue> entries, WatchPosition position, Optional<Request> ne
             }
             Get next = isFull
                     ? rest.after(all.get(all.size() - 1).keyBytes()).atRevision(result.revision())
-                    : Gets.withRange(
+                    : ScanGets.withRange(
                             rest, new KeyRange(end.orElseThrow(), rest.range().end()));
             long fitting = all.isEmpty() ? size : fitting(all);
             Request request = new Request(

@@ -119,13 +119,13 @@ final class PutAll {
             return failure;
         }
         String message = "putAll may be written in part, outcome UNKNOWN: its first " + written
-                + " puts are written, and then: " + Restatements.headline(failure);
+                + " puts are written, and then: " + RestatedFailures.headline(failure);
         CompletableFuture<Boolean> wasApplied = failure.wasApplied().thenApply(isApplied -> {
             if (isApplied ? isLast : isFirst) {
                 return isApplied;
             }
             throw new IllegalStateException("putAll has written some of its puts, but not all; call it again");
         });
-        return Restatements.of(failure, message, wasApplied);
+        return RestatedFailures.of(failure, message, wasApplied);
     }
 }

@@ -103,7 +103,7 @@ record StreamedPage(KvOperations operations, Get rest, long count) {
             return Steps.done(Optional.empty());
         }
         KeyValue newest = Collections.max(pieces.entries(), Comparator.comparingLong(KeyValue::modRevision));
-        ApiCall<Get.Result> read = operations.get(Gets.withRange(rest, KeyRange.key(newest.keyBytes())));
+        ApiCall<Get.Result> read = operations.get(ScanGets.withRange(rest, KeyRange.key(newest.keyBytes())));
         return new ApiCall<>(read.request(), (request, response) -> {
             Get.Result found = read.reader().read(request, response);
             String cluster = found.header().clusterId();

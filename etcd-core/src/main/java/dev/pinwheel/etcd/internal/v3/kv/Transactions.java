@@ -25,7 +25,7 @@ final class Transactions {
     private final KvView view;
 
     /** The commits that have an unanswered copy, whose conditions may hold again. */
-    private final List<OpenCommit> open = new ArrayList<>();
+    private final List<UnansweredCommit> open = new ArrayList<>();
 
     /** All runs share the deadline of {@code calls}. */
     Transactions(Calls calls, KvView view) {
@@ -69,8 +69,8 @@ final class Transactions {
                 throw failure;
             }
             String message = "the transaction may still be applied, outcome UNKNOWN: an attempt of an earlier run was"
-                    + " not answered, and then: " + Restatements.headline(failure);
-            throw Restatements.of(failure, message, Outcome.UNKNOWN);
+                    + " not answered, and then: " + RestatedFailures.headline(failure);
+            throw RestatedFailures.of(failure, message, Outcome.UNKNOWN);
         }
     }
 
@@ -98,7 +98,7 @@ final class Transactions {
         Answer answer = calls.await(timed.afterGrants(timed.using(
                 write.steps(view.operations()), isOpen.or(last -> last.result().succeeded()))));
         if (isOpen.test(answer)) {
-            open.add(new OpenCommit(write, transaction.position().revision()));
+            open.add(new UnansweredCommit(write, transaction.position().revision()));
         }
         return answer.result();
     }

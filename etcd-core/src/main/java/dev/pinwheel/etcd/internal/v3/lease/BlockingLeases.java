@@ -69,7 +69,7 @@ public record BlockingLeases(LeaseServices services, Calls calls, String namespa
                         BackgroundWork.bounded(what, () -> services.leases().renewOnce(on, id)));
             } catch (EtcdException failure) {
                 // A stream does not tell whether a member has received the renewal.
-                throw failure instanceof RefusedException ? failure : Outcomes.unknown(failure);
+                throw failure instanceof RefusedException ? failure : WorkFailures.unknown(failure);
             }
         });
     }

@@ -98,8 +98,8 @@ final class FollowedKey {
 
     /** A write has failed. Returns whether to try a plain put now, which shows whether only reading is denied. */
     boolean writeFailed(Put put, Throwable failure) {
-        writeEnded(Outcomes.mayBeApplied(failure));
-        if (Outcomes.mayBeApplied(failure)) {
+        writeEnded(WorkFailures.mayBeApplied(failure));
+        if (WorkFailures.mayBeApplied(failure)) {
             state = state.perhapsWritten(put.valueBytes());
         }
         if (host.isShared() || !Refusals.is(failure, Reason.PERMISSION_DENIED)) {

@@ -17,24 +17,24 @@ final class HeldExclusiveKey implements ExclusiveKey, LeasedGuard {
 
     private final HeldSession session; // Stays open while the application has one of its keys.
     private final SessionKey key;
-    private final Tenure tenure;
+    private final KeyOwnership ownership;
     private final LossActions actions;
     private final UnclosedResources.Tracking tracking;
     private final AtomicBoolean isClosed = new AtomicBoolean();
     private volatile boolean isLossReported;
 
     /** The stack trace of {@code openedHere} shows where the application has claimed the key. */
-    HeldExclusiveKey(HeldSession session, Claim.Won won, Throwable openedHere) {
+    HeldExclusiveKey(HeldSession session, KeyClaim.Won won, Throwable openedHere) {
         KeptSession kept = session.kept();
         this.session = session;
         this.key = won.key();
-        this.tenure = won.tenure();
-        this.actions = LossActions.after(tenure.loss(), kept.services().notices());
+        this.ownership = won.ownership();
+        this.actions = LossActions.after(ownership.loss(), kept.services().notices());
         UnclosedResources.Tracking tracked =
-                kept.services().unclosed().track(this, "the " + tenure, won::discard, openedHere);
+                kept.services().unclosed().track(this, "the " + ownership, won::discard, openedHere);
         this.tracking = tracked;
         Futures.onSuccess(key.gone(), gone -> tracked.closed());
-        Futures.onSuccess(tenure.loss(), reason -> report(kept, won.key(), reason));
+        Futures.onSuccess(ownership.loss(), reason -> report(kept, won.key(), reason));
     }
 
     private static void report(KeptSession session, SessionKey key, String reason) {
@@ -53,14 +53,14 @@ final class HeldExclusiveKey implements ExclusiveKey, LeasedGuard {
     @Override
     public long fencingToken() {
         if (!isHeld()) {
-            throw tenure.exception(Outcome.NOT_APPLIED);
+            throw ownership.exception(Outcome.NOT_APPLIED);
         }
-        return tenure.token();
+        return ownership.token();
     }
 
     @Override
     public boolean isHeld() {
-        boolean isHeld = tenure.isHeld();
+        boolean isHeld = ownership.isHeld();
         if (!isHeld) {
             isLossReported = true;
         }
@@ -99,14 +99,14 @@ final class HeldExclusiveKey implements ExclusiveKey, LeasedGuard {
 
     @Override
     public long guardLease() {
-        return tenure.leaseId();
+        return ownership.leaseId();
     }
 
     @Override
     public LockLostException lost(Outcome outcome) {
         isLossReported = true;
-        tenure.lose(GONE);
-        return tenure.exception(outcome);
+        ownership.lose(GONE);
+        return ownership.exception(outcome);
     }
 
     @Override
@@ -118,14 +118,14 @@ final class HeldExclusiveKey implements ExclusiveKey, LeasedGuard {
         actions.close();
         CompletableFuture<Boolean> release = key.kept().close();
         key.kept().runtime().awaitEnd(release);
-        boolean isNews = tenure.lossReason().isEmpty() && !release.join();
+        boolean isNews = ownership.lossReason().isEmpty() && !release.join();
         if (isNews) {
             report(session.kept(), key, GONE);
         }
-        if ((isNews || tenure.lossReason().isPresent()) && !isLossReported) {
+        if ((isNews || ownership.lossReason().isPresent()) && !isLossReported) {
             throw new LockLostException(
                     "the " + this + " was lost before it was closed, so another process may have worked at the same"
-                            + " time: " + tenure.lossReason().orElse(GONE),
+                            + " time: " + ownership.lossReason().orElse(GONE),
                     Outcome.NOT_APPLIED);
         }
     }
@@ -139,6 +139,6 @@ final class HeldExclusiveKey implements ExclusiveKey, LeasedGuard {
     /** Returns how messages call the key. */
     @Override
     public String toString() {
-        return tenure.toString();
+        return ownership.toString();
     }
 }

@@ -96,10 +96,10 @@ final class HeldSession implements Session {
     }
 
     private Optional<ExclusiveKey> claim(Put put, Optional<Duration> atMost) {
-        Claim claim = new Claim(session, put);
+        KeyClaim claim = new KeyClaim(session, put);
         Throwable here = new Throwable("claimed here");
         return session.calls()
-                .await(new BackgroundWork<Optional<Claim.Won>, Optional<HeldExclusiveKey>, Optional<ExclusiveKey>>(
+                .await(new BackgroundWork<Optional<KeyClaim.Won>, Optional<HeldExclusiveKey>, Optional<ExclusiveKey>>(
                         claim.toString(),
                         () -> claim.start(atMost),
                         result -> result.map(

@@ -26,14 +26,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps a key in etcd: does what its {@link KeyState} decides, with one request at a time. An exclusive key has a
- * {@link Tenure}, and ends where a registration would write the key again or wait. Thread-safe.
+ * {@link KeyOwnership}, and ends where a registration would write the key again or wait. Thread-safe.
  */
 final class KeptKey {
     private final KeptLeases leases;
     private final Calls calls;
     private final KeyHost host;
     private final Put first;
-    private final @Nullable Tenure tenure;
+    private final @Nullable KeyOwnership ownership;
     private final Mailbox steps = new Mailbox(this::onInternalError);
     private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
     private volatile boolean isGivenUp;
@@ -49,12 +49,12 @@ final class KeptKey {
     private boolean isClosed;
 
     /** Writes nothing yet. */
-    KeptKey(LeaseServices services, Calls calls, KeyHost host, Put put, @Nullable Tenure tenure) {
+    KeptKey(LeaseServices services, Calls calls, KeyHost host, Put put, @Nullable KeyOwnership ownership) {
         this.leases = services.leases();
         this.calls = calls;
         this.host = host;
         this.first = put;
-        this.tenure = tenure;
+        this.ownership = ownership;
         this.retries = new Retries("writing the " + this + " again", calls);
         this.reports = new KeyReports(host, put.keyBytes());
         KeyWatch watch = new KeyWatch(services, host.writes().watched(calls), host.isShared(), steps, this::advance);
@@ -62,8 +62,8 @@ final class KeptKey {
         if (host.isShared()) {
             retries.logNothing(); // The session limits what its keys log.
         }
-        if (tenure != null) {
-            Futures.onSuccess(tenure.loss(), reason -> discard());
+        if (ownership != null) {
+            Futures.onSuccess(ownership.loss(), reason -> discard());
         }
     }
 
@@ -118,11 +118,11 @@ final class KeptKey {
 
     /** Whether the key is neither given up nor lost for good. Calls nothing that can block. */
     boolean isOpen() {
-        return !isGivenUp && (tenure == null || tenure.lossReason().isEmpty());
+        return !isGivenUp && (ownership == null || ownership.lossReason().isEmpty());
     }
 
     private void advance() {
-        if (isClosed || (tenure != null && tenure.endsWith(key.state()))) {
+        if (isClosed || (ownership != null && ownership.endsWith(key.state()))) {
             return;
         }
         if (lease != null && !key.state().needsWrite()) {
@@ -203,7 +203,7 @@ final class KeptKey {
     private void answered(Put put, Answer answer, @Nullable KeyChange change) {
         retries.succeeded();
         boolean hasValue = key.answered(put, answer);
-        if (tenure != null && !reports.wasRegistered() && !tenure.begin(key.state(), lease, answer.position())) {
+        if (ownership != null && !reports.wasRegistered() && !ownership.begin(key.state(), lease, answer.position())) {
             KeyChange claim = changes.remove();
             end(waiting -> closed());
             claim.done().complete(null);
@@ -219,7 +219,7 @@ final class KeptKey {
 
     private void writeFailed(Put put, KeptLease with, Throwable failure, @Nullable KeyChange change) {
         if (change != null) {
-            change.sent(Outcomes.mayBeApplied(failure));
+            change.sent(WorkFailures.mayBeApplied(failure));
         }
         if (key.writeFailed(put, failure)) {
             advance();
@@ -275,11 +275,11 @@ final class KeptKey {
 
     private void endWithInternalError(Throwable thrown) {
         if (!isClosed) {
-            if (tenure != null) {
-                tenure.lose("the client has failed: " + thrown);
+            if (ownership != null) {
+                ownership.lose("the client has failed: " + thrown);
             }
-            end(change -> Outcomes.internalError("the " + this, thrown, change.outcome()));
-            reports.ended(Outcomes.internalError("the " + this, thrown, Outcome.NOT_APPLIED));
+            end(change -> WorkFailures.internalError("the " + this, thrown, change.outcome()));
+            reports.ended(WorkFailures.internalError("the " + this, thrown, Outcome.NOT_APPLIED));
         }
     }
 
@@ -301,8 +301,8 @@ final class KeptKey {
 
     private void giveUp() {
         isGivenUp = true;
-        if (tenure != null) {
-            tenure.close();
+        if (ownership != null) {
+            ownership.close();
         }
     }
 
@@ -327,16 +327,16 @@ final class KeptKey {
     }
 
     private RuntimeException closed() {
-        if (tenure == null) {
+        if (ownership == null) {
             return new IllegalStateException(this + " is closed; register the key again");
         }
-        return reports.wasRegistered() ? tenure.exception(Outcome.NOT_APPLIED) : SessionKeys.closed();
+        return reports.wasRegistered() ? ownership.exception(Outcome.NOT_APPLIED) : SessionKeys.closed();
     }
 
     /** Returns how messages call the registration. */
     @Override
     public String toString() {
-        return tenure == null ? "registration of " + first.keyBytes() : tenure.toString();
+        return ownership == null ? "registration of " + first.keyBytes() : ownership.toString();
     }
 
     ClientRuntime runtime() {

@@ -30,7 +30,7 @@ final class KeptSession {
     private final KvOperations operations = KvOperations.of(""); // Fences belong to no namespace.
     private final Mailbox steps = new Mailbox(this::onInternalError);
     private final SessionKeys keys = new SessionKeys();
-    private final Set<Claim> claims = new OrderedSet<>();
+    private final Set<KeyClaim> claims = new OrderedSet<>();
     private final SessionLease lease;
     private final KeyBatches batches;
     private final SessionLog log;
@@ -73,7 +73,7 @@ final class KeptSession {
     }
 
     /** Returns the claims that wait, which end with the session. */
-    Set<Claim> claims() {
+    Set<KeyClaim> claims() {
         return claims;
     }
 
@@ -193,7 +193,7 @@ final class KeptSession {
         try {
             become(State.CLOSED);
             keys.all().forEach(key -> key.kept().discard());
-            claims.forEach(Claim::sessionClosed);
+            claims.forEach(KeyClaim::sessionClosed);
         } finally {
             Futures.whenDone(lease.close(), (isGone, failure) -> ended.complete(null));
         }

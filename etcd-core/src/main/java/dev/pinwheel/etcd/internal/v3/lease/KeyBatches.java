@@ -56,7 +56,7 @@ final class KeyBatches {
         }
 
         void fail(Throwable failure) {
-            answer.completeExceptionally(isInDoubt ? Outcomes.unknown(failure) : failure);
+            answer.completeExceptionally(isInDoubt ? WorkFailures.unknown(failure) : failure);
         }
     }
 
@@ -163,7 +163,7 @@ final class KeyBatches {
             } else if (failure instanceof RefusedException && batch.size() > 1) {
                 // One of the keys may be the reason, or a lower limit of the cluster.
                 request.mustBeAlone = true;
-                request.isInDoubt = Outcomes.mayBeApplied(failure);
+                request.isInDoubt = WorkFailures.mayBeApplied(failure);
                 queue.addFirst(request);
             } else {
                 request.fail(failure);

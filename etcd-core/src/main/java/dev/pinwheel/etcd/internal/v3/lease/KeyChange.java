@@ -60,6 +60,6 @@ final class KeyChange {
     }
 
     void fail(Throwable failure) {
-        done.completeExceptionally(outcome() == Outcome.UNKNOWN ? Outcomes.unknown(failure) : failure);
+        done.completeExceptionally(outcome() == Outcome.UNKNOWN ? WorkFailures.unknown(failure) : failure);
     }
 }

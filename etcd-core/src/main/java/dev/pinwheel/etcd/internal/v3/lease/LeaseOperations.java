@@ -62,7 +62,7 @@ final class LeaseOperations {
             if (Refusals.is(failure, Reason.LEASE_NOT_FOUND)) {
                 return grant(id, ttl);
             }
-            throw Outcomes.unknown(failure);
+            throw WorkFailures.unknown(failure);
         });
     }
 
@@ -89,7 +89,7 @@ final class LeaseOperations {
         return read(id, Namespace.NONE, false)
                 .then(found -> found.isPresent() ? requestEnd(id) : Steps.done(first))
                 .then(Steps::done, failure -> {
-                    throw first == End.MISSING ? failure : Outcomes.unknown(failure);
+                    throw first == End.MISSING ? failure : WorkFailures.unknown(failure);
                 });
     }
 

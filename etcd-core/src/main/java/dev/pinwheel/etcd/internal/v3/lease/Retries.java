@@ -133,7 +133,7 @@ public final class Retries {
             return;
         }
         Consumer<Throwable> broke = thrown -> {
-            if (!result.completeExceptionally(Outcomes.internalError(work, thrown, Outcome.UNKNOWN))) {
+            if (!result.completeExceptionally(WorkFailures.internalError(work, thrown, Outcome.UNKNOWN))) {
                 Futures.log(thrown);
             }
         };

@@ -28,7 +28,7 @@ final class SessionKey implements KeyHost {
     private final Bytes name;
     private final KeyWrites writes;
     private final String fence;
-    private final @Nullable Tenure tenure;
+    private final @Nullable KeyOwnership ownership;
     private final int size;
     private final KeptKey kept;
     private final CompletableFuture<Void> gone = new CompletableFuture<>();
@@ -36,15 +36,15 @@ final class SessionKey implements KeyHost {
     private volatile boolean isFenced = true;
     private volatile boolean hasWarned;
 
-    /** Writes nothing yet. A key without a tenure is a registration. */
-    SessionKey(KeptSession session, Put put, @Nullable Tenure tenure) {
+    /** Writes nothing yet. A key without an ownership is a registration. */
+    SessionKey(KeptSession session, Put put, @Nullable KeyOwnership ownership) {
         this.session = session;
         this.name = put.keyBytes();
         this.writes = session.writesOf(name);
         this.fence = session.newFence();
-        this.tenure = tenure;
+        this.ownership = ownership;
         this.size = put.valueBytes().length();
-        this.kept = new KeptKey(session.services(), session.calls(), this, put, tenure);
+        this.kept = new KeptKey(session.services(), session.calls(), this, put, ownership);
     }
 
     Bytes name() {
@@ -57,7 +57,7 @@ final class SessionKey implements KeyHost {
 
     /** Returns whether this is the try of a claim, which has not got the key so far. */
     boolean isBeingClaimed() {
-        return tenure != null && !tenure.hasBegun();
+        return ownership != null && !ownership.hasBegun();
     }
 
     /** Completes when neither this key nor an earlier one of its name will change etcd again. */
@@ -107,7 +107,7 @@ final class SessionKey implements KeyHost {
             isFenced = false;
         }
         Steps<Answer> alone = writes.commit(txn).then(Steps::done, failure -> {
-            if (mayFence && Refusals.is(failure, Reason.PERMISSION_DENIED) && !Outcomes.mayBeApplied(failure)) {
+            if (mayFence && Refusals.is(failure, Reason.PERMISSION_DENIED) && !WorkFailures.mayBeApplied(failure)) {
                 return withoutFence(write);
             }
             throw failure;
@@ -181,14 +181,14 @@ final class SessionKey implements KeyHost {
 
     @Override
     public void lost(String reason) {
-        if (tenure == null) {
+        if (ownership == null) {
             session.calls().events().registrationLost(name, reason, session.log().hasRoom());
         }
     }
 
     @Override
     public void restored() {
-        if (tenure == null) {
+        if (ownership == null) {
             session.calls().events().registrationRestored(name, session.log().hasRoom());
         }
     }

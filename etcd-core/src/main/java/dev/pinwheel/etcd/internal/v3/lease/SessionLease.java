@@ -5,7 +5,7 @@ import dev.pinwheel.etcd.Outcome;
 import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.runtime.Futures;
 import dev.pinwheel.etcd.internal.runtime.Timer;
-import dev.pinwheel.etcd.internal.v3.kv.Restatements;
+import dev.pinwheel.etcd.internal.v3.kv.RestatedFailures;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -106,10 +106,10 @@ final class SessionLease {
             take(others).forEach(wanted -> wanted.complete(granted));
         } else if (failure instanceof EtcdException known) {
             next = leases.after(retries.pauseAfter(failure), () -> steps.execute(this::ask));
-            String reason = "the session has no lease: " + Restatements.headline(known);
+            String reason = "the session has no lease: " + RestatedFailures.headline(known);
             take(callers)
                     .forEach(wanted ->
-                            wanted.completeExceptionally(Restatements.of(known, reason, Outcome.NOT_APPLIED)));
+                            wanted.completeExceptionally(RestatedFailures.of(known, reason, Outcome.NOT_APPLIED)));
         } else if (failure instanceof IllegalStateException) {
             session.discard(); // The client is closed.
         } else {

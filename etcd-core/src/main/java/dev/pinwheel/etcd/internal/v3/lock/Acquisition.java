@@ -15,8 +15,8 @@ import dev.pinwheel.etcd.internal.runtime.Timer;
 import dev.pinwheel.etcd.internal.v3.Refusals;
 import dev.pinwheel.etcd.internal.v3.lease.LeasePool;
 import dev.pinwheel.etcd.internal.v3.lease.LeaseUse;
-import dev.pinwheel.etcd.internal.v3.lease.Outcomes;
 import dev.pinwheel.etcd.internal.v3.lease.Retries;
+import dev.pinwheel.etcd.internal.v3.lease.WorkFailures;
 import dev.pinwheel.etcd.v3.kv.KeyRange;
 import java.time.Duration;
 import java.util.Optional;
@@ -41,7 +41,7 @@ final class Acquisition {
     private final Duration ttl;
     private final Optional<WaitLimit> limit;
     private final Optional<Caller> waiting;
-    private final CompletableFuture<Optional<Holding>> result = new CompletableFuture<>();
+    private final CompletableFuture<Optional<HeldPlace>> result = new CompletableFuture<>();
     private final Mailbox steps = new Mailbox(this::onInternalError);
     private final Retries retries;
 
@@ -80,7 +80,7 @@ final class Acquisition {
      * @param waiting the thread of a blocking call. With an idle lease, it sends the entry itself
      * @return empty if the time is up. Cancelling it leaves the queue
      */
-    static CompletableFuture<Optional<Holding>> start(
+    static CompletableFuture<Optional<HeldPlace>> start(
             Queues queues,
             LockQueue queue,
             Bytes value,
@@ -88,7 +88,7 @@ final class Acquisition {
             Optional<Duration> atMost,
             Optional<Caller> waiting) {
         Acquisition acquisition = new Acquisition(queues, queue, value, ttl, atMost, waiting);
-        CompletableFuture<Optional<Holding>> result = acquisition.result;
+        CompletableFuture<Optional<HeldPlace>> result = acquisition.result;
         queues.services().open().waitsUntil(result);
         Futures.whenDone(result, (held, failure) -> {
             if (result.isCancelled()) {
@@ -151,13 +151,13 @@ final class Acquisition {
                 : pool.takeNew(queues.calls(), ttl);
     }
 
-    private CompletableFuture<Void> deletionOf(Place.Behind place) {
-        return Blockers.deletionIn(queues, KeyRange.key(place.predecessor().keyBytes()), place.revision());
+    private CompletableFuture<Void> deletionOf(QueuePlace.Behind place) {
+        return PredecessorWatch.deletionIn(queues, KeyRange.key(place.predecessor().keyBytes()), place.revision());
     }
 
     private void hold() {
         CompletableFuture<Void> deletion = requireNonNull(ownDeletion, "set with the place");
-        if (!result.complete(Optional.of(Holding.of(queue, lease(), state.entered(), deletion)))) {
+        if (!result.complete(Optional.of(HeldPlace.of(queue, lease(), state.entered(), deletion)))) {
             leave();
         }
     }
@@ -226,9 +226,9 @@ final class Acquisition {
         return state.granted();
     }
 
-    private Contender arrived(Place place) {
+    private Contender arrived(QueuePlace place) {
         retries.succeeded();
-        if (ownDeletion == null && place instanceof Place.Entered own) {
+        if (ownDeletion == null && place instanceof QueuePlace.Entered own) {
             String key = queue.keyOf(lease().id());
             lease().hasKey(queues.namespace() + key, own.entered());
             ownDeletion = queues.deletion(key, own.entered(), own.revision());
@@ -250,7 +250,7 @@ final class Acquisition {
     private void fail(Throwable failure) {
         Consumer<Boolean> last = isGone -> result.completeExceptionally(
                 state.mayHaveKey() && !isGone && failure instanceof EtcdException
-                        ? Outcomes.unknown(failure)
+                        ? WorkFailures.unknown(failure)
                         : failure);
         if (queues.calls().isOutage(failure)) {
             leave(); // The revocation would not be answered either.
@@ -270,7 +270,7 @@ final class Acquisition {
     }
 
     private void onInternalError(Throwable thrown) {
-        if (result.completeExceptionally(Outcomes.internalError("acquiring the " + queue, thrown, state.outcome()))) {
+        if (result.completeExceptionally(WorkFailures.internalError("acquiring the " + queue, thrown, state.outcome()))) {
             leave();
         } else {
             Futures.log(thrown);

@@ -9,8 +9,8 @@ import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.engine.Steps;
 import dev.pinwheel.etcd.internal.observe.ObservedCall;
 import dev.pinwheel.etcd.internal.v3.V3Names;
-import dev.pinwheel.etcd.internal.v3.lease.Outcomes;
 import dev.pinwheel.etcd.internal.v3.lease.Ttl;
+import dev.pinwheel.etcd.internal.v3.lease.WorkFailures;
 import dev.pinwheel.etcd.v3.kv.KeyValue;
 import dev.pinwheel.etcd.v3.lock.Elections;
 import dev.pinwheel.etcd.v3.lock.Elections.Leadership;
@@ -60,7 +60,7 @@ public record BlockingElections(Queues queues, Duration ttl) implements Election
             try {
                 leadership = campaign(election, candidate);
             } catch (EtcdException failure) {
-                throw Outcomes.unknown(failure); // The job has run.
+                throw WorkFailures.unknown(failure); // The job has run.
             }
         }
     }

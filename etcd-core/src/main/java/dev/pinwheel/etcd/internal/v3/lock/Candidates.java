@@ -45,27 +45,27 @@ record Candidates(LockQueue queue, KvOperations operations) {
      *
      * @param calls gives each page its deadline
      */
-    Steps<Place> place(long leaseId, long entered, Calls calls) {
+    Steps<QueuePlace> place(long leaseId, long entered, Calls calls) {
         return place(CandidatePage.first(queue), leaseId, entered, calls);
     }
 
-    private Steps<Place> place(CandidatePage page, long leaseId, long entered, Calls calls) {
+    private Steps<QueuePlace> place(CandidatePage page, long leaseId, long entered, Calls calls) {
         return read(page, 0, read -> inTime(read, calls))
                 .then(found -> found.candidates().stream()
                         .filter(other -> other.createRevision() < entered)
                         .max(BY_AGE)
-                        .map(other -> Steps.<Place>done(new Place.Behind(other, entered, found.revision())))
+                        .map(other -> Steps.<QueuePlace>done(new QueuePlace.Behind(other, entered, found.revision())))
                         .or(() -> found.next().map(next -> place(next, leaseId, entered, calls)))
                         .orElseGet(() -> inTime(first(leaseId, entered), calls)));
     }
 
-    private Steps<Place> first(long leaseId, long entered) {
+    private Steps<QueuePlace> first(long leaseId, long entered) {
         return operations
                 .get(Get.key(queue.keyOf(leaseId)))
                 .map(own -> own.first()
                         .filter(entry -> entry.createRevision() == entered)
-                        .<Place>map(entry -> new Place.First(entered, own.revision()))
-                        .orElseGet(Place.Gone::new));
+                        .<QueuePlace>map(entry -> new QueuePlace.First(entered, own.revision()))
+                        .orElseGet(QueuePlace.Gone::new));
     }
 
     private Steps<Found> read(CandidatePage page, long revision, UnaryOperator<Steps<Get.Result>> limit) {

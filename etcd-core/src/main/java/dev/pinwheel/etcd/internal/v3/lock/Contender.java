@@ -2,7 +2,7 @@ package dev.pinwheel.etcd.internal.v3.lock;
 
 import dev.pinwheel.etcd.DeadlineExceededException;
 import dev.pinwheel.etcd.Outcome;
-import dev.pinwheel.etcd.internal.v3.lease.Outcomes;
+import dev.pinwheel.etcd.internal.v3.lease.WorkFailures;
 
 /**
  * Decides what a contender for a lock or a leadership does next. Immutable, without I/O or clock.
@@ -31,7 +31,7 @@ record Contender(Task task, long entered, boolean isTimeUp, boolean mayHaveKey) 
     record Look() implements Task {}
 
     /** Waits until that one has left. */
-    record Wait(Place.Behind place) implements Task {}
+    record Wait(QueuePlace.Behind place) implements Task {}
 
     /** Waits for a while after a failure, and then repeats a task. */
     record Pause(Throwable failure, Task then) implements Task {}
@@ -68,15 +68,15 @@ record Contender(Task task, long entered, boolean isTimeUp, boolean mayHaveKey) 
     }
 
     /** A response has shown where the contender stands. */
-    Contender arrived(Place place, LockQueue queue) {
+    Contender arrived(QueuePlace place, LockQueue queue) {
         Contender inQueue = new Contender(task, entered, isTimeUp, true);
-        if (place instanceof Place.First first) {
+        if (place instanceof QueuePlace.First first) {
             return new Contender(new Hold(), first.entered(), isTimeUp, true);
-        } else if (place instanceof Place.Waiting waiting) {
+        } else if (place instanceof QueuePlace.Waiting waiting) {
             return new Contender(new Look(), waiting.entered(), isTimeUp, true);
-        } else if (place instanceof Place.Behind behind) {
+        } else if (place instanceof QueuePlace.Behind behind) {
             return new Contender(isTimeUp ? new GiveUp() : new Wait(behind), behind.entered(), isTimeUp, true);
-        } else if (place instanceof Place.Blocked blocked) {
+        } else if (place instanceof QueuePlace.Blocked blocked) {
             return inQueue.then(new Fail(queue.blockedBy(blocked.foreign())));
         }
         return inQueue.lostPlace(queue);
@@ -108,7 +108,7 @@ record Contender(Task task, long entered, boolean isTimeUp, boolean mayHaveKey) 
      * @param isRetryable whether a repetition can succeed, as after an outage
      */
     Contender failed(Throwable failure, boolean isRetryable) {
-        boolean isInDoubt = task instanceof Enter && Outcomes.mayBeApplied(failure);
+        boolean isInDoubt = task instanceof Enter && WorkFailures.mayBeApplied(failure);
         Task next = isRetryable && !isTimeUp ? new Pause(failure, task) : new Fail(failure);
         return new Contender(next, entered, isTimeUp, mayHaveKey || isInDoubt);
     }

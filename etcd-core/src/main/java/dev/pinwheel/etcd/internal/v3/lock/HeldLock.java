@@ -14,8 +14,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 /** A lock as the application has it. Thread-safe. */
 final class HeldLock implements Lock, Guard {
     private final Queues queues;
-    private final Holding holding;
-    private final Proclamations proclamations;
+    private final HeldPlace holding;
+    private final LeaderValueWrites valueWrites;
     private final LossActions actions;
     private final UnclosedResources.Tracking tracking;
     private final AtomicBoolean isClosed = new AtomicBoolean();
@@ -26,10 +26,10 @@ final class HeldLock implements Lock, Guard {
      *
      * @param openedHere its stack trace shows where the application has acquired the lock
      */
-    HeldLock(Queues queues, Holding holding, Throwable openedHere) {
+    HeldLock(Queues queues, HeldPlace holding, Throwable openedHere) {
         this.queues = queues;
         this.holding = holding;
-        this.proclamations = new Proclamations(queues.operations(), holding);
+        this.valueWrites = new LeaderValueWrites(queues.operations(), holding);
         queues.services().open().add(holding);
         LeaseServices services = queues.services().lease();
         this.actions = LossActions.after(holding.loss(), services.notices());
@@ -37,7 +37,7 @@ final class HeldLock implements Lock, Guard {
                 services.unclosed().track(this, "the " + holding.queue(), () -> queues.discard(holding), openedHere);
     }
 
-    Holding holding() {
+    HeldPlace holding() {
         return holding;
     }
 
@@ -90,7 +90,7 @@ final class HeldLock implements Lock, Guard {
             if (!isHeld()) {
                 throw lost(Outcome.NOT_APPLIED);
             }
-            on.await(proclamations.write(value, this::lost));
+            on.await(valueWrites.write(value, this::lost));
         });
     }
 

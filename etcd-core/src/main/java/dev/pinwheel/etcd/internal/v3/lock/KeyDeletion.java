@@ -7,7 +7,7 @@ import dev.pinwheel.etcd.internal.runtime.Futures;
 import dev.pinwheel.etcd.internal.runtime.Timer;
 import dev.pinwheel.etcd.internal.stream.Source;
 import dev.pinwheel.etcd.internal.v3.kv.KvOperations;
-import dev.pinwheel.etcd.internal.v3.lease.Outcomes;
+import dev.pinwheel.etcd.internal.v3.lease.WorkFailures;
 import dev.pinwheel.etcd.v3.kv.Get;
 import dev.pinwheel.etcd.v3.kv.KeyRange;
 import dev.pinwheel.etcd.v3.watch.WatchEvent;
@@ -102,7 +102,7 @@ final class KeyDeletion implements Source.Listener<WatchEvent> {
     }
 
     private void onInternalError(Throwable thrown) {
-        deleted.completeExceptionally(Outcomes.internalError("the watch of " + Bytes.utf8(key), thrown, Outcome.NOT_APPLIED));
+        deleted.completeExceptionally(WorkFailures.internalError("the watch of " + Bytes.utf8(key), thrown, Outcome.NOT_APPLIED));
         Futures.log(thrown);
     }
 }

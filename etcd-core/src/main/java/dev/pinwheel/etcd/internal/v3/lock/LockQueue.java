@@ -123,34 +123,34 @@ record LockQueue(Kind kind, String name, Optional<String> heldKey) {
     }
 
     /** Returns where the contender was after {@link #enter}. */
-    Place entered(Txn.Result result) {
+    QueuePlace entered(Txn.Result result) {
         long revision = result.header().revision();
         if (kind == Kind.LOCK && result.succeeded()) {
             return place(result.get(0).first(), result.get(1).first(), revision, revision);
         }
         List<KeyValue> found = lastEntries(result, 2);
         if (found.size() < 2) {
-            return new Place.Gone();
+            return new QueuePlace.Gone();
         }
         KeyValue own = found.get(0);
-        Place waiting = new Place.Waiting(own.createRevision(), revision);
+        QueuePlace waiting = new QueuePlace.Waiting(own.createRevision(), revision);
         if (kind == Kind.LOCK) {
             KeyValue oldest = found.get(1);
             if (own.keyBytes().equals(oldest.keyBytes())) {
-                return new Place.First(own.createRevision(), revision);
+                return new QueuePlace.First(own.createRevision(), revision);
             }
-            return isContender(oldest) ? waiting : new Place.Blocked(oldest);
+            return isContender(oldest) ? waiting : new QueuePlace.Blocked(oldest);
         }
         boolean isAlone = own.equals(found.get(1))
                 && !result.get(result.results().size() - 1).hasMore();
-        return isAlone ? new Place.First(own.createRevision(), revision) : waiting;
+        return isAlone ? new QueuePlace.First(own.createRevision(), revision) : waiting;
     }
 
     /** Returns where the contender was in the response to {@link #look}. */
-    Place looked(Txn.Result result, long entered) {
+    QueuePlace looked(Txn.Result result, long entered) {
         List<KeyValue> found = lastEntries(result, 2);
         if (found.size() < 2 || found.get(0).createRevision() != entered) {
-            return new Place.Gone();
+            return new QueuePlace.Gone();
         }
         return place(
                 result.get(0).first(),
@@ -159,15 +159,15 @@ record LockQueue(Kind kind, String name, Optional<String> heldKey) {
                 result.header().revision());
     }
 
-    private Place place(Optional<KeyValue> before, Optional<KeyValue> oldest, long entered, long revision) {
+    private QueuePlace place(Optional<KeyValue> before, Optional<KeyValue> oldest, long entered, long revision) {
         if (before.isEmpty()) {
-            return new Place.First(entered, revision);
+            return new QueuePlace.First(entered, revision);
         }
         return Stream.concat(oldest.stream(), before.stream())
                 .filter(entry -> !isContender(entry))
                 .findFirst()
-                .<Place>map(Place.Blocked::new)
-                .orElseGet(() -> new Place.Behind(before.get(), entered, revision));
+                .<QueuePlace>map(QueuePlace.Blocked::new)
+                .orElseGet(() -> new QueuePlace.Behind(before.get(), entered, revision));
     }
 
     private static List<KeyValue> lastEntries(Txn.Result result, int count) {

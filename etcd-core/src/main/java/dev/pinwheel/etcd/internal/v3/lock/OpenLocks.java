@@ -12,7 +12,7 @@ import java.util.function.Supplier;
 /** Counts the locks and leaderships of a client, and reports each loss once. Thread-safe. */
 public final class OpenLocks {
     private final ClientEvents events;
-    private final Set<Holding> held = new OrderedSet<>();
+    private final Set<HeldPlace> held = new OrderedSet<>();
     private final Set<CompletableFuture<?>> waiting = new OrderedSet<>();
     private final Map<Class<?>, Object> ofRecipes = new ConcurrentHashMap<>();
 
@@ -23,7 +23,7 @@ public final class OpenLocks {
 
     /** Returns how many locks the application holds. */
     public int held() {
-        return (int) held.stream().filter(Holding::isHeld).count();
+        return (int) held.stream().filter(HeldPlace::isHeld).count();
     }
 
     /** Returns how many calls wait for a lock. */
@@ -43,7 +43,7 @@ public final class OpenLocks {
         return type.cast(ofRecipes.computeIfAbsent(type, unused -> first.get()));
     }
 
-    void add(Holding holding) {
+    void add(HeldPlace holding) {
         held.add(holding);
         Futures.onSuccess(holding.loss(), reason -> {
             if (remove(holding)) {
@@ -53,11 +53,11 @@ public final class OpenLocks {
     }
 
     /** Returns false if the loss of the lock has been reported. */
-    boolean remove(Holding holding) {
+    boolean remove(HeldPlace holding) {
         return held.remove(holding);
     }
 
-    void reportLoss(Holding holding) {
+    void reportLoss(HeldPlace holding) {
         LockQueue queue = holding.queue();
         String what = queue.kind() == LockQueue.Kind.LOCK ? queue.toString() : "the leadership of " + queue;
         events.lockLost(queue.name(), what, holding.lossReason());

@@ -81,9 +81,9 @@ record Queues(LockServices services, Calls calls, String namespace, KvOperations
     }
 
     /** Writes the key of a contender, and finds its place. */
-    CompletableFuture<Place> write(LockQueue queue, LeaseUse lease, Bytes value, Optional<Caller> waiting) {
+    CompletableFuture<QueuePlace> write(LockQueue queue, LeaseUse lease, Bytes value, Optional<Caller> waiting) {
         ApiCall<Txn.Result> enter = operations.commitRepeatably(queue.enter(lease.id(), value));
-        ApiCall<Place> entered = new ApiCall<>(enter.request(), (request, response) -> {
+        ApiCall<QueuePlace> entered = new ApiCall<>(enter.request(), (request, response) -> {
             Txn.Result result = enter.reader().read(request, response);
             if (!result.succeeded() || response.isRepeated()) {
                 lease.retire();
@@ -94,7 +94,7 @@ record Queues(LockServices services, Calls calls, String namespace, KvOperations
     }
 
     /** Finds the place of a contender that has entered at a revision. */
-    CompletableFuture<Place> look(LockQueue queue, long leaseId, long entered) {
+    CompletableFuture<QueuePlace> look(LockQueue queue, long leaseId, long entered) {
         return calls.startInBackground(
                 queue.kind() == LockQueue.Kind.LOCK
                         ? operations.read(queue.look(leaseId, entered)).map(found -> queue.looked(found, entered))
@@ -107,12 +107,12 @@ record Queues(LockServices services, Calls calls, String namespace, KvOperations
     }
 
     /** Gives up a place, also if interrupted. Returns whether it was held until now, as far as that is known. */
-    boolean release(Holding holding) {
+    boolean release(HeldPlace holding) {
         Caller caller = new Caller(Runnable::run, calls.runtime());
         return caller.await(release(holding, caller));
     }
 
-    private CompletableFuture<Boolean> release(Holding holding, Caller waiting) {
+    private CompletableFuture<Boolean> release(HeldPlace holding, Caller waiting) {
         boolean wasHeld = holding.isHeld();
         holding.stopWatching();
         Calls together = calls.asOne();
@@ -137,7 +137,7 @@ record Queues(LockServices services, Calls calls, String namespace, KvOperations
     }
 
     /** Gives up a place in the background. */
-    void discard(Holding holding) {
+    void discard(HeldPlace holding) {
         services.open().remove(holding);
         holding.stopWatching();
         holding.lease().discard();

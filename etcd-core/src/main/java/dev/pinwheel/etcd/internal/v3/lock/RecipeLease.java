@@ -4,7 +4,7 @@ import dev.pinwheel.etcd.CallCancelledException;
 import dev.pinwheel.etcd.EtcdException;
 import dev.pinwheel.etcd.internal.v3.lease.Handover;
 import dev.pinwheel.etcd.internal.v3.lease.LeaseUse;
-import dev.pinwheel.etcd.internal.v3.lease.Outcomes;
+import dev.pinwheel.etcd.internal.v3.lease.WorkFailures;
 import dev.pinwheel.etcd.provider.RecipeSupport;
 import dev.pinwheel.etcd.v3.lock.Lock;
 import java.time.Duration;
@@ -48,7 +48,7 @@ record RecipeLease(Queues queues, LeaseUse lease) implements RecipeSupport.OwnLe
     public Lock hold(String name, String key, long token, long revision) {
         lease.hasKey(queues.namespace() + key, token);
         CompletableFuture<Void> deletion = queues.deletion(key, token, revision);
-        Holding holding = Holding.of(LockQueue.heldAt(name, key), lease, token, deletion);
+        HeldPlace holding = HeldPlace.of(LockQueue.heldAt(name, key), lease, token, deletion);
         return Handover.of(
                 () -> new HeldLock(queues, holding, new Throwable("acquired here")), () -> queues.discard(holding));
     }
@@ -75,9 +75,9 @@ record RecipeLease(Queues queues, LeaseUse lease) implements RecipeSupport.OwnLe
             return failure;
         } else if (queues.calls().isOutage(failure)) {
             discard(); // The revocation would not be answered either.
-            return Outcomes.unknown(failure);
+            return WorkFailures.unknown(failure);
         }
-        return end(deadline) ? failure : Outcomes.unknown(failure);
+        return end(deadline) ? failure : WorkFailures.unknown(failure);
     }
 
     private boolean end(Optional<Duration> deadline) {

@@ -95,7 +95,7 @@ record RecipeServices(Queues queues) implements RecipeSupport {
 
     @Override
     public CompletableFuture<Void> deletionIn(KeyRange range, long revision) {
-        return Blockers.deletionIn(queues, range, revision);
+        return PredecessorWatch.deletionIn(queues, range, revision);
     }
 
     private void completeAfter(Duration time, CompletableFuture<Void> future) {

@@ -5,7 +5,7 @@
  * <p>{@link dev.pinwheel.etcd.internal.v3.lock.LockQueue} knows the requests and what the responses mean.
  * {@link dev.pinwheel.etcd.internal.v3.lock.Contender} decides what to do next.
  * {@link dev.pinwheel.etcd.internal.v3.lock.Acquisition} does it until the contender is first, and then returns its
- * {@link dev.pinwheel.etcd.internal.v3.lock.Holding}.
+ * {@link dev.pinwheel.etcd.internal.v3.lock.HeldPlace}.
  */
 @NullMarked
 package dev.pinwheel.etcd.internal.v3.lock;

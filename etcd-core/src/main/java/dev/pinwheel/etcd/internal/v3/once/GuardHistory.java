@@ -8,9 +8,9 @@ import dev.pinwheel.etcd.internal.runtime.Futures;
 import dev.pinwheel.etcd.internal.stream.Source;
 import dev.pinwheel.etcd.internal.v3.Refusals;
 import dev.pinwheel.etcd.internal.v3.kv.KvOperations;
-import dev.pinwheel.etcd.internal.v3.once.Answer.FirstChange;
-import dev.pinwheel.etcd.internal.v3.once.Answer.Found;
-import dev.pinwheel.etcd.internal.v3.once.Answer.Plain;
+import dev.pinwheel.etcd.internal.v3.once.GuardFinding.FirstChange;
+import dev.pinwheel.etcd.internal.v3.once.GuardFinding.Found;
+import dev.pinwheel.etcd.internal.v3.once.GuardFinding.Plain;
 import dev.pinwheel.etcd.internal.v3.watch.Watches;
 import dev.pinwheel.etcd.v3.kv.Get;
 import dev.pinwheel.etcd.v3.kv.KeyRange;
@@ -33,7 +33,7 @@ final class GuardHistory implements Source.Listener<WatchEvent> {
     private final Calls calls;
     private final String guard;
     private final long revision;
-    private final CompletableFuture<Reply> answer = new CompletableFuture<>();
+    private final CompletableFuture<RequestResult> answer = new CompletableFuture<>();
 
     private GuardHistory(Calls calls, String guard, long revision) {
         this.calls = calls;
@@ -42,7 +42,7 @@ final class GuardHistory implements Source.Listener<WatchEvent> {
     }
 
     /** Starts to look. The future fails only if a step throws; cancel it to stop. */
-    static CompletableFuture<Reply> read(Calls calls, Watches watches, String guard, long revision) {
+    static CompletableFuture<RequestResult> read(Calls calls, Watches watches, String guard, long revision) {
         GuardHistory history = new GuardHistory(calls, guard, revision);
         history.ifInHistory(() -> history.watch(watches));
         return history.answer;
@@ -70,7 +70,7 @@ final class GuardHistory implements Source.Listener<WatchEvent> {
             if (now < revision) {
                 end(Plain.RESTORED);
             } else if (back.isPresent()) {
-                end(new Found(now, revision, Mark.of(back.get().valueBytes())));
+                end(new Found(now, revision, GuardMark.of(back.get().valueBytes())));
             } else {
                 ifInHistory(this::checkLater);
             }
@@ -108,8 +108,8 @@ final class GuardHistory implements Source.Listener<WatchEvent> {
         checkLater();
     }
 
-    private void end(Answer found) {
-        answer.complete(Reply.of(found));
+    private void end(GuardFinding found) {
+        answer.complete(RequestResult.of(found));
     }
 
     @Override
@@ -117,8 +117,8 @@ final class GuardHistory implements Source.Listener<WatchEvent> {
         end(
                 event instanceof WatchEvent.Put put
                         ? new FirstChange(
-                                put.entry().modRevision(), Mark.of(put.entry().valueBytes()))
-                        : new FirstChange(event.position().revision(), Mark.MISSING));
+                                put.entry().modRevision(), GuardMark.of(put.entry().valueBytes()))
+                        : new FirstChange(event.position().revision(), GuardMark.MISSING));
     }
 
     @Override

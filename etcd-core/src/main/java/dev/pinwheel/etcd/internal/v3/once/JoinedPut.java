@@ -26,7 +26,7 @@ final class JoinedPut extends Joinable implements PendingWrite {
     private final Put put;
     private final CallOptions options;
     private final TimeLimits limits;
-    private final CompletableFuture<Ending> result = new CompletableFuture<>();
+    private final CompletableFuture<DeferredResult> result = new CompletableFuture<>();
     private final CompletableFuture<Boolean> settled = new CompletableFuture<>();
 
     // Only the steps of the queue use the field below.
@@ -61,7 +61,7 @@ final class JoinedPut extends Joinable implements PendingWrite {
     }
 
     @Override
-    public CompletableFuture<Ending> result() {
+    public CompletableFuture<DeferredResult> result() {
         return result;
     }
 
@@ -108,7 +108,7 @@ final class JoinedPut extends Joinable implements PendingWrite {
     }
 
     /** Its transaction has ended. */
-    void ended(OnceWrite transaction, Ending ending, int index) {
+    void ended(OnceWrite transaction, DeferredResult ending, int index) {
         Futures.forward(transaction.settled(), settled);
         result.complete(() -> {
             Txn.Result all = ending.result();
@@ -118,7 +118,7 @@ final class JoinedPut extends Joinable implements PendingWrite {
     }
 
     /** The put was not applied, and is not sent any more. */
-    void endUnsent(Ending why) {
+    void endUnsent(DeferredResult why) {
         settled.complete(false);
         result.complete(why);
     }

@@ -121,7 +121,7 @@ final class JoinedPuts {
         return puts.stream().flatMap(put -> put.limits().deadline().stream()).min(comparing(TimeLimits::timeToWrite));
     }
 
-    private void ended(Transaction transaction, Ending ending) {
+    private void ended(Transaction transaction, DeferredResult ending) {
         List<JoinedPut> puts = transaction.puts();
         joiner.ended(puts);
         int together = puts.size() > 1 && transaction.isNotApplied() ? togetherAfter(puts, ending) : 0;
@@ -146,7 +146,7 @@ final class JoinedPuts {
     }
 
     /** Returns how many of the puts may share their next transaction, after one that was not applied. */
-    private int togetherAfter(List<JoinedPut> puts, Ending ending) {
+    private int togetherAfter(List<JoinedPut> puts, DeferredResult ending) {
         try {
             ending.result();
             return 1;
@@ -176,7 +176,7 @@ final class JoinedPuts {
         endUnsent(put, failures(put).cancelled(why).givenUp(false));
     }
 
-    private void endUnsent(JoinedPut put, Ending why) {
+    private void endUnsent(JoinedPut put, DeferredResult why) {
         unsent.remove(put);
         joiner.remove(put);
         if (!put.result().isDone()) {

@@ -73,12 +73,12 @@ final class OnceFailures {
     }
 
     /** etcd has refused the write, or its guard. */
-    Ending refused() {
+    DeferredResult refused() {
         return isGuardRefused ? refusedGuard() : failing(refusal);
     }
 
     /** etcd has refused to make a guard, which the caller's own keys have nothing to do with. */
-    private Ending refusedGuard() {
+    private DeferredResult refusedGuard() {
         RefusedException refused = refusal;
         if (refused != null && refused.outcome() == Outcome.UNKNOWN) {
             return refusedLease(refused);
@@ -95,7 +95,7 @@ final class OnceFailures {
     }
 
     /** The lease may have been granted, but the write was not sent. */
-    private Ending refusedLease(RefusedException refused) {
+    private DeferredResult refusedLease(RefusedException refused) {
         String message = subject + " was not applied, because etcd has refused a lease for its guard: "
                 + refused.reason().name().toLowerCase(Locale.ROOT).replace('_', ' ');
         return () -> {
@@ -104,12 +104,12 @@ final class OnceFailures {
     }
 
     /** The client has not sent the write, because no member can be reached. */
-    Ending notSent() {
+    DeferredResult notSent() {
         return failing(last);
     }
 
     /** The failure may come from another thread, so its stack trace becomes that of the caller. */
-    private static Ending failing(@Nullable EtcdException failure) {
+    private static DeferredResult failing(@Nullable EtcdException failure) {
         return () -> {
             if (failure == null) {
                 throw new IllegalStateException("a write failed without a reason");
@@ -120,7 +120,7 @@ final class OnceFailures {
     }
 
     /** The leases of the write's keys were not granted, so it was not sent. */
-    Ending notGranted(Throwable failure) {
+    DeferredResult notGranted(Throwable failure) {
         return failure instanceof EtcdException known ? failing(known) : notApplied(failure);
     }
 
@@ -129,7 +129,7 @@ final class OnceFailures {
      *
      * @param hasBegun false if it has waited for earlier writes all the time
      */
-    Ending givenUp(boolean hasBegun) {
+    DeferredResult givenUp(boolean hasBegun) {
         if (thrown != null && cancellation.isEmpty()) {
             return notApplied(thrown);
         }
@@ -152,7 +152,7 @@ final class OnceFailures {
      *
      * @param wasApplied completes when it is
      */
-    Ending unsettled(CompletableFuture<Boolean> wasApplied, Calls calls) {
+    DeferredResult unsettled(CompletableFuture<Boolean> wasApplied, Calls calls) {
         EtcdException failure = last;
         CompletableFuture<Boolean> told = calls.start(options -> forApplication(wasApplied, options));
         String text = subject + ended() + ", and may have been applied, outcome UNKNOWN: wasApplied() of this exception"
@@ -185,7 +185,7 @@ final class OnceFailures {
     }
 
     /** The client cannot find out whether the write was applied. */
-    Ending unknown(CompletableFuture<Boolean> wasApplied, String guard) {
+    DeferredResult unknown(CompletableFuture<Boolean> wasApplied, String guard) {
         String text = subject + " may have been applied, outcome UNKNOWN: its guard " + guard
                 + " was deleted, and the cluster has compacted the revisions that would show it, or the client has"
                 + " moved to another cluster; do not delete keys below "
@@ -196,7 +196,7 @@ final class OnceFailures {
     }
 
     /** The transaction was applied, but the answer with its result was lost. */
-    Ending withoutResult(long revision, boolean hasWritten, @Nullable Throwable failure) {
+    DeferredResult withoutResult(long revision, boolean hasWritten, @Nullable Throwable failure) {
         String lost = " at revision " + revision + ", but its result was lost, and cannot be read from the history";
         return () -> {
             throw with(
@@ -211,7 +211,7 @@ final class OnceFailures {
     }
 
     /** A step has thrown, and the write is certain not to be applied. */
-    Ending notApplied(Throwable cause) {
+    DeferredResult notApplied(Throwable cause) {
         return () -> {
             throw cause instanceof IllegalArgumentException wrongUse
                     ? wrongUse
@@ -223,7 +223,7 @@ final class OnceFailures {
     }
 
     /** A step has thrown, and the write may have been applied. */
-    Ending internalError(Throwable cause, CompletableFuture<Boolean> wasApplied) {
+    DeferredResult internalError(Throwable cause, CompletableFuture<Boolean> wasApplied) {
         return () -> {
             CallCancelledException broken = new CallCancelledException(
                     subject + " may have been applied, outcome UNKNOWN: the client has failed: " + cause, wasApplied);

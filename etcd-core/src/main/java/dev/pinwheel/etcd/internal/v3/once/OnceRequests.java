@@ -7,9 +7,9 @@ import dev.pinwheel.etcd.internal.v3.GrpcCalls;
 import dev.pinwheel.etcd.internal.v3.V3Names;
 import dev.pinwheel.etcd.internal.v3.kv.KvOperations;
 import dev.pinwheel.etcd.internal.v3.kv.LockConditions;
-import dev.pinwheel.etcd.internal.v3.once.Answer.Changed;
-import dev.pinwheel.etcd.internal.v3.once.Answer.FirstChange;
-import dev.pinwheel.etcd.internal.v3.once.Answer.Found;
+import dev.pinwheel.etcd.internal.v3.once.GuardFinding.Changed;
+import dev.pinwheel.etcd.internal.v3.once.GuardFinding.FirstChange;
+import dev.pinwheel.etcd.internal.v3.once.GuardFinding.Found;
 import dev.pinwheel.etcd.internal.v3.once.WriteTask.Applied;
 import dev.pinwheel.etcd.internal.v3.wire.KvRequests;
 import dev.pinwheel.etcd.internal.v3.wire.KvResponses;
@@ -59,7 +59,7 @@ record OnceRequests(KvOperations view, Txn txn, LockConditions locks, Object sub
     }
 
     /** Changes the guard and applies the caller's operations, if the guard is as the client knows it. */
-    ApiCall<Reply> write(String guard, long revision) {
+    ApiCall<RequestResult> write(String guard, long revision) {
         List<Condition> conditions = new ArrayList<>();
         conditions.add(Condition.modRevision(guard).is(revision));
         conditions.addAll(List.of(locks.conditions()));
@@ -71,33 +71,33 @@ record OnceRequests(KvOperations view, Txn txn, LockConditions locks, Object sub
                 ? new MergedTxn(
                         own,
                         Optional.of(Txn.when()
-                                .then(put(guard, Mark.APPLIED))
-                                .otherwise(put(guard, Mark.APPLIED_OTHERWISE))),
+                                .then(put(guard, GuardMark.APPLIED))
+                                .otherwise(put(guard, GuardMark.APPLIED_OTHERWISE))),
                         txn)
-                : new MergedTxn(own.then(put(guard, Mark.APPLIED)), Optional.empty(), txn);
-        return send(merged, Mark.APPLIED);
+                : new MergedTxn(own.then(put(guard, GuardMark.APPLIED)), Optional.empty(), txn);
+        return send(merged, GuardMark.APPLIED);
     }
 
     /** Makes a guard. */
-    ApiCall<Reply> make(String guard, long lease) {
-        Put made = Put.of(guard, Mark.MADE.value()).withLease(lease);
+    ApiCall<RequestResult> make(String guard, long lease) {
+        Put made = Put.of(guard, GuardMark.MADE.value()).withLease(lease);
         Txn own = Txn.when(Condition.missing(guard)).then(made).otherwise(Get.key(guard));
-        return send(new MergedTxn(own, Optional.empty(), NOTHING), Mark.MADE);
+        return send(new MergedTxn(own, Optional.empty(), NOTHING), GuardMark.MADE);
     }
 
     /** Changes the guard, so that no copy of the write can be applied later. */
-    ApiCall<Reply> fence(String guard, long revision) {
+    ApiCall<RequestResult> fence(String guard, long revision) {
         Txn own = Txn.when(Condition.modRevision(guard).is(revision))
-                .then(put(guard, Mark.FENCED))
+                .then(put(guard, GuardMark.FENCED))
                 .otherwise(Get.key(guard));
-        return send(new MergedTxn(own, Optional.empty(), NOTHING), Mark.FENCED);
+        return send(new MergedTxn(own, Optional.empty(), NOTHING), GuardMark.FENCED);
     }
 
     /**
      * Deletes the guard for the same purpose, whatever has changed it. Without free space, etcd before 3.4.20 and 3.5.7
      * refuses all transactions, even if they only delete.
      */
-    ApiCall<Reply> delete(String guard, long revision) {
+    ApiCall<RequestResult> delete(String guard, long revision) {
         ApiCall<Delete.Result> call = GrpcCalls.of(
                 V3Names.KV_DELETE_RANGE,
                 new KvRequests(Namespace.NONE).delete(Delete.key(guard).returnPrevious()),
@@ -110,33 +110,33 @@ record OnceRequests(KvOperations view, Txn txn, LockConditions locks, Object sub
         });
     }
 
-    private static Answer deletion(Delete.Result deleted, long known) {
+    private static GuardFinding deletion(Delete.Result deleted, long known) {
         long now = deleted.header().revision();
         if (deleted.previous().isEmpty()) {
-            return new Found(now, 0, Mark.MISSING);
+            return new Found(now, 0, GuardMark.MISSING);
         }
         KeyValue last = deleted.previous().get(0);
-        Mark mark = Mark.of(last.valueBytes());
+        GuardMark mark = GuardMark.of(last.valueBytes());
         if (last.modRevision() == known) {
-            return new Changed(now, Mark.MISSING);
+            return new Changed(now, GuardMark.MISSING);
         } else if (isCopy(last)) {
-            return Answer.Plain.COPIED;
+            return GuardFinding.Plain.COPIED;
         }
-        return last.modRevision() > known && mark != Mark.MADE
+        return last.modRevision() > known && mark != GuardMark.MADE
                 ? new FirstChange(last.modRevision(), mark)
                 : new Found(now, last.modRevision(), mark);
     }
 
     /** A guard keeps its lease, also in a backup. Tools such as etcdctl make-mirror copy only keys and values. */
     private static boolean isCopy(KeyValue guard) {
-        return guard.leaseId() == 0 && Mark.of(guard.valueBytes()) != Mark.MADE;
+        return guard.leaseId() == 0 && GuardMark.of(guard.valueBytes()) != GuardMark.MADE;
     }
 
-    private static Put put(String guard, Mark mark) {
+    private static Put put(String guard, GuardMark mark) {
         return Put.of(guard, mark.value()).keepLease();
     }
 
-    private ApiCall<Reply> send(MergedTxn merged, Mark mark) {
+    private ApiCall<RequestResult> send(MergedTxn merged, GuardMark mark) {
         ApiCall<MergedTxn.Result> call = GrpcCalls.of(
                 V3Names.KV_TXN,
                 merged.request(view.namespace()),
@@ -146,36 +146,36 @@ record OnceRequests(KvOperations view, Txn txn, LockConditions locks, Object sub
         return replying(call, result -> answer(merged, result, mark), result -> result);
     }
 
-    private static <T> ApiCall<Reply> replying(
-            ApiCall<T> call, Function<T, Answer> answer, Function<T, MergedTxn.Result> results) {
+    private static <T> ApiCall<RequestResult> replying(
+            ApiCall<T> call, Function<T, GuardFinding> answer, Function<T, MergedTxn.Result> results) {
         return new ApiCall<>(call.request(), (request, response) -> {
             try {
                 T result = call.reader().read(request, response);
                 MergedTxn.Result both = results.apply(result);
-                return new Reply(
+                return new RequestResult(
                         answer.apply(result),
                         response.isRepeated(),
                         Optional.of(both.callers()),
                         both.own().results(),
                         Optional.empty());
             } catch (RefusedException refused) {
-                return Reply.refused(refused, response.isRepeated());
+                return RequestResult.refused(refused, response.isRepeated());
             }
         });
     }
 
-    private static Answer answer(MergedTxn merged, MergedTxn.Result result, Mark mark) {
+    private static GuardFinding answer(MergedTxn merged, MergedTxn.Result result, GuardMark mark) {
         long revision = result.own().header().revision();
         if (result.own().succeeded()) {
             boolean isOtherwise =
                     merged.inner().isPresent() && !result.callers().succeeded();
-            return new Changed(revision, isOtherwise ? Mark.APPLIED_OTHERWISE : mark);
+            return new Changed(revision, isOtherwise ? GuardMark.APPLIED_OTHERWISE : mark);
         }
         Optional<KeyValue> guard = result.own().get(0).first();
         if (guard.filter(OnceRequests::isCopy).isPresent()) {
-            return Answer.Plain.COPIED;
+            return GuardFinding.Plain.COPIED;
         }
-        return guard.map(entry -> new Found(revision, entry.modRevision(), Mark.of(entry.valueBytes())))
-                .orElseGet(() -> new Found(revision, 0, Mark.MISSING));
+        return guard.map(entry -> new Found(revision, entry.modRevision(), GuardMark.of(entry.valueBytes())))
+                .orElseGet(() -> new Found(revision, 0, GuardMark.MISSING));
     }
 }

@@ -61,7 +61,7 @@ record OnceWork(
         return future;
     }
 
-    private void complete(CallFuture<Txn.Result> future, Ending ending) {
+    private void complete(CallFuture<Txn.Result> future, DeferredResult ending) {
         Futures.guard(() -> future.succeed(conversion.apply(ending.result())), future::fail);
     }
 }

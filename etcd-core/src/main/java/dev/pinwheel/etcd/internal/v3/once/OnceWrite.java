@@ -12,7 +12,7 @@ import dev.pinwheel.etcd.internal.runtime.Futures;
 import dev.pinwheel.etcd.internal.runtime.Mailbox;
 import dev.pinwheel.etcd.internal.v3.lease.KeptLease;
 import dev.pinwheel.etcd.internal.v3.lease.Retries;
-import dev.pinwheel.etcd.internal.v3.once.Answer.Plain;
+import dev.pinwheel.etcd.internal.v3.once.GuardFinding.Plain;
 import dev.pinwheel.etcd.internal.v3.once.WriteTask.Applied;
 import dev.pinwheel.etcd.internal.v3.once.WriteTask.Cause;
 import dev.pinwheel.etcd.internal.v3.once.WriteTask.NotApplied;
@@ -68,7 +68,7 @@ final class OnceWrite implements PendingWrite {
     }
 
     @Override
-    public CompletableFuture<Ending> result() {
+    public CompletableFuture<DeferredResult> result() {
         return result.forCaller();
     }
 
@@ -115,7 +115,7 @@ final class OnceWrite implements PendingWrite {
         } else if (request == Request.MAKE_GUARD && guard.name().isEmpty()) {
             findLease();
         } else {
-            CompletableFuture<Reply> call = send(request);
+            CompletableFuture<RequestResult> call = send(request);
             work.follow(call, () -> call.cancel(true), (reply, failure) -> {
                 if (failure == null) {
                     replied(reply);
@@ -127,12 +127,12 @@ final class OnceWrite implements PendingWrite {
     }
 
     /** Only the write runs on its caller's thread: the other requests have to go on when the caller leaves. */
-    private CompletableFuture<Reply> send(Request request) {
+    private CompletableFuture<RequestResult> send(Request request) {
         Calls calls = calls(request);
         return switch (request) {
             case MAKE_GUARD -> calls.start(requests.make(guard.name(), guard.leaseId()));
             case WRITE -> {
-                Steps<Reply> write = requests.write(guard.name(), state.guard());
+                Steps<RequestResult> write = requests.write(guard.name(), state.guard());
                 isUnderWay = true;
                 yield calls.start(options -> write.start(options.on(work, caller)));
             }
@@ -165,13 +165,13 @@ final class OnceWrite implements PendingWrite {
             isStopped = true;
         }
         if (failure instanceof EtcdException known) {
-            replied(Reply.failed(known));
+            replied(RequestResult.failed(known));
         } else {
             onInternalError(failure);
         }
     }
 
-    private void replied(Reply reply) {
+    private void replied(RequestResult reply) {
         Request asked = (Request) state.task();
         learn(asked, reply);
         isUnderWay = false;
@@ -183,7 +183,7 @@ final class OnceWrite implements PendingWrite {
     }
 
     /** Passes a reply on to the state, unless it says nothing about the write. The request is repeated then. */
-    private void learn(Request asked, Reply reply) {
+    private void learn(Request asked, RequestResult reply) {
         reply.failure().ifPresent(failure -> failures.add(asked, failure));
         if (asked == Request.MAKE_GUARD && reply.isOfLostLease()) {
             guard.forgetLease();
@@ -220,7 +220,7 @@ final class OnceWrite implements PendingWrite {
         }
     }
 
-    private Ending endingFor(Cause cause) {
+    private DeferredResult endingFor(Cause cause) {
         return switch (cause) {
             case CONDITIONS -> result.failedConditions();
             case REFUSED -> failures.refused();

@@ -20,7 +20,7 @@ interface PendingWrite {
     void giveUp(String why);
 
     /** What the caller gets. Completes soon after {@link #giveUp} at the latest. */
-    CompletableFuture<Ending> result();
+    CompletableFuture<DeferredResult> result();
 
     /** Completes when it is known whether the caller's writes were applied. Fails if the client cannot find out. */
     CompletableFuture<Boolean> settled();

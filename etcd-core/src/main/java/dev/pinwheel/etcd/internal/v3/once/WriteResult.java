@@ -16,7 +16,7 @@ import java.util.function.Supplier;
 final class WriteResult {
     private final OnceRequests requests;
     private final OnceFailures failures;
-    private final CompletableFuture<Ending> forCaller = new CompletableFuture<>();
+    private final CompletableFuture<DeferredResult> forCaller = new CompletableFuture<>();
     private final CompletableFuture<Boolean> settled = new CompletableFuture<>();
 
     // Only the steps of the write use the fields below.
@@ -29,7 +29,7 @@ final class WriteResult {
         this.failures = failures;
     }
 
-    CompletableFuture<Ending> forCaller() {
+    CompletableFuture<DeferredResult> forCaller() {
         return forCaller;
     }
 
@@ -39,12 +39,12 @@ final class WriteResult {
     }
 
     /** Keeps what a reply says about the result. */
-    void add(Request asked, Reply reply) {
+    void add(Request asked, RequestResult reply) {
         if (asked == Request.WRITE || answer.isEmpty()) {
             answer = reply.result().or(() -> answer);
             lockReads = reply.reads();
         }
-        isAnswered = asked == Request.WRITE && reply.answer() instanceof Answer.Changed;
+        isAnswered = asked == Request.WRITE && reply.answer() instanceof GuardFinding.Changed;
     }
 
     /** The transaction was applied. If its answer was lost, reads the result from the history. */
@@ -72,7 +72,7 @@ final class WriteResult {
     }
 
     /** Returns the ending after conditions that did not hold. With locks, only theirs can keep the guard unchanged. */
-    Ending failedConditions() {
+    DeferredResult failedConditions() {
         return () -> {
             if (requests.locks().isEmpty()) {
                 return answer.orElseThrow();
@@ -87,7 +87,7 @@ final class WriteResult {
     }
 
     /** The write was not applied, and never will be. */
-    void notApplied(Ending why) {
+    void notApplied(DeferredResult why) {
         settled.complete(false);
         forCaller.complete(why);
     }

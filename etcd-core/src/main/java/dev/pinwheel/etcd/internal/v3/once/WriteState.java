@@ -1,8 +1,8 @@
 package dev.pinwheel.etcd.internal.v3.once;
 
-import dev.pinwheel.etcd.internal.v3.once.Answer.Changed;
-import dev.pinwheel.etcd.internal.v3.once.Answer.FirstChange;
-import dev.pinwheel.etcd.internal.v3.once.Answer.Found;
+import dev.pinwheel.etcd.internal.v3.once.GuardFinding.Changed;
+import dev.pinwheel.etcd.internal.v3.once.GuardFinding.FirstChange;
+import dev.pinwheel.etcd.internal.v3.once.GuardFinding.Found;
 import dev.pinwheel.etcd.internal.v3.once.WriteTask.Applied;
 import dev.pinwheel.etcd.internal.v3.once.WriteTask.Cause;
 import dev.pinwheel.etcd.internal.v3.once.WriteTask.NotApplied;
@@ -29,15 +29,15 @@ record WriteState(WriteTask task, long guard, boolean isOpen, Cause cause) {
     }
 
     /** Returns the state after an answer to the request that {@link #task} asks for. */
-    WriteState after(Answer answer) {
+    WriteState after(GuardFinding answer) {
         if (answer instanceof Changed changed) {
             return changed(changed);
         } else if (answer instanceof Found found) {
             return found(found);
         } else if (answer instanceof FirstChange first) {
-            return first.mark() == Mark.MADE ? end(new Unknown(), 0) : settled(first.revision(), first.mark(), 0);
+            return first.mark() == GuardMark.MADE ? end(new Unknown(), 0) : settled(first.revision(), first.mark(), 0);
         }
-        return switch ((Answer.Plain) answer) {
+        return switch ((GuardFinding.Plain) answer) {
             case REFUSED -> refused();
             case OUT_OF_SPACE -> outOfSpace();
             case UNANSWERED -> new WriteState(task, guard, isOpen || task == Request.WRITE, cause);
@@ -61,15 +61,15 @@ record WriteState(WriteTask task, long guard, boolean isOpen, Cause cause) {
         if (task == Request.MAKE_GUARD) {
             return writeWith(changed.revision());
         }
-        long next = changed.mark() == Mark.MISSING ? 0 : changed.revision();
+        long next = changed.mark() == GuardMark.MISSING ? 0 : changed.revision();
         return settled(changed.revision(), changed.mark(), next);
     }
 
     private WriteState found(Found found) {
         long revision = found.revision();
-        if (task == Request.MAKE_GUARD && found.mark() == Mark.MADE) {
+        if (task == Request.MAKE_GUARD && found.mark() == GuardMark.MADE) {
             return writeWith(revision); // By an earlier copy of the same request.
-        } else if (revision > guard && found.mark() != Mark.MADE) {
+        } else if (revision > guard && found.mark() != GuardMark.MADE) {
             return settled(revision, found.mark(), revision);
         } else if (revision == guard && task == Request.READ_HISTORY) {
             return new WriteState(Request.FENCE, guard, true, cause); // A restore has brought the guard back.
@@ -103,9 +103,9 @@ record WriteState(WriteTask task, long guard, boolean isOpen, Cause cause) {
     }
 
     /** The first change of the guard after the revision that the client knew decides about all copies. */
-    private WriteState settled(long revision, Mark mark, long next) {
-        return mark == Mark.APPLIED || mark == Mark.APPLIED_OTHERWISE
-                ? end(new Applied(revision, mark == Mark.APPLIED_OTHERWISE), next)
+    private WriteState settled(long revision, GuardMark mark, long next) {
+        return mark == GuardMark.APPLIED || mark == GuardMark.APPLIED_OTHERWISE
+                ? end(new Applied(revision, mark == GuardMark.APPLIED_OTHERWISE), next)
                 : notApplied(next);
     }
 

@@ -60,9 +60,9 @@ class ConflictPausesTest {
 
     @Test
     void conflictsOfOneClient_goOnOneAfterTheOther() {
-        Turns turns = new Turns(new SystemRuntime());
+        ConflictQueues turns = new ConflictQueues(new SystemRuntime());
         Bytes key = Bytes.utf8("a");
-        CompletableFuture<Optional<Turns.Turn>> second;
+        CompletableFuture<Optional<ConflictQueues.Turn>> second;
         try (ConflictPauses first = new ConflictPauses(Optional::empty, turns)) {
             first.pauseAfter(key);
             second = CompletableFuture.supplyAsync(
@@ -70,7 +70,7 @@ class ConflictPausesTest {
             assertThat(turns.await(key, 20 * MILLISECOND)).isEmpty();
             assertThat(second).isNotDone();
         }
-        Turns.Turn next = second.join().orElseThrow();
+        ConflictQueues.Turn next = second.join().orElseThrow();
         assertThat(turns.await(key, 0)).isEmpty();
         next.end();
         assertThat(turns.await(key, 0)).isPresent();
@@ -79,7 +79,7 @@ class ConflictPausesTest {
     @Test
     void parkReturnsEarly_thePauseGoesOn() {
         AtomicLong now = new AtomicLong();
-        Turns turns = new Turns(new SystemRuntime() {
+        ConflictQueues turns = new ConflictQueues(new SystemRuntime() {
             @Override
             public long nanoTime() {
                 return now.get();

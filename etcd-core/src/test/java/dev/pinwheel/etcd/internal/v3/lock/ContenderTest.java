@@ -19,17 +19,17 @@ import org.junit.jupiter.api.Test;
 /** What a contender does next. */
 class ContenderTest {
     private static final LockQueue QUEUE = LockQueue.lock("a");
-    private static final Place.Behind BEHIND = new Place.Behind(KeyValue.of("a/1", ""), 7, 9);
+    private static final QueuePlace.Behind BEHIND = new QueuePlace.Behind(KeyValue.of("a/1", ""), 7, 9);
     private final Throwable notSent = new DeadlineExceededException("not sent", Outcome.NOT_APPLIED);
     private final Throwable unanswered = new DeadlineExceededException("unanswered", Outcome.UNKNOWN);
 
     private final Contender entering = Contender.waiting().granted();
-    private final Contender looking = entering.arrived(new Place.Waiting(7, 8), QUEUE);
+    private final Contender looking = entering.arrived(new QueuePlace.Waiting(7, 8), QUEUE);
     private final Contender waiting = looking.arrived(BEHIND, QUEUE);
 
     @Test
     void contender_waitsAndLooksUntilItIsFirst() {
-        Contender holder = waiting.woken().arrived(new Place.First(7, 10), QUEUE);
+        Contender holder = waiting.woken().arrived(new QueuePlace.First(7, 10), QUEUE);
         assertThat(Stream.of(entering, looking, waiting, waiting.woken(), holder)
                         .map(Contender::task))
                 .containsExactly(new Enter(), new Look(), new Wait(BEHIND), new Look(), new Hold());
@@ -39,7 +39,7 @@ class ContenderTest {
     @Test
     void timeUp_endsAWaitButNoTry() {
         assertThat(waiting.timeUp().task()).isEqualTo(new GiveUp());
-        assertThat(entering.timeUp().arrived(new Place.First(7, 7), QUEUE).task())
+        assertThat(entering.timeUp().arrived(new QueuePlace.First(7, 7), QUEUE).task())
                 .isEqualTo(new Hold());
         assertThat(looking.timeUp().arrived(BEHIND, QUEUE).task()).isEqualTo(new GiveUp());
         assertThat(Contender.once().peeked(false).task()).isEqualTo(new Grant());
@@ -58,7 +58,7 @@ class ContenderTest {
     @Test
     void lostPlace_beginsAgainUnlessTheTimeIsUp() {
         assertThat(waiting.lostPlace(QUEUE)).isEqualTo(new Contender(new Grant(), 0, false, true));
-        assertThat(looking.timeUp().arrived(new Place.Gone(), QUEUE).task()).isInstanceOf(Fail.class);
+        assertThat(looking.timeUp().arrived(new QueuePlace.Gone(), QUEUE).task()).isInstanceOf(Fail.class);
     }
 
     @Test

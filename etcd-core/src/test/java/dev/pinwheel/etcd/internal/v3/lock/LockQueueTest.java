@@ -36,47 +36,47 @@ class LockQueueTest {
 
     static Stream<Arguments> afterEntering() {
         return Stream.of(
-                Arguments.of(OWN, OWN, new Place.First(7, REVISION)),
-                Arguments.of(OWN, HOLDER, new Place.Waiting(7, REVISION)),
-                Arguments.of(OWN, DATA, new Place.Blocked(DATA)),
-                Arguments.of(OWN, OTHER_LOCK, new Place.Blocked(OTHER_LOCK)),
-                Arguments.of(OWN, NOT_ITS_LEASE, new Place.Blocked(NOT_ITS_LEASE)));
+                Arguments.of(OWN, OWN, new QueuePlace.First(7, REVISION)),
+                Arguments.of(OWN, HOLDER, new QueuePlace.Waiting(7, REVISION)),
+                Arguments.of(OWN, DATA, new QueuePlace.Blocked(DATA)),
+                Arguments.of(OWN, OTHER_LOCK, new QueuePlace.Blocked(OTHER_LOCK)),
+                Arguments.of(OWN, NOT_ITS_LEASE, new QueuePlace.Blocked(NOT_ITS_LEASE)));
     }
 
     @ParameterizedTest
     @MethodSource("afterEntering")
-    void enteredByAnEarlierAttempt_readsThePlace(KeyValue own, KeyValue oldest, Place expected) {
+    void enteredByAnEarlierAttempt_readsThePlace(KeyValue own, KeyValue oldest, QueuePlace expected) {
         assertThat(QUEUE.entered(new Txn.Result(header(), false, List.of(found(own), found(oldest)))))
                 .isEqualTo(expected);
     }
 
     @Test
     void entered_showsThePredecessor() {
-        assertThat(entered(found(), found())).isEqualTo(new Place.First(REVISION, REVISION));
-        assertThat(entered(found(NEXT), found(HOLDER))).isEqualTo(new Place.Behind(NEXT, REVISION, REVISION));
-        assertThat(entered(found(DATA), found(HOLDER))).isEqualTo(new Place.Blocked(DATA));
-        assertThat(entered(found(NEXT), found(DATA))).isEqualTo(new Place.Blocked(DATA));
+        assertThat(entered(found(), found())).isEqualTo(new QueuePlace.First(REVISION, REVISION));
+        assertThat(entered(found(NEXT), found(HOLDER))).isEqualTo(new QueuePlace.Behind(NEXT, REVISION, REVISION));
+        assertThat(entered(found(DATA), found(HOLDER))).isEqualTo(new QueuePlace.Blocked(DATA));
+        assertThat(entered(found(NEXT), found(DATA))).isEqualTo(new QueuePlace.Blocked(DATA));
     }
 
-    private static Place entered(Get.Result newest, Get.Result oldest) {
+    private static QueuePlace entered(Get.Result newest, Get.Result oldest) {
         Put.Result put = new Put.Result(header(), Optional.empty());
         return QUEUE.entered(new Txn.Result(header(), true, List.of(newest, oldest, put)));
     }
 
     static Stream<Arguments> afterLooking() {
         return Stream.of(
-                Arguments.of(null, OWN, OWN, new Place.First(7, REVISION)),
-                Arguments.of(NEXT, OWN, HOLDER, new Place.Behind(NEXT, 7, REVISION)),
-                Arguments.of(DATA, OWN, HOLDER, new Place.Blocked(DATA)),
-                Arguments.of(NEXT, OWN, DATA, new Place.Blocked(DATA)),
-                Arguments.of(NEXT, null, HOLDER, new Place.Gone()),
-                Arguments.of(NEXT, null, null, new Place.Gone()),
-                Arguments.of(NEXT, entry("a/ff", 8, 0xff), HOLDER, new Place.Gone()));
+                Arguments.of(null, OWN, OWN, new QueuePlace.First(7, REVISION)),
+                Arguments.of(NEXT, OWN, HOLDER, new QueuePlace.Behind(NEXT, 7, REVISION)),
+                Arguments.of(DATA, OWN, HOLDER, new QueuePlace.Blocked(DATA)),
+                Arguments.of(NEXT, OWN, DATA, new QueuePlace.Blocked(DATA)),
+                Arguments.of(NEXT, null, HOLDER, new QueuePlace.Gone()),
+                Arguments.of(NEXT, null, null, new QueuePlace.Gone()),
+                Arguments.of(NEXT, entry("a/ff", 8, 0xff), HOLDER, new QueuePlace.Gone()));
     }
 
     @ParameterizedTest
     @MethodSource("afterLooking")
-    void looked_readsThePlace(KeyValue before, KeyValue own, KeyValue oldest, Place expected) {
+    void looked_readsThePlace(KeyValue before, KeyValue own, KeyValue oldest, QueuePlace expected) {
         List<OperationResult> results = new ArrayList<>();
         Stream.of(Optional.ofNullable(before), Optional.ofNullable(own), Optional.ofNullable(oldest))
                 .forEach(entry -> results.add(found(entry.stream().toArray(KeyValue[]::new))));
@@ -90,7 +90,7 @@ class LockQueueTest {
         assertThat(Stream.of(found(OWN), more, found(DATA))
                         .map(others -> election.entered(new Txn.Result(header(), false, List.of(found(OWN), others)))))
                 .containsExactly(
-                        new Place.First(7, REVISION), new Place.Waiting(7, REVISION), new Place.Waiting(7, REVISION));
+                        new QueuePlace.First(7, REVISION), new QueuePlace.Waiting(7, REVISION), new QueuePlace.Waiting(7, REVISION));
     }
 
     @Test // L3: lower-case hexadecimal without leading zeros.

@@ -1,9 +1,9 @@
 package dev.pinwheel.etcd.internal.v3.once;
 
-import dev.pinwheel.etcd.internal.v3.once.Answer.Changed;
-import dev.pinwheel.etcd.internal.v3.once.Answer.FirstChange;
-import dev.pinwheel.etcd.internal.v3.once.Answer.Found;
-import dev.pinwheel.etcd.internal.v3.once.Answer.Plain;
+import dev.pinwheel.etcd.internal.v3.once.GuardFinding.Changed;
+import dev.pinwheel.etcd.internal.v3.once.GuardFinding.FirstChange;
+import dev.pinwheel.etcd.internal.v3.once.GuardFinding.Found;
+import dev.pinwheel.etcd.internal.v3.once.GuardFinding.Plain;
 import dev.pinwheel.etcd.internal.v3.once.WriteTask.Request;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,7 +20,7 @@ import java.util.List;
 record ModelStore(int revision, List<List<Change>> guards, int compacted, boolean condition, List<Effect> effects) {
     static final ModelStore EMPTY = new ModelStore(1, List.of(), 0, true, List.of());
 
-    record Change(int revision, Mark mark) {}
+    record Change(int revision, GuardMark mark) {}
 
     record Effect(int write, int revision, boolean isOtherwise) {}
 
@@ -39,7 +39,7 @@ record ModelStore(int revision, List<List<Change>> guards, int compacted, boolea
     record Copy(Request request, int name, long guard, int write, Kind kind) {}
 
     /** What etcd answers, and its state afterwards. */
-    record Processed(ModelStore store, Answer answer) {}
+    record Processed(ModelStore store, GuardFinding answer) {}
 
     Processed process(Copy copy, Rules rules) {
         ModelStore store = this;
@@ -54,17 +54,17 @@ record ModelStore(int revision, List<List<Change>> guards, int compacted, boolea
         boolean isSame = guard == copy.guard();
         return switch (copy.request()) {
             case MAKE_GUARD -> {
-                Mark made = rules == Rules.NEW_GUARD_LOOKS_LIKE_A_WRITE ? Mark.APPLIED : Mark.MADE;
+                GuardMark made = rules == Rules.NEW_GUARD_LOOKS_LIKE_A_WRITE ? GuardMark.APPLIED : GuardMark.MADE;
                 yield guard == 0 ? change(copy, made, rules) : found(copy, rules);
             }
             case WRITE -> write(copy, isSame, rules);
             case FENCE -> {
                 if (rules == Rules.FENCE_ONLY_READS && isSame) {
-                    yield new Processed(this, new Changed(guard, Mark.FENCED));
+                    yield new Processed(this, new Changed(guard, GuardMark.FENCED));
                 }
-                yield isSame ? change(copy, Mark.FENCED, rules) : found(copy, rules);
+                yield isSame ? change(copy, GuardMark.FENCED, rules) : found(copy, rules);
             }
-            case DELETE_GUARD -> isSame ? change(copy, Mark.MISSING, rules) : deleted(copy, rules);
+            case DELETE_GUARD -> isSame ? change(copy, GuardMark.MISSING, rules) : deleted(copy, rules);
             case READ_HISTORY -> new Processed(this, firstChange(copy, rules));
         };
     }
@@ -81,13 +81,13 @@ record ModelStore(int revision, List<List<Change>> guards, int compacted, boolea
         return rules == Rules.WRITE_ONLY_COMPARES
                 ? new Processed(
                         new ModelStore(revision + 1, guards, compacted, condition, written.effects),
-                        new Changed(revision + 1, Mark.APPLIED))
-                : written.change(copy, isOtherwise ? Mark.APPLIED_OTHERWISE : Mark.APPLIED, rules);
+                        new Changed(revision + 1, GuardMark.APPLIED))
+                : written.change(copy, isOtherwise ? GuardMark.APPLIED_OTHERWISE : GuardMark.APPLIED, rules);
     }
 
-    private Processed change(Copy copy, Mark mark, Rules rules) {
+    private Processed change(Copy copy, GuardMark mark, Rules rules) {
         ModelStore changed = changed(copy.name(), mark);
-        long number = mark == Mark.MISSING ? changed.revision : number(changed.guards.get(copy.name()), rules);
+        long number = mark == GuardMark.MISSING ? changed.revision : number(changed.guards.get(copy.name()), rules);
         return new Processed(changed, new Changed(number, mark));
     }
 
@@ -99,7 +99,7 @@ record ModelStore(int revision, List<List<Change>> guards, int compacted, boolea
                 new Found(
                         revision,
                         number,
-                        number == 0 ? Mark.MISSING : last(history).mark()));
+                        number == 0 ? GuardMark.MISSING : last(history).mark()));
     }
 
     /** Deletes a guard that has changed, if it exists. */
@@ -109,16 +109,16 @@ record ModelStore(int revision, List<List<Change>> guards, int compacted, boolea
         if (number == 0) {
             return found(copy, rules);
         }
-        ModelStore changed = changed(copy.name(), Mark.MISSING);
-        Mark mark = last(history).mark();
+        ModelStore changed = changed(copy.name(), GuardMark.MISSING);
+        GuardMark mark = last(history).mark();
         return new Processed(
                 changed,
-                number > copy.guard() && mark != Mark.MADE
+                number > copy.guard() && mark != GuardMark.MADE
                         ? new FirstChange(number, mark)
                         : new Found(changed.revision, number, mark));
     }
 
-    private Answer firstChange(Copy copy, Rules rules) {
+    private GuardFinding firstChange(Copy copy, Rules rules) {
         if (copy.guard() < compacted) {
             return Plain.COMPACTED;
         }
@@ -137,14 +137,14 @@ record ModelStore(int revision, List<List<Change>> guards, int compacted, boolea
 
     /** What a condition on the guard compares: the revision of its last change, or 0 if it is missing. */
     private static long number(List<Change> history, Rules rules) {
-        if (history.isEmpty() || last(history).mark() == Mark.MISSING) {
+        if (history.isEmpty() || last(history).mark() == GuardMark.MISSING) {
             return 0;
         } else if (rules != Rules.VERSIONS_INSTEAD_OF_REVISIONS) {
             return last(history).revision();
         }
         int version = 0;
         for (Change change : history) {
-            version = change.mark() == Mark.MISSING ? 0 : version + 1;
+            version = change.mark() == GuardMark.MISSING ? 0 : version + 1;
         }
         return version;
     }
@@ -158,7 +158,7 @@ record ModelStore(int revision, List<List<Change>> guards, int compacted, boolea
     }
 
     ModelStore delete(int name) {
-        return hasGuard(name) ? changed(name, Mark.MISSING) : this;
+        return hasGuard(name) ? changed(name, GuardMark.MISSING) : this;
     }
 
     ModelStore compact() {
@@ -174,7 +174,7 @@ record ModelStore(int revision, List<List<Change>> guards, int compacted, boolea
         return new ModelStore(revision + changes, guards, compacted, condition, effects);
     }
 
-    private ModelStore changed(int name, Mark mark) {
+    private ModelStore changed(int name, GuardMark mark) {
         List<Change> history = new ArrayList<>(guards.get(name));
         history.add(new Change(revision + 1, mark));
         return grow(1).with(name, List.copyOf(history));

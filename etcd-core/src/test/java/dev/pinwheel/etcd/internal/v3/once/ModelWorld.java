@@ -1,6 +1,6 @@
 package dev.pinwheel.etcd.internal.v3.once;
 
-import dev.pinwheel.etcd.internal.v3.once.Answer.Plain;
+import dev.pinwheel.etcd.internal.v3.once.GuardFinding.Plain;
 import dev.pinwheel.etcd.internal.v3.once.ModelStore.Copy;
 import dev.pinwheel.etcd.internal.v3.once.ModelStore.Effect;
 import dev.pinwheel.etcd.internal.v3.once.ModelStore.Kind;
@@ -152,7 +152,7 @@ record ModelWorld(
         }
     }
 
-    private ModelWorld answered(Answer answer, Setup setup) {
+    private ModelWorld answered(GuardFinding answer, Setup setup) {
         return moved(setup.rules().after(client, answer), setup);
     }
 

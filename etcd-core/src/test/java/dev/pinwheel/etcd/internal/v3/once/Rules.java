@@ -1,7 +1,7 @@
 package dev.pinwheel.etcd.internal.v3.once;
 
-import dev.pinwheel.etcd.internal.v3.once.Answer.Found;
-import dev.pinwheel.etcd.internal.v3.once.Answer.Plain;
+import dev.pinwheel.etcd.internal.v3.once.GuardFinding.Found;
+import dev.pinwheel.etcd.internal.v3.once.GuardFinding.Plain;
 import dev.pinwheel.etcd.internal.v3.once.WriteTask.Request;
 
 /** The protocol, or the protocol without one of its rules. */
@@ -17,7 +17,7 @@ enum Rules {
     NAME_OF_A_LOST_GUARD_IS_USED_AGAIN;
 
     /** Returns what the client makes of an answer. */
-    WriteState after(WriteState state, Answer answer) {
+    WriteState after(WriteState state, GuardFinding answer) {
         if (this == NO_FENCE_AFTER_A_REFUSAL && state.task() == Request.WRITE && isNegative(state, answer)) {
             return new WriteState(state.task(), state.guard(), false, state.cause()).after(answer);
         }
@@ -30,7 +30,7 @@ enum Rules {
                 : next;
     }
 
-    private static boolean isNegative(WriteState state, Answer answer) {
+    private static boolean isNegative(WriteState state, GuardFinding answer) {
         return answer == Plain.REFUSED || (answer instanceof Found found && found.revision() == state.guard());
     }
 }

@@ -15,8 +15,8 @@ import java.util.concurrent.CompletableFuture;
  * Turns the failure of one request into that of a whole call, which can have another outcome. The new exception has the
  * same class if that can carry the outcome, and the old one as a suppressed exception.
  */
-public final class Restatements {
-    private Restatements() {}
+public final class RestatedFailures {
+    private RestatedFailures() {}
 
     /** Returns the failure with another message and outcome. */
     public static EtcdException of(EtcdException failure, String message, Outcome outcome) {

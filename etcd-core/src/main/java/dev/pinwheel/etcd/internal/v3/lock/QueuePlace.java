@@ -3,10 +3,10 @@ package dev.pinwheel.etcd.internal.v3.lock;
 import dev.pinwheel.etcd.v3.kv.KeyValue;
 
 /** Where a contender stands in a queue. */
-sealed interface Place {
+sealed interface QueuePlace {
 
     /** The contender's key exists. */
-    sealed interface Entered extends Place {
+    sealed interface Entered extends QueuePlace {
 
         /** Returns the revision at which the contender has entered the queue, which is its fencing token. */
         long entered();
@@ -25,8 +25,8 @@ sealed interface Place {
     record Behind(KeyValue predecessor, long entered, long revision) implements Entered {}
 
     /** The contender's key does not exist: its lease has ended, or another client has deleted the key. */
-    record Gone() implements Place {}
+    record Gone() implements QueuePlace {}
 
     /** A key that belongs to no contender is before this one, and may stay there for ever. */
-    record Blocked(KeyValue foreign) implements Place {}
+    record Blocked(KeyValue foreign) implements QueuePlace {}
 }

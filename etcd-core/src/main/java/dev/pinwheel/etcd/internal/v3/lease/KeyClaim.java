@@ -16,10 +16,10 @@ import org.jspecify.annotations.Nullable;
  * Waits for an exclusive key. Each try is a key of the session that ends if another one is in its way. The next try
  * begins when that one has changed. Thread-safe.
  */
-final class Claim {
+final class KeyClaim {
 
     /** A key that was created. */
-    record Won(SessionKey key, Tenure tenure) {
+    record Won(SessionKey key, KeyOwnership ownership) {
 
         void discard() {
             key.kept().discard();
@@ -41,7 +41,7 @@ final class Claim {
     private boolean isTimeUp;
     private boolean isInDoubt;
 
-    Claim(KeptSession session, Put put) {
+    KeyClaim(KeptSession session, Put put) {
         this.session = session;
         this.put = put;
         this.watch = new KeyWatch(
@@ -93,8 +93,8 @@ final class Claim {
             return;
         }
         next.cancel();
-        Tenure tenure = new Tenure(put.keyBytes());
-        Won attempt = new Won(new SessionKey(session, put, tenure), tenure);
+        KeyOwnership ownership = new KeyOwnership(put.keyBytes());
+        Won attempt = new Won(new SessionKey(session, put, ownership), ownership);
         Optional<SessionKey> own;
         try {
             own = session.keys().add(attempt.key());
@@ -120,7 +120,7 @@ final class Claim {
             attempt.discard();
             return;
         }
-        Optional<Tenure.Obstacle> obstacle = attempt.tenure().obstacle();
+        Optional<KeyOwnership.Obstacle> obstacle = attempt.ownership().obstacle();
         if (failure != null) {
             failed(failure);
         } else if (obstacle.isPresent()) {
@@ -130,7 +130,7 @@ final class Claim {
         }
     }
 
-    private void waitFor(Tenure.Obstacle obstacle) {
+    private void waitFor(KeyOwnership.Obstacle obstacle) {
         if (obstacle.entry().leaseId() == 0) {
             fail(new RefusedException(
                     Reason.ALREADY_EXISTS,
@@ -146,7 +146,7 @@ final class Claim {
     }
 
     private void failed(Throwable failure) {
-        isInDoubt |= Outcomes.mayBeApplied(failure);
+        isInDoubt |= WorkFailures.mayBeApplied(failure);
         if (isTimeUp || !session.calls().isOutage(failure)) {
             fail(failure);
         } else {
@@ -171,11 +171,11 @@ final class Claim {
     }
 
     private void fail(Throwable failure) {
-        result.completeExceptionally(isInDoubt ? Outcomes.unknown(failure) : failure);
+        result.completeExceptionally(isInDoubt ? WorkFailures.unknown(failure) : failure);
     }
 
     private void onInternalError(Throwable thrown) {
-        if (!result.completeExceptionally(Outcomes.internalError(toString(), thrown, Outcome.UNKNOWN))) {
+        if (!result.completeExceptionally(WorkFailures.internalError(toString(), thrown, Outcome.UNKNOWN))) {
             Futures.log(thrown);
         }
     }

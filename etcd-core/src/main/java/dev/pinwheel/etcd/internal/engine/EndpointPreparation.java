@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * What a client does before its first call, and again when it gets other endpoints: it looks up their addresses (F18),
  * and asks them for their cluster (C10). Both take a bounded time, and neither can fail. Thread-safe.
  */
-final class Preparation {
+final class EndpointPreparation {
     private static final Duration MAX_LOOKUP_TIME = Duration.ofSeconds(1);
 
     private final Lookups lookups;
@@ -21,7 +21,7 @@ final class Preparation {
     private final Supplier<CompletableFuture<Boolean>> askTargets;
     private final AtomicReference<@Nullable Gate> gate = new AtomicReference<>();
 
-    Preparation(Lookups lookups, Pauses pauses, Supplier<CompletableFuture<Boolean>> askTargets) {
+    EndpointPreparation(Lookups lookups, Pauses pauses, Supplier<CompletableFuture<Boolean>> askTargets) {
         this.lookups = lookups;
         this.pauses = pauses;
         this.askTargets = askTargets;

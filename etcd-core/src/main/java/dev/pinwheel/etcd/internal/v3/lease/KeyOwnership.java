@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * Decides whether this process holds an exclusive key: from its creation until the first sign that someone else has
  * changed it. Thread-safe.
  */
-final class Tenure {
+final class KeyOwnership {
 
     /** The key that was in the way, as a response has shown it. */
     record Obstacle(KeyValue entry, WatchPosition position) {}
@@ -29,7 +29,7 @@ final class Tenure {
     private volatile @Nullable Obstacle obstacle;
     private volatile boolean isClosed;
 
-    Tenure(Bytes key) {
+    KeyOwnership(Bytes key) {
         this.key = key;
     }
 
@@ -44,12 +44,12 @@ final class Tenure {
         return true;
     }
 
-    /** Returns why the tenure has not begun. */
+    /** Returns why the ownership has not begun. */
     Optional<Obstacle> obstacle() {
         return Optional.ofNullable(obstacle);
     }
 
-    /** Returns whether the key as it was last seen ends the tenure, or something else has. */
+    /** Returns whether the key as it was last seen ends the ownership, or something else has. */
     boolean endsWith(KeyState state) {
         if (held == null) {
             return false;
@@ -64,7 +64,7 @@ final class Tenure {
         return loss.isDone() || isClosed;
     }
 
-    /** Ends a tenure that has begun. A lost lease takes the key with it, so it is the better reason. */
+    /** Ends an ownership that has begun. A lost lease takes the key with it, so it is the better reason. */
     void lose(String reason) {
         Held now = held;
         if (now != null && !isClosed) {
@@ -104,7 +104,7 @@ final class Tenure {
         return requireNonNull(held, "set by begin").lease().id();
     }
 
-    /** Ends the tenure without a loss, unless there has been one. */
+    /** Ends the ownership without a loss, unless there has been one. */
     void close() {
         if (held != null && !isHeld()) {
             lossReason().ifPresent(this::lose);

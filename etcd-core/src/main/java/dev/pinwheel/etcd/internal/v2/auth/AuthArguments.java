@@ -3,11 +3,11 @@ package dev.pinwheel.etcd.internal.v2.auth;
 import dev.pinwheel.etcd.internal.v2.json.Utf8;
 
 /** Checks the names, passwords and patterns that users give. Refuses those that etcd would misunderstand (E6). */
-final class Names {
+final class AuthArguments {
     /** etcd's hash ignores the bytes after these. */
     private static final int MAX_PASSWORD_BYTES = 72;
 
-    private Names() {}
+    private AuthArguments() {}
 
     /** The encoded path of a user or role. */
     static String pathOf(String path, String what, String name) {

@@ -12,7 +12,7 @@ import java.util.stream.Stream;
  * Lets those transactions of a client that have met a conflict go on one after the other, in the order in which they
  * came. Thread-safe.
  */
-public final class Turns {
+public final class ConflictQueues {
     private static final int LINES = 64; // Keys share a line if their hashes do.
 
     private final ClientRuntime runtime;
@@ -20,7 +20,7 @@ public final class Turns {
             .limit(LINES)
             .toList();
 
-    public Turns(ClientRuntime runtime) {
+    public ConflictQueues(ClientRuntime runtime) {
         this.runtime = runtime;
     }
 

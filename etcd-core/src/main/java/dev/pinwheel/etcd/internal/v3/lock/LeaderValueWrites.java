@@ -6,7 +6,7 @@ import dev.pinwheel.etcd.Outcome;
 import dev.pinwheel.etcd.internal.engine.ApiCall;
 import dev.pinwheel.etcd.internal.engine.Steps;
 import dev.pinwheel.etcd.internal.v3.kv.KvOperations;
-import dev.pinwheel.etcd.internal.v3.lease.Outcomes;
+import dev.pinwheel.etcd.internal.v3.lease.WorkFailures;
 import dev.pinwheel.etcd.v3.kv.KeyValue;
 import dev.pinwheel.etcd.v3.kv.Txn;
 import java.util.concurrent.atomic.AtomicLong;
@@ -16,16 +16,16 @@ import java.util.function.Function;
  * Writes the values of one leader. Each write needs the key to be unchanged, so no copy of it that arrives late can
  * overwrite a later one. Thread-safe.
  */
-final class Proclamations {
+final class LeaderValueWrites {
     private final KvOperations operations;
-    private final Holding holding;
+    private final HeldPlace holding;
 
     /** The latest revision of the key that a response has shown. */
     private final AtomicLong modified;
 
     private record Answer(Txn.Result result, boolean isRepeated) {}
 
-    Proclamations(KvOperations operations, Holding holding) {
+    LeaderValueWrites(KvOperations operations, HeldPlace holding) {
         this.operations = operations;
         this.holding = holding;
         this.modified = new AtomicLong(holding.token());
@@ -63,7 +63,7 @@ final class Proclamations {
                             : write(value, now.modRevision(), isInDoubt, lost);
                 },
                 failure -> {
-                    throw wasInDoubt ? Outcomes.unknown(failure) : failure;
+                    throw wasInDoubt ? WorkFailures.unknown(failure) : failure;
                 });
     }
 

@@ -6,13 +6,13 @@ import dev.pinwheel.etcd.Bytes;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class MarkTest {
+class GuardMarkTest {
 
     /** Clients of several versions use one cluster, so they must read each other's guards. */
     @ParameterizedTest
     @CsvSource({"c, MADE", "'', APPLIED", "0, APPLIED_OTHERWISE", "x, FENCED"})
-    void value_isThatOfReleasedVersions(String value, Mark mark) {
+    void value_isThatOfReleasedVersions(String value, GuardMark mark) {
         assertThat(mark.value()).isEqualTo(Bytes.utf8(value));
-        assertThat(Mark.of(Bytes.utf8(value))).isEqualTo(mark);
+        assertThat(GuardMark.of(Bytes.utf8(value))).isEqualTo(mark);
     }
 }

@@ -15,7 +15,7 @@ import java.util.function.Supplier;
  * The suspects that were reported, so that each change is reported once, whichever engine finds it. An endpoint is
  * suspect while all its targets are. Thread-safe.
  */
-final class Suspicions {
+final class ReportedSuspects {
     private final ClientRuntime runtime;
     private final Supplier<List<URI>> allTargets;
     private final Map<URI, Suspicion> targets = new ConcurrentHashMap<>();
@@ -24,7 +24,7 @@ final class Suspicions {
     /** Its end is logged at the same level as its beginning. */
     record Suspicion(long since, Level level) {}
 
-    Suspicions(Supplier<List<URI>> allTargets, ClientRuntime runtime) {
+    ReportedSuspects(Supplier<List<URI>> allTargets, ClientRuntime runtime) {
         this.runtime = runtime;
         this.allTargets = allTargets;
     }

@@ -3,11 +3,11 @@ package dev.pinwheel.etcd.internal.v3.lease;
 import dev.pinwheel.etcd.CallCancelledException;
 import dev.pinwheel.etcd.EtcdException;
 import dev.pinwheel.etcd.Outcome;
-import dev.pinwheel.etcd.internal.v3.kv.Restatements;
+import dev.pinwheel.etcd.internal.v3.kv.RestatedFailures;
 
 /** Makes the exceptions of work that takes several requests. Their outcome speaks of the whole work. */
-public final class Outcomes {
-    private Outcomes() {}
+public final class WorkFailures {
+    private WorkFailures() {}
 
     /** Whether a write with this failure may have been applied. Wrong use is refused before anything is sent. */
     public static boolean mayBeApplied(Throwable failure) {
@@ -22,7 +22,7 @@ public final class Outcomes {
         if (failure instanceof EtcdException known) {
             return known.outcome() == Outcome.UNKNOWN
                     ? known
-                    : Restatements.of(known, Restatements.headline(known) + earlier, Outcome.UNKNOWN);
+                    : RestatedFailures.of(known, RestatedFailures.headline(known) + earlier, Outcome.UNKNOWN);
         }
         return failure instanceof IllegalStateException closed
                 ? new CallCancelledException(closed.getMessage() + earlier, Outcome.UNKNOWN)

@@ -3,10 +3,10 @@ package dev.pinwheel.etcd.internal.v3.wire;
 import dev.pinwheel.etcd.internal.protocol.Origin;
 
 /** Reads the cluster id and the raft term of any response, without reading the rest of it. */
-public final class Origins {
+public final class OriginReader {
     private static final int HEADER_TAG = 1 << 3 | ProtoReader.LENGTH_DELIMITED;
 
-    private Origins() {}
+    private OriginReader() {}
 
     /**
      * Reads the header of the message that begins at {@code start}. etcd writes it first.

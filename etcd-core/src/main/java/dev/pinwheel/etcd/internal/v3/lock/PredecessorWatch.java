@@ -15,7 +15,7 @@ import java.util.function.Supplier;
  * Wakes a contender when a key that it waits for is deleted. A watch from the revision of its last look could be 100 ms
  * late. So the watch starts at the present, and a read covers the time between. Thread-safe.
  */
-final class Blockers implements Source.Listener<WatchEvent> {
+final class PredecessorWatch implements Source.Listener<WatchEvent> {
     /** A watch that etcd refuses must not make its contender look all the time. */
     private static final Duration AFTER_ENDED_WATCH = Duration.ofMillis(500);
 
@@ -24,7 +24,7 @@ final class Blockers implements Source.Listener<WatchEvent> {
     private final long revision;
     private final CompletableFuture<Void> woken = new CompletableFuture<>();
 
-    private Blockers(Queues queues, KeyRange range, long revision) {
+    private PredecessorWatch(Queues queues, KeyRange range, long revision) {
         this.queues = queues;
         this.range = range;
         this.revision = revision;
@@ -35,18 +35,18 @@ final class Blockers implements Source.Listener<WatchEvent> {
      * Cancel it to stop watching.
      */
     static CompletableFuture<Void> deletionIn(Queues queues, KeyRange range, long revision) {
-        Blockers blockers = new Blockers(queues, range, revision);
+        PredecessorWatch listener = new PredecessorWatch(queues, range, revision);
         Source watch = queues.services()
                 .lease()
                 .watches()
                 .openSkippingPast(
                         queues.operations().watched(range, queues.calls().onEngine()),
                         WatchOptions.after(revision).withoutPuts(),
-                        blockers,
-                        blockers::compare);
+                        listener,
+                        listener::compare);
         watch.request(1);
-        Futures.whenDone(blockers.woken, (done, cancelled) -> watch.cancel());
-        return blockers.woken;
+        Futures.whenDone(listener.woken, (done, cancelled) -> watch.cancel());
+        return listener.woken;
     }
 
     /** The next hold with the same lease has the same key, so only keys that are old enough count. */

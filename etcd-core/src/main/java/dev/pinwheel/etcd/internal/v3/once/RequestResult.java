@@ -18,27 +18,27 @@ import java.util.Optional;
  * @param reads what the client's own reads have returned: the guard, and then the locks
  * @param failure why there is no result
  */
-record Reply(
-        Answer answer,
+record RequestResult(
+        GuardFinding answer,
         boolean isRepeated,
         Optional<Txn.Result> result,
         List<OperationResult> reads,
         Optional<EtcdException> failure) {
 
-    static Reply of(Answer answer) {
-        return new Reply(answer, false, Optional.empty(), List.of(), Optional.empty());
+    static RequestResult of(GuardFinding answer) {
+        return new RequestResult(answer, false, Optional.empty(), List.of(), Optional.empty());
     }
 
-    static Reply refused(RefusedException refused, boolean isRepeated) {
-        Answer answer = refused.reason() == Reason.OUT_OF_SPACE ? Answer.Plain.OUT_OF_SPACE : Answer.Plain.REFUSED;
-        return new Reply(answer, isRepeated, Optional.empty(), List.of(), Optional.of(refused));
+    static RequestResult refused(RefusedException refused, boolean isRepeated) {
+        GuardFinding answer = refused.reason() == Reason.OUT_OF_SPACE ? GuardFinding.Plain.OUT_OF_SPACE : GuardFinding.Plain.REFUSED;
+        return new RequestResult(answer, isRepeated, Optional.empty(), List.of(), Optional.of(refused));
     }
 
     /** The engine has found no answer. */
-    static Reply failed(EtcdException failure) {
+    static RequestResult failed(EtcdException failure) {
         return failure instanceof RefusedException refused // The login that the request needs.
                 ? refused(refused, refused.outcome() == Outcome.UNKNOWN)
-                : new Reply(Answer.Plain.UNANSWERED, false, Optional.empty(), List.of(), Optional.of(failure));
+                : new RequestResult(GuardFinding.Plain.UNANSWERED, false, Optional.empty(), List.of(), Optional.of(failure));
     }
 
     /** A restored backup, for example, may not have the lease. */
@@ -48,7 +48,7 @@ record Reply(
 
     /** Whether no copy of the request was received, although no member has answered. */
     boolean isNotSent() {
-        return answer == Answer.Plain.UNANSWERED
+        return answer == GuardFinding.Plain.UNANSWERED
                 && failure.filter(one -> one.outcome() == Outcome.NOT_APPLIED).isPresent();
     }
 }

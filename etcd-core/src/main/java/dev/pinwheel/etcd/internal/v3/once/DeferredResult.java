@@ -5,7 +5,7 @@ import dev.pinwheel.etcd.v3.kv.Txn;
 
 /** What the caller of a write gets. */
 @FunctionalInterface
-interface Ending {
+interface DeferredResult {
 
     /**
      * Returns the result.

@@ -6,13 +6,13 @@ import dev.pinwheel.etcd.internal.engine.Calls;
  * A commit of {@code transact} that needs a missing key, and has an unanswered copy. That copy can be applied whenever
  * the key is missing. Each proof throws an exception with the outcome {@code UNKNOWN} if it fails. For one thread.
  */
-final class OpenCommit {
+final class UnansweredCommit {
 
     private final ConditionalWrite write;
     private long provedUpTo;
 
     /** A commit whose work has read this revision. */
-    OpenCommit(ConditionalWrite write, long read) {
+    UnansweredCommit(ConditionalWrite write, long read) {
         this.write = write;
         this.provedUpTo = read;
     }

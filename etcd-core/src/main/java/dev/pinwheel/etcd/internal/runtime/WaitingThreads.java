@@ -5,11 +5,11 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.BooleanSupplier;
 
 /** The application's threads that wait until some state has changed. Thread-safe. */
-public final class Sleepers {
+public final class WaitingThreads {
     private final ClientRuntime runtime;
     private final Queue<Thread> threads = new ConcurrentLinkedQueue<>();
 
-    public Sleepers(ClientRuntime runtime) {
+    public WaitingThreads(ClientRuntime runtime) {
         this.runtime = runtime;
     }
 

@@ -4,7 +4,7 @@ import dev.pinwheel.etcd.Bytes;
 import java.util.Arrays;
 
 /** Who has changed a guard last. */
-enum Mark {
+enum GuardMark {
     /** The client has made it. Differs from a write's mark, because a late copy can make a deleted guard again. */
     MADE("c"),
     /** A write. */
@@ -18,7 +18,7 @@ enum Mark {
 
     private final String value;
 
-    Mark(String value) {
+    GuardMark(String value) {
         this.value = value;
     }
 
@@ -27,7 +27,7 @@ enum Mark {
         return Bytes.utf8(value);
     }
 
-    static Mark of(Bytes value) {
+    static GuardMark of(Bytes value) {
         return Arrays.stream(values())
                 .filter(mark -> mark.value().equals(value))
                 .findFirst()

@@ -4,9 +4,9 @@ import dev.pinwheel.etcd.v3.kv.Get;
 import dev.pinwheel.etcd.v3.kv.KeyRange;
 
 /** Works on the reads of a scan, which return entries in key order. */
-final class Gets {
+final class ScanGets {
 
-    private Gets() {}
+    private ScanGets() {}
 
     /** Returns a read of another range with the same options. */
     static Get withRange(Get get, KeyRange range) {

@@ -17,11 +17,11 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** Finds out what sent a response that cannot be read as one of the API: it may be a server without the API. */
-final class Diagnosis {
+final class ResponseDiagnosis {
     private static final int MAX_BODY_BYTES = 64 * 1024;
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
-    private Diagnosis() {}
+    private ResponseDiagnosis() {}
 
     /** Describes the response, after further questions to its server if it looks as if it lacked the API. */
     static CompletableFuture<InvalidResponse> of(

@@ -7,14 +7,14 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** When a client follows another cluster (C10). */
-class SuccessionTest {
+class ClusterReplacementTest {
     private static final long OURS = 1;
     private static final long NEW = 2;
     private static final long SECOND = Duration.ofSeconds(1).toNanos();
 
     /** Returns the state after rounds of probes, one a second. */
-    private static Succession after(Succession from, int first, int last, Set<Long> seen, boolean hasSilent) {
-        Succession state = from;
+    private static ClusterReplacement after(ClusterReplacement from, int first, int last, Set<Long> seen, boolean hasSilent) {
+        ClusterReplacement state = from;
         for (int second = first; second <= last; second++) {
             state = state.after(OURS, seen, hasSilent, second * SECOND);
         }
@@ -23,28 +23,28 @@ class SuccessionTest {
 
     @Test
     void allShowOneNewId_isFollowedAfterEightRounds() {
-        assertThat(after(Succession.NONE, 1, 7, Set.of(NEW), false).isDecided()).isFalse();
-        assertThat(after(Succession.NONE, 1, 8, Set.of(NEW), false))
-                .returns(true, Succession::isDecided)
-                .returns(NEW, Succession::candidate);
+        assertThat(after(ClusterReplacement.NONE, 1, 7, Set.of(NEW), false).isDecided()).isFalse();
+        assertThat(after(ClusterReplacement.NONE, 1, 8, Set.of(NEW), false))
+                .returns(true, ClusterReplacement::isDecided)
+                .returns(NEW, ClusterReplacement::candidate);
     }
 
     @Test
     void silentTarget_agreesOnlyAfterOneMinute() {
-        assertThat(after(Succession.NONE, 0, 59, Set.of(NEW), true).isDecided()).isFalse();
-        assertThat(after(Succession.NONE, 0, 60, Set.of(NEW), true).isDecided()).isTrue();
+        assertThat(after(ClusterReplacement.NONE, 0, 59, Set.of(NEW), true).isDecided()).isFalse();
+        assertThat(after(ClusterReplacement.NONE, 0, 60, Set.of(NEW), true).isDecided()).isTrue();
     }
 
     @Test
     void oneAnswerOfOwnCluster_beginsTheMinuteAgain() {
-        Succession almost = after(Succession.NONE, 0, 58, Set.of(NEW), true);
-        Succession contradicted = after(almost, 59, 59, Set.of(OURS, NEW), true);
+        ClusterReplacement almost = after(ClusterReplacement.NONE, 0, 58, Set.of(NEW), true);
+        ClusterReplacement contradicted = after(almost, 59, 59, Set.of(OURS, NEW), true);
         assertThat(after(contradicted, 60, 119, Set.of(NEW), true).isDecided()).isFalse();
     }
 
     @Test
     void twoNewIds_areNeverFollowed() {
-        assertThat(after(Succession.NONE, 0, 600, Set.of(NEW, 3L), false).isDecided())
+        assertThat(after(ClusterReplacement.NONE, 0, 600, Set.of(NEW, 3L), false).isDecided())
                 .isFalse();
     }
 }

@@ -12,10 +12,10 @@ import java.util.Set;
  * @param since when the first of these rounds ended, in nanoseconds
  * @param isDecided whether the client has to follow the candidate
  */
-public record Succession(long candidate, int rounds, long since, boolean isDecided) {
+public record ClusterReplacement(long candidate, int rounds, long since, boolean isDecided) {
 
     /** No other cluster is a candidate. */
-    public static final Succession NONE = new Succession(0, 0, 0, false);
+    public static final ClusterReplacement NONE = new ClusterReplacement(0, 0, 0, false);
 
     /** A balancer with one foreign member among three chooses it this often in a row once in 6,561 times. */
     private static final int ROUNDS = 8;
@@ -31,7 +31,7 @@ public record Succession(long candidate, int rounds, long since, boolean isDecid
      * @param seen the ids of all responses since the last round; 0 for one that may be of the client's cluster
      * @param hasSilent whether some target has shown no id
      */
-    public Succession after(long known, Set<Long> seen, boolean hasSilent, long now) {
+    public ClusterReplacement after(long known, Set<Long> seen, boolean hasSilent, long now) {
         if (seen.size() != 1 || seen.contains(known) || seen.contains(0L)) {
             return NONE;
         }
@@ -39,7 +39,7 @@ public record Succession(long candidate, int rounds, long since, boolean isDecid
         int count = only == candidate ? rounds + 1 : 1;
         long first = only == candidate ? since : now;
         boolean doAllAgree = !hasSilent || now - first >= MAX_SILENCE.toNanos();
-        return new Succession(only, count, first, count >= ROUNDS && doAllAgree);
+        return new ClusterReplacement(only, count, first, count >= ROUNDS && doAllAgree);
     }
 
     /**

@@ -12,16 +12,16 @@ import java.util.concurrent.CompletableFuture;
  * @param keyDeletion completes when the holder's key is deleted
  * @param loss completes with the reason when the place is lost. What depends on it must not block
  */
-record Holding(
+record HeldPlace(
         LockQueue queue,
         LeaseUse lease,
         long token,
         CompletableFuture<Void> keyDeletion,
         CompletableFuture<String> loss) {
 
-    static Holding of(LockQueue queue, LeaseUse lease, long token, CompletableFuture<Void> keyDeletion) {
+    static HeldPlace of(LockQueue queue, LeaseUse lease, long token, CompletableFuture<Void> keyDeletion) {
         lease.lockAcquired();
-        Holding holding = new Holding(queue, lease, token, keyDeletion, new CompletableFuture<>());
+        HeldPlace holding = new HeldPlace(queue, lease, token, keyDeletion, new CompletableFuture<>());
         Futures.onSuccess(lease.loss(), reason -> holding.lose());
         // A late entry or a restore could leave a key on the lease, long before the application closes its lock.
         Futures.onSuccess(holding.loss, reason -> lease.discard());

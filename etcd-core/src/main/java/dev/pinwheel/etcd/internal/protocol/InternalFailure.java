@@ -8,4 +8,4 @@ import dev.pinwheel.etcd.Outcome;
  *
  * @param outcome what is known if the request is a write
  */
-public record BrokenStep(Throwable cause, Outcome outcome) implements AttemptResult, CallResult {}
+public record InternalFailure(Throwable cause, Outcome outcome) implements AttemptResult, CallResult {}

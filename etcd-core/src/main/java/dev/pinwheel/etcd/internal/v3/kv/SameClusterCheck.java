@@ -4,11 +4,11 @@ import dev.pinwheel.etcd.RefusedException;
 import dev.pinwheel.etcd.RefusedException.Reason;
 
 /** Keeps a read of several requests in one cluster (K5.4). The client may follow another one between two of them. */
-final class OneCluster {
+final class SameClusterCheck {
     /** Before the first response. */
     static final String UNKNOWN = "";
 
-    private OneCluster() {}
+    private SameClusterCheck() {}
 
     /**
      * Returns the id that the next response must have.
