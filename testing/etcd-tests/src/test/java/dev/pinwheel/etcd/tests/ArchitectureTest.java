@@ -10,6 +10,8 @@ import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.sli
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.base.DescribedPredicate;
+import com.tngtech.archunit.core.domain.Dependency;
+import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.PackageMatcher;
 import com.tngtech.archunit.core.domain.TryCatchBlock;
@@ -21,7 +23,11 @@ import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.nio.channels.FileChannel;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
@@ -40,6 +46,7 @@ class ArchitectureTest {
     private static final String CORE_V3 = ROOT + ".internal.v3..";
     private static final String CLIENT = ROOT + ".internal.client..";
     private static final String FAILOVER = ROOT + ".internal.failover..";
+    private static final String PROTOCOL = ROOT + ".internal.protocol..";
     private static final String ENGINE = ROOT + ".internal.engine..";
     private static final String RUNTIME = ROOT + ".internal.runtime..";
     private static final String HEALTH = ROOT + ".internal.health..";
@@ -47,6 +54,7 @@ class ArchitectureTest {
     private static final List<String> SHARED_CORE = List.of(
             RUNTIME,
             OBSERVE,
+            PROTOCOL,
             ENGINE,
             HEALTH,
             FAILOVER,
@@ -83,8 +91,9 @@ class ArchitectureTest {
                         independent("v3", List.of(V3, CORE_V3), List.of(V2, CORE_V2)),
                         independent("migration", List.of(ROOT + ".migrate.."), List.of(CORE, EMBEDDED, ADAPTERS)),
                         independent("recipes", List.of(RECIPES), List.of(CORE, EMBEDDED, ADAPTERS)),
-                        independent("failover", List.of(FAILOVER), List.of(RUNTIME, OBSERVE, ENGINE, HEALTH)),
-                        independent("observe", List.of(OBSERVE), List.of(ENGINE, HEALTH)),
+                        independent("failover", List.of(FAILOVER), List.of(RUNTIME, OBSERVE, PROTOCOL, ENGINE, HEALTH)),
+                        independent("observe", List.of(OBSERVE), List.of(PROTOCOL, ENGINE, HEALTH)),
+                        independent("protocol", List.of(PROTOCOL), List.of(ENGINE, HEALTH)),
                         independent("engine", List.of(ENGINE), List.of(HEALTH)),
                         noClasses()
                                 .that()
@@ -168,6 +177,58 @@ class ArchitectureTest {
                                         "the core and the recipes have their clock, threads, waiting and random numbers from the runtime"),
                         slices().matching(ROOT + ".internal.(*)..").should().beFreeOfCycles())
                 .map(rule -> DynamicTest.dynamicTest(rule.getDescription(), () -> rule.check(CLASSES)));
+    }
+
+    /** All other classes get what they use, from their constructor or from the options of a call. */
+    @Test
+    void engine_isKnownOnlyToWiringAndCalls() {
+        assertThat(CLASSES.get(ROOT + ".internal.engine.Engine").getDirectDependenciesToSelf())
+                .map(dependency -> topLevelName(dependency.getOriginClass()))
+                .isNotEmpty()
+                .isSubsetOf(
+                        "Engine",
+                        // These wire a client.
+                        "ClientConfig",
+                        "V2Parts",
+                        "V3Parts",
+                        "Cluster",
+                        "HealthChecks",
+                        "Probes",
+                        // These start or run calls and streams.
+                        "Calls",
+                        "CallOptions",
+                        "DirectCalls",
+                        "Call",
+                        "Attempt",
+                        "MessageStream");
+    }
+
+    /** A call starts calls for logins and probes, and a silent connection has itself replaced. Both take three. */
+    @Test
+    void engine_hasNoCycleOfMoreThanThreeClasses() {
+        Map<String, Set<String>> reaches = new HashMap<>();
+        for (JavaClass type : CLASSES.that(resideInAnyPackage(ENGINE))) {
+            Set<String> used = reaches.computeIfAbsent(topLevelName(type), name -> new HashSet<>());
+            type.getDirectDependenciesFromSelf().stream()
+                    .map(Dependency::getTargetClass)
+                    .filter(resideInAnyPackage(ENGINE))
+                    .forEach(target -> used.add(topLevelName(target)));
+        }
+        // Warshall's algorithm adds the classes that each one uses through others.
+        reaches.forEach((via, beyond) ->
+                reaches.values().stream().filter(used -> used.contains(via)).forEach(used -> used.addAll(beyond)));
+
+        assertThat(reaches)
+                .isNotEmpty()
+                .allSatisfy((name, used) -> assertThat(used)
+                        .filteredOn(other -> reaches.get(other).contains(name))
+                        .as("the cycle of " + name)
+                        .hasSizeLessThanOrEqualTo(3));
+    }
+
+    private static String topLevelName(JavaClass type) {
+        JavaClass element = type.getBaseComponentType();
+        return element.getEnclosingClass().map(ArchitectureTest::topLevelName).orElse(element.getSimpleName());
     }
 
     /** A catch of {@code RuntimeException | Error} misses the checked exceptions that Kotlin and Lombok throw. */
