@@ -69,7 +69,7 @@ final class FutureV3Client implements AsyncEtcdClient {
     }
 
     private <T> CompletableFuture<T> onSeparateThread(Supplier<T> work) {
-        return calls.start(BackgroundWork.of(
-                "the call", () -> SeparateThread.run(calls.runtime(), work), Outcome.UNKNOWN));
+        return calls.start(
+                BackgroundWork.of("the call", () -> SeparateThread.run(calls.runtime(), work), Outcome.UNKNOWN));
     }
 }

@@ -312,11 +312,6 @@ abstract class SharedClientBuilder<B extends ClientBuilder<B, C>, C extends Clus
                 ofTransport,
                 settings,
                 new ClusterSettings(
-                        selection,
-                        memberEndpoints,
-                        ring.endpoints(),
-                        first.discovery(),
-                        tls != null,
-                        isHttpAllowed));
+                        selection, memberEndpoints, ring.endpoints(), first.discovery(), tls != null, isHttpAllowed));
     }
 }

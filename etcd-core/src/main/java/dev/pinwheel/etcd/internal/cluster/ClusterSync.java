@@ -98,7 +98,9 @@ public final class ClusterSync {
 
     private List<URI> pin(Optional<URI> leader) {
         String call = protocol.leaderId().request().toString();
-        leader.flatMap(rings::pin).ifPresent(change -> change.recovered().forEach(one -> calls.events().recovered(one, call)));
+        leader.flatMap(rings::pin)
+                .ifPresent(change ->
+                        change.recovered().forEach(one -> calls.events().recovered(one, call)));
         return endpoints();
     }
 
@@ -124,7 +126,8 @@ public final class ClusterSync {
                     String call = protocol.probe(Probe.LIVENESS).toString();
                     silent.stream()
                             .flatMap(endpoint -> rings.current().targetsOf(endpoint).stream())
-                            .forEach(target -> calls.events().suspected(target, call, waited, "did not answer " + call));
+                            .forEach(
+                                    target -> calls.events().suspected(target, call, waited, "did not answer " + call));
                     var unused = lookups.lookUp();
                 }
                 return endpoints();

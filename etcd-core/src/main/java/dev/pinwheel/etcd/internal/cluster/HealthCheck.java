@@ -28,14 +28,19 @@ record HealthCheck(Calls calls, ClusterProtocol protocol, Probes probes, Supplie
     /** Checks endpoints at the same time. */
     CompletableFuture<List<EndpointHealth>> check(List<URI> endpoints, Optional<Deadline> deadline) {
         Optional<Deadline> until = deadline.map(Deadline::withReserve);
-        return prepared(until).thenCompose(ready -> Futures.allOf(endpoints.stream().map(endpoint -> check(endpoint, until)).toList()));
+        return prepared(until)
+                .thenCompose(ready -> Futures.allOf(endpoints.stream()
+                        .map(endpoint -> check(endpoint, until))
+                        .toList()));
     }
 
     /** Waits for the addresses and the identity of the cluster, but leaves most of the time to the checks. */
     private CompletableFuture<?> prepared(Optional<Deadline> until) {
         CompletableFuture<?> ready = prepare.get();
         if (!ready.isDone() && until.isPresent()) {
-            calls.timer().after(until.get().left().dividedBy(4), () -> ready.complete(null)).cancelWhenDone(ready);
+            calls.timer()
+                    .after(until.get().left().dividedBy(4), () -> ready.complete(null))
+                    .cancelWhenDone(ready);
         }
         return ready;
     }
@@ -52,7 +57,8 @@ record HealthCheck(Calls calls, ClusterProtocol protocol, Probes probes, Supplie
             }
         }));
         Futures.forward(
-                Futures.allOf(asked).thenApply(all -> Collections.min(all, Comparator.comparing(EndpointHealth::status))),
+                Futures.allOf(asked)
+                        .thenApply(all -> Collections.min(all, Comparator.comparing(EndpointHealth::status))),
                 best);
         return best;
     }

@@ -80,7 +80,11 @@ public final class QuorumWait {
                 "the wait for the cluster",
                 () -> {
                     CompletableFuture<Boolean> end = new CompletableFuture<>();
-                    calls.options().environment().pauses().after(time, () -> end.complete(true)).cancelWhenDone(end);
+                    calls.options()
+                            .environment()
+                            .pauses()
+                            .after(time, () -> end.complete(true))
+                            .cancelWhenDone(end);
                     return end;
                 },
                 Outcome.NOT_APPLIED);

@@ -48,7 +48,13 @@ final class AttemptTimeout {
 
     /** A timeout that begins now. It leaves their part of the deadline to the alternatives, the other endpoints. */
     AttemptTimeout(
-            CallOptions options, FirstResponse first, Health.Membership membership, Connection connection, Request request, int alternatives, Consumer<Abort> abort) {
+            CallOptions options,
+            FirstResponse first,
+            Health.Membership membership,
+            Connection connection,
+            Request request,
+            int alternatives,
+            Consumer<Abort> abort) {
         Optional<Deadline> deadline = options.deadline();
         this.options = options;
         this.first = first;

@@ -77,7 +77,8 @@ public final class Authorization {
             running.compareAndSet(mine, null);
             mine.complete(failure);
         };
-        Consumer<Throwable> onInternalError = thrown -> end.accept(Optional.of(new InternalFailure(thrown, Outcome.NOT_APPLIED)));
+        Consumer<Throwable> onInternalError =
+                thrown -> end.accept(Optional.of(new InternalFailure(thrown, Outcome.NOT_APPLIED)));
         Consumer<CallResult> ended = result -> Futures.guard(() -> end.accept(loggedIn(result)), onInternalError);
         Futures.guard(() -> send.accept(login.orElseThrow().request(), ended), onInternalError);
         return mine;

@@ -41,7 +41,6 @@ import org.jspecify.annotations.Nullable;
 public final class Call {
     private static final Duration LOGIN_TIMEOUT = Duration.ofSeconds(10);
 
-
     /**
      * Why a call has to end early (F12).
      *

@@ -147,9 +147,7 @@ public record Calls(CallOptions options, Supplier<Optional<Deadline>> deadlines,
      */
     public Calls withinByDefault(Duration allowed, Duration first) {
         return new Calls(
-                options,
-                () -> Optional.of(Deadline.in(runtime(), options.hasResponse() ? allowed : first)),
-                true);
+                options, () -> Optional.of(Deadline.in(runtime(), options.hasResponse() ? allowed : first)), true);
     }
 
     /**

@@ -33,7 +33,13 @@ final class Connection {
     private volatile boolean isRefusing;
     private volatile long refusingSince;
 
-    Connection(Connections connections, Protocol protocol, ClientRuntime runtime, URI target, long generation, ConnectionLimits limits) {
+    Connection(
+            Connections connections,
+            Protocol protocol,
+            ClientRuntime runtime,
+            URI target,
+            long generation,
+            ConnectionLimits limits) {
         this.connections = connections;
         this.protocol = protocol;
         this.runtime = runtime;

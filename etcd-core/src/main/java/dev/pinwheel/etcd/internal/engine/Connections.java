@@ -69,10 +69,15 @@ public final class Connections {
      *
      * @param onInternalError gets what the transport throws, although it must not
      */
-    void execute(HttpRequest request, ResponseListener listener, Optional<Caller> caller, Consumer<Throwable> onInternalError) {
+    void execute(
+            HttpRequest request,
+            ResponseListener listener,
+            Optional<Caller> caller,
+            Consumer<Throwable> onInternalError) {
         if (caller.isPresent()
                 && caller.get()
-                        .accepts(() -> Futures.guard(() -> transport.executeOnCaller(request, listener), onInternalError))) {
+                        .accepts(() ->
+                                Futures.guard(() -> transport.executeOnCaller(request, listener), onInternalError))) {
             return;
         }
         boolean isInterrupted = Thread.interrupted(); // Or else some HTTP stacks refuse to connect.
@@ -96,9 +101,7 @@ public final class Connections {
 
     /** Returns the targets of the ring to which this engine has sent requests. */
     public List<URI> used() {
-        return rings.current().all().stream()
-                .filter(current::containsKey)
-                .toList();
+        return rings.current().all().stream().filter(current::containsKey).toList();
     }
 
     boolean isCurrent(Connection connection) {

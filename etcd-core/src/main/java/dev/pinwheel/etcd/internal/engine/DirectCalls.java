@@ -24,7 +24,6 @@ public record DirectCalls(Engine engine) {
         this(options.engine());
     }
 
-
     /** Sends a request with the client's response timeout. */
     public void ask(URI endpoint, Request request, Optional<Deadline> deadline, Consumer<CallResult> then) {
         new Call(options(Purpose.PROBE, endpoint).until(deadline), request).start(then);

@@ -50,9 +50,8 @@ final class EndpointPreparation {
 
     private void lookUp(CompletableFuture<Boolean> mine) {
         CompletableFuture<Boolean> found = lookups.lookUp();
-        Timer.Task limit = found.isDone()
-                ? Timer.Task.NEVER
-                : pauses.after(MAX_LOOKUP_TIME, () -> found.complete(true));
+        Timer.Task limit =
+                found.isDone() ? Timer.Task.NEVER : pauses.after(MAX_LOOKUP_TIME, () -> found.complete(true));
         Futures.whenDone(
                 found,
                 (yes, never) -> {

@@ -37,7 +37,6 @@ public final class Engine implements AutoCloseable {
     private final Checks health;
     private final Connections connections;
 
-
     /** The state that a client has once, also if it has two engines. */
     record Shared(
             Authorization authorization,
@@ -92,7 +91,8 @@ public final class Engine implements AutoCloseable {
                 new FirstResponse(settings.runtime()),
                 new Observers(settings.observers()),
                 lookups,
-                new EndpointPreparation(lookups, environment.pauses(), () -> membership().askTargets()),
+                new EndpointPreparation(
+                        lookups, environment.pauses(), () -> membership().askTargets()),
                 new UnservedPaths(settings.runtime()),
                 new AtomicBoolean());
         this.connections = new Connections(transport, protocol, settings, rings, timer, shared.first());

@@ -33,8 +33,7 @@ final class ResponseDiagnosis {
             return CompletableFuture.completedFuture(
                     InvalidResponse.of(response, unreadable.fault() + hint, unreadable.getCause()));
         }
-        Optional<Deadline> deadline = options.deadline()
-                .or(() -> Optional.of(Deadline.in(options.runtime(), TIMEOUT)));
+        Optional<Deadline> deadline = options.deadline().or(() -> Optional.of(Deadline.in(options.runtime(), TIMEOUT)));
         List<CompletableFuture<String>> answers = new ArrayList<>();
         for (Request request : requests) {
             CompletableFuture<String> answer = new CompletableFuture<>();
@@ -43,11 +42,7 @@ final class ResponseDiagnosis {
                     .ask(response.endpoint(), request, deadline, result -> answer.complete(text(result)));
         }
         return Futures.allOf(answers)
-                .thenApply(all -> InvalidResponse.refusal(
-                        response,
-                        protocol.explain(
-                                response,
-                                all)));
+                .thenApply(all -> InvalidResponse.refusal(response, protocol.explain(response, all)));
     }
 
     private static String text(CallResult result) {

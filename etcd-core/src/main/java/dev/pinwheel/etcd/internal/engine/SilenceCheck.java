@@ -120,9 +120,8 @@ final class SilenceCheck {
     }
 
     private void probe() {
-        boolean isBusy =
-                (!first.isReceived() && connection.limits().isEarly())
-                        || waiters.stream().anyMatch(one -> one.what == Waiting.LARGE_CALL);
+        boolean isBusy = (!first.isReceived() && connection.limits().isEarly())
+                || waiters.stream().anyMatch(one -> one.what == Waiting.LARGE_CALL);
         Duration timeout = connection.limits().silence(isBusy);
         awaitProbe(timeout);
         connections.execute(connection.localProbe(), new AnyResponse(timeout), Optional.empty(), Futures::log);

@@ -53,7 +53,13 @@ final class SlowWrite {
      * @param alternatives how many other endpoints may get the request
      */
     static Optional<SlowWrite> of(
-            CallOptions options, Health.Membership membership, Connection connection, CallKind kind, long sentAt, long termBefore, int alternatives) {
+            CallOptions options,
+            Health.Membership membership,
+            Connection connection,
+            CallKind kind,
+            long sentAt,
+            long termBefore,
+            int alternatives) {
         if (!kind.isWrite()
                 || kind.isLocal()
                 || options.monitor().isEmpty()

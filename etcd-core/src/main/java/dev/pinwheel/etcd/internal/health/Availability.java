@@ -25,7 +25,9 @@ import org.jspecify.annotations.Nullable;
  *
  * @param outage the current one, which both engines of a client share. The engine that has begun it sends its probes
  */
-record Availability(Environment environment, Rings rings, Probes probes, Lookups lookups, AtomicReference<@Nullable Outage> outage) implements Health.Outages {
+record Availability(
+        Environment environment, Rings rings, Probes probes, Lookups lookups, AtomicReference<@Nullable Outage> outage)
+        implements Health.Outages {
     private static final Duration MIN_OUTAGE = Duration.ofSeconds(5);
     private static final Duration INTERVAL = Duration.ofSeconds(2);
     private static final Duration FORGET_AFTER = Duration.ofMinutes(1);
@@ -87,10 +89,8 @@ record Availability(Environment environment, Rings rings, Probes probes, Lookups
             if (outage.get() == this) {
                 List<URI> endpoints = rings.current().all();
                 reasons.keySet().retainAll(endpoints);
-                probes
-                        .checkCluster(
-                                endpoints,
-                                result -> environment.timer().after(Duration.ZERO, () -> decide(endpoints, result)));
+                probes.checkCluster(
+                        endpoints, result -> environment.timer().after(Duration.ZERO, () -> decide(endpoints, result)));
             }
         }
 
@@ -105,8 +105,8 @@ record Availability(Environment environment, Rings rings, Probes probes, Lookups
             if (!isUnknown) {
                 lookups.allFailed();
             }
-            boolean keepsFailing = lastFailure.compareTo(MIN_OUTAGE) >= 0
-                    && reasons.keySet().containsAll(endpoints);
+            boolean keepsFailing =
+                    lastFailure.compareTo(MIN_OUTAGE) >= 0 && reasons.keySet().containsAll(endpoints);
             if (!isReported && outage.get() == this && (!isUnknown || keepsFailing)) {
                 isReported = true;
                 environment.events().unavailable(length(), describe(endpoints));

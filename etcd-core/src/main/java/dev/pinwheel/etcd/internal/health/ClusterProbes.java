@@ -109,11 +109,14 @@ final class ClusterProbes {
         if (identity().hasAnsweredSince(listeningSince)) {
             seen.add(known.id());
         }
-        replacement =
-                replacement.after(known.id(), seen, hasSilent, environment.nanoTime());
+        replacement = replacement.after(known.id(), seen, hasSilent, environment.nanoTime());
         if (replacement.isDecided()) {
             // Its open connections may still lead to the client's cluster, if a balancer avoids the members in use.
-            ask(ofSibling, ofSibling.connections().used(), (target, origin) -> identity().accepts(origin), () -> follow(known));
+            ask(
+                    ofSibling,
+                    ofSibling.connections().used(),
+                    (target, origin) -> identity().accepts(origin),
+                    () -> follow(known));
         } else {
             endRound();
         }
@@ -156,7 +159,8 @@ final class ClusterProbes {
     }
 
     private Timer.Task after(Duration time, Runnable step) {
-        return environment.timer()
+        return environment
+                .timer()
                 .after(
                         time,
                         () -> Futures.guard(step, thrown -> {

@@ -94,7 +94,8 @@ final class EndpointMonitor implements Health.Monitor {
     }
 
     private MonitoredEndpoint monitored(URI endpoint) {
-        return monitored.computeIfAbsent(endpoint, one -> new MonitoredEndpoint(one, environment, rings, probes, this::probeSuspects));
+        return monitored.computeIfAbsent(
+                endpoint, one -> new MonitoredEndpoint(one, environment, rings, probes, this::probeSuspects));
     }
 
     private void probeSuspects() {

@@ -120,8 +120,7 @@ final class ForeignMembers implements Health.Membership {
 
     private void report(URI target, String why) {
         environment.events().foreignMember(target, why);
-        if (rings.current().endpointCount() > 1
-                && rings.suspect(target).isPresent()) {
+        if (rings.current().endpointCount() > 1 && rings.suspect(target).isPresent()) {
             environment.events().suspected(target, "a response", Duration.ZERO, why);
         }
     }

@@ -54,10 +54,8 @@ final class MonitoredEndpoint {
         this.rings = rings;
         this.probes = probes;
         this.probeSuspects = probeSuspects;
-        this.state = new AtomicReference<>(EndpointState.first(
-                probes.settings(),
-                environment.random(),
-                environment.nanoTime()));
+        this.state = new AtomicReference<>(
+                EndpointState.first(probes.settings(), environment.random(), environment.nanoTime()));
     }
 
     /** A call or stream that uses the endpoint. Not a record, because two of them are never equal. */
@@ -270,8 +268,7 @@ final class MonitoredEndpoint {
             } else if (found.isPresent()) {
                 suspect(failed);
                 String call = probes.protocol().probe(Probe.QUORUM).toString();
-                rings
-                        .pin(found.get())
+                rings.pin(found.get())
                         .ifPresent(change -> change.recovered()
                                 .forEach(one -> environment.events().recovered(one, call)));
                 waitingCalls.forEach(use -> use.whenSuspect.run());
@@ -313,7 +310,8 @@ final class MonitoredEndpoint {
     private void trusted(Probe answered) {
         EndpointState before = update(EndpointState::trusted);
         if (before.suspectedBy().isPresent()) {
-            environment.events()
+            environment
+                    .events()
                     .recovered(endpoint, probes.protocol().probe(answered).toString());
         }
     }

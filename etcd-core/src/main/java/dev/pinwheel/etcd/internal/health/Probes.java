@@ -83,12 +83,7 @@ public record Probes(
 
     /** Sends one probe. */
     void send(URI endpoint, Probe probe, Consumer<Probe.Result> then) {
-        direct
-                .askWithin(
-                        endpoint,
-                        protocol.probe(probe),
-                        timeout(probe),
-                        result -> then.accept(read(probe, result)));
+        direct.askWithin(endpoint, protocol.probe(probe), timeout(probe), result -> then.accept(read(probe, result)));
     }
 
     private Probe.Result read(Probe probe, CallResult result) {
@@ -178,19 +173,18 @@ public record Probes(
         Set<URI> responding = ConcurrentHashMap.newKeySet();
         AtomicInteger left = new AtomicInteger(endpoints.size());
         for (URI endpoint : endpoints) {
-            direct
-                    .ask(
-                            endpoint,
-                            protocol.probe(Probe.LIVENESS),
-                            Optional.of(Deadline.in(runtime, SYNC_TIMEOUT)),
-                            result -> {
-                                if (result instanceof Response) {
-                                    responding.add(endpoint);
-                                }
-                                if (left.decrementAndGet() == 0) {
-                                    all.complete(Set.copyOf(responding));
-                                }
-                            });
+            direct.ask(
+                    endpoint,
+                    protocol.probe(Probe.LIVENESS),
+                    Optional.of(Deadline.in(runtime, SYNC_TIMEOUT)),
+                    result -> {
+                        if (result instanceof Response) {
+                            responding.add(endpoint);
+                        }
+                        if (left.decrementAndGet() == 0) {
+                            all.complete(Set.copyOf(responding));
+                        }
+                    });
         }
         return all;
     }
@@ -219,10 +213,9 @@ public record Probes(
                 .filter(left -> left.compareTo(timeout(Probe.QUORUM)) < 0)
                 .orElse(timeout(Probe.QUORUM));
         direct.askOrigin(target, probe.get(), timeout, asked::complete);
-        return asked.thenApply(
-                origin -> origin.flatMap(one -> membership.get().check(target, one))
-                        .map(why -> new EndpointHealth(health.endpoint(), Status.UNHEALTHY, why))
-                        .orElse(health));
+        return asked.thenApply(origin -> origin.flatMap(one -> membership.get().check(target, one))
+                .map(why -> new EndpointHealth(health.endpoint(), Status.UNHEALTHY, why))
+                .orElse(health));
     }
 
     private EndpointHealth healthOf(URI endpoint, CallResult result) {

@@ -32,7 +32,8 @@ import java.util.regex.Pattern;
 import tools.jackson.core.json.JsonFactory;
 
 /** The HTTP and JSON of the v2 API, as far as the engine needs to know it. */
-public record V2Protocol(JsonFactory json, MembersOperations ofMembers, Redirects redirects) implements ClusterProtocol {
+public record V2Protocol(JsonFactory json, MembersOperations ofMembers, Redirects redirects)
+        implements ClusterProtocol {
     /** Over http, etcd resets a new connection without a response if its first line is longer. */
     private static final int MAX_LINE_LENGTH = 4094;
 
@@ -61,7 +62,8 @@ public record V2Protocol(JsonFactory json, MembersOperations ofMembers, Redirect
                 + LINE_OVERHEAD
                 + endpoint.getRawPath().length()
                 + request.target().length();
-        if (line > MAX_LINE_LENGTH && endpoint.getScheme().toLowerCase(Locale.ROOT).equals("http")) {
+        if (line > MAX_LINE_LENGTH
+                && endpoint.getScheme().toLowerCase(Locale.ROOT).equals("http")) {
             String path = request.path();
             throw new IllegalArgumentException("the request line of " + request.method() + " "
                     + path.substring(0, Math.min(path.length(), 60)) + "… would have " + line + " bytes, and over http"

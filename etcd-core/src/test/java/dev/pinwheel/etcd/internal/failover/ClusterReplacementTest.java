@@ -13,7 +13,8 @@ class ClusterReplacementTest {
     private static final long SECOND = Duration.ofSeconds(1).toNanos();
 
     /** Returns the state after rounds of probes, one a second. */
-    private static ClusterReplacement after(ClusterReplacement from, int first, int last, Set<Long> seen, boolean hasSilent) {
+    private static ClusterReplacement after(
+            ClusterReplacement from, int first, int last, Set<Long> seen, boolean hasSilent) {
         ClusterReplacement state = from;
         for (int second = first; second <= last; second++) {
             state = state.after(OURS, seen, hasSilent, second * SECOND);
@@ -23,7 +24,8 @@ class ClusterReplacementTest {
 
     @Test
     void allShowOneNewId_isFollowedAfterEightRounds() {
-        assertThat(after(ClusterReplacement.NONE, 1, 7, Set.of(NEW), false).isDecided()).isFalse();
+        assertThat(after(ClusterReplacement.NONE, 1, 7, Set.of(NEW), false).isDecided())
+                .isFalse();
         assertThat(after(ClusterReplacement.NONE, 1, 8, Set.of(NEW), false))
                 .returns(true, ClusterReplacement::isDecided)
                 .returns(NEW, ClusterReplacement::candidate);
@@ -31,8 +33,10 @@ class ClusterReplacementTest {
 
     @Test
     void silentTarget_agreesOnlyAfterOneMinute() {
-        assertThat(after(ClusterReplacement.NONE, 0, 59, Set.of(NEW), true).isDecided()).isFalse();
-        assertThat(after(ClusterReplacement.NONE, 0, 60, Set.of(NEW), true).isDecided()).isTrue();
+        assertThat(after(ClusterReplacement.NONE, 0, 59, Set.of(NEW), true).isDecided())
+                .isFalse();
+        assertThat(after(ClusterReplacement.NONE, 0, 60, Set.of(NEW), true).isDecided())
+                .isTrue();
     }
 
     @Test
@@ -44,7 +48,8 @@ class ClusterReplacementTest {
 
     @Test
     void twoNewIds_areNeverFollowed() {
-        assertThat(after(ClusterReplacement.NONE, 0, 600, Set.of(NEW, 3L), false).isDecided())
+        assertThat(after(ClusterReplacement.NONE, 0, 600, Set.of(NEW, 3L), false)
+                        .isDecided())
                 .isFalse();
     }
 }

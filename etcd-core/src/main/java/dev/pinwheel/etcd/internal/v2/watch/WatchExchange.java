@@ -111,12 +111,16 @@ final class WatchExchange implements MessageStream.Listener {
     void waitFor(Duration atMost) {
         if (current instanceof MessageStream poll) {
             Duration time = ChangeRate.shorter(atMost, watches.progress().pollTime());
-            waitFor(poll, now().plus(ChangeRate.withJitter(time, watches.polls().settings().random())));
+            waitFor(
+                    poll,
+                    now().plus(ChangeRate.withJitter(
+                            time, watches.polls().settings().random())));
         }
     }
 
     private void waitFor(MessageStream poll, Duration end) {
-        Duration window = ChangeRate.withJitter(watches.progress().window(), watches.polls().settings().random());
+        Duration window = ChangeRate.withJitter(
+                watches.progress().window(), watches.polls().settings().random());
         after(ChangeRate.shorter(window, end.minus(now())), poll, () -> {
             if (now().compareTo(end) >= 0 || watches.isSuspect(endpoint.uri())) {
                 stopWaiting(poll, 0);

@@ -68,8 +68,7 @@ final class JoinedCall<T extends OperationResult> extends Joinable {
     /** Runs the action at the deadline, unless the call has ended. */
     void atDeadline(Runnable action) {
         if (options.deadline().isPresent()) {
-            deadlineTask =
-                    options.timer().after(options.deadline().get().left(), action);
+            deadlineTask = options.timer().after(options.deadline().get().left(), action);
             if (hasEnded) {
                 deadlineTask.cancel();
             }

@@ -56,6 +56,7 @@ final class LeaseGrants {
     private static EtcdException notWritten(EtcdException failure) {
         return failure.outcome() == Outcome.NOT_APPLIED
                 ? failure
-                : RestatedFailures.of(failure, "nothing was written, because a lease was not granted", Outcome.NOT_APPLIED);
+                : RestatedFailures.of(
+                        failure, "nothing was written, because a lease was not granted", Outcome.NOT_APPLIED);
     }
 }

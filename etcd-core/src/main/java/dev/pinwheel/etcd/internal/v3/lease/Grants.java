@@ -53,7 +53,8 @@ final class Grants {
                     handled.complete(null);
                 },
                 thrown -> {
-                    result.completeExceptionally(WorkFailures.internalError("the grant of a lease", thrown, Outcome.UNKNOWN));
+                    result.completeExceptionally(
+                            WorkFailures.internalError("the grant of a lease", thrown, Outcome.UNKNOWN));
                     handled.complete(null);
                     revocations.inDoubt(id);
                 });

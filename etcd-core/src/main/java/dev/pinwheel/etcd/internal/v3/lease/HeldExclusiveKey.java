@@ -38,7 +38,8 @@ final class HeldExclusiveKey implements ExclusiveKey, LeasedGuard {
     }
 
     private static void report(KeptSession session, SessionKey key, String reason) {
-        session.calls().events()
+        session.calls()
+                .events()
                 .lockLost(
                         text(key.name()),
                         "the " + key.kept(),

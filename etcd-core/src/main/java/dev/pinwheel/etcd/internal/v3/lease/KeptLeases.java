@@ -75,8 +75,7 @@ public final class KeptLeases implements KeyLeases {
 
     /** Grants a lease as {@link #grant} does. In an outage, asks again until the deadline of the calls. */
     CompletableFuture<KeptLease> grantInTime(Calls calls, Duration ttl) {
-        return new Retries("the grant of a lease", calls)
-                .run(pauses, within -> grant(within, ttl), this::discard);
+        return new Retries("the grant of a lease", calls).run(pauses, within -> grant(within, ttl), this::discard);
     }
 
     /** Grants a lease in the same way, but does not keep it alive. Returns its id. */
@@ -95,8 +94,7 @@ public final class KeptLeases implements KeyLeases {
     CompletableFuture<LeaseTiming> renewOnce(Calls calls, long id) {
         Function<Calls, CompletableFuture<LeaseTiming>> renewal =
                 within -> unlessClosed(() -> SingleRenewal.start(streams, id));
-        return new Retries("the renewal of " + LeaseOperations.name(id), calls)
-                .run(pauses, renewal, renewed -> {});
+        return new Retries("the renewal of " + LeaseOperations.name(id), calls).run(pauses, renewal, renewed -> {});
     }
 
     private <T> CompletableFuture<T> unlessClosed(Supplier<CompletableFuture<T>> work) {
@@ -112,8 +110,8 @@ public final class KeptLeases implements KeyLeases {
     }
 
     private KeptLease keep(long id, LeaseTiming timing) {
-        KeptLease lease =
-                new KeptLease(id, timing.renewedFirstAfter(firstRenewal), renewals, streams.timer(), losses, this::lost);
+        KeptLease lease = new KeptLease(
+                id, timing.renewedFirstAfter(firstRenewal), renewals, streams.timer(), losses, this::lost);
         kept.add(lease);
         if (isClosed) {
             lease.clientClosed(); // A contender may still get it, and must not take its place for a lock.

@@ -50,8 +50,7 @@ final class KeyClaim {
                 false,
                 steps,
                 this::tryIfChanged);
-        this.retries =
-                new Retries(toString(), session.calls());
+        this.retries = new Retries(toString(), session.calls());
     }
 
     /** Returns the key, or nothing if the time is up. Cancelling the result ends the wait, and leaves no key. */
@@ -72,7 +71,8 @@ final class KeyClaim {
         retries.logNothing();
         isTimeUp = time.isZero();
         if (!isTimeUp) {
-            limit = session.calls().timer()
+            limit = session.calls()
+                    .timer()
                     .after(
                             time,
                             () -> steps.execute(() -> {

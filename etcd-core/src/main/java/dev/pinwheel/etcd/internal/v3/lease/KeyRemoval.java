@@ -127,7 +127,9 @@ final class KeyRemoval {
             result.complete(true);
             session.services()
                     .leases()
-                    .after(Retries.shortPause(++failures), () -> Futures.guard(() -> send(revision), this::onInternalError));
+                    .after(
+                            Retries.shortPause(++failures),
+                            () -> Futures.guard(() -> send(revision), this::onInternalError));
         } else {
             onInternalError(failure);
         }

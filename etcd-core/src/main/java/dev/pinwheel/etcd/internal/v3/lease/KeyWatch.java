@@ -88,7 +88,8 @@ final class KeyWatch {
 
     private void readAfter(Duration pause, boolean isRegular) {
         next.cancel();
-        next = services.environment().timer()
+        next = services.environment()
+                .timer()
                 .after(
                         pause,
                         () -> steps.execute(() -> {

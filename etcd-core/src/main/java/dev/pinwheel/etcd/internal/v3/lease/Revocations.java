@@ -134,12 +134,13 @@ final class Revocations {
         if (!isPausing) {
             isPausing = true;
             failures++;
-            calls.timer().after(
-                    Retries.pause(failures, calls.random()),
-                    () -> steps.execute(() -> {
-                        isPausing = false;
-                        next();
-                    }));
+            calls.timer()
+                    .after(
+                            Retries.pause(failures, calls.random()),
+                            () -> steps.execute(() -> {
+                                isPausing = false;
+                                next();
+                            }));
         }
     }
 

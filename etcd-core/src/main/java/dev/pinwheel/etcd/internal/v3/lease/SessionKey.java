@@ -182,7 +182,9 @@ final class SessionKey implements KeyHost {
     @Override
     public void lost(String reason) {
         if (ownership == null) {
-            session.calls().events().registrationLost(name, reason, session.log().hasRoom());
+            session.calls()
+                    .events()
+                    .registrationLost(name, reason, session.log().hasRoom());
         }
     }
 

@@ -65,12 +65,9 @@ final class Acquisition {
         this.queue = queue;
         this.value = value;
         this.ttl = ttl;
-        this.limit = atMost.map(
-                time -> new WaitLimit(Deadline.in(queues.calls().runtime(), time)));
+        this.limit = atMost.map(time -> new WaitLimit(Deadline.in(queues.calls().runtime(), time)));
         this.state = atMost.filter(Duration::isZero).isPresent() ? Contender.once() : Contender.waiting();
-        this.retries = new Retries(
-                "acquiring the " + queue,
-                queues.calls());
+        this.retries = new Retries("acquiring the " + queue, queues.calls());
     }
 
     /**
@@ -104,7 +101,10 @@ final class Acquisition {
 
     private void limit(Duration atMost) {
         retries.logNothing();
-        queues.calls().timer().after(atMost, () -> steps.execute(() -> advance(state.timeUp()))).cancelWhenDone(result);
+        queues.calls()
+                .timer()
+                .after(atMost, () -> steps.execute(() -> advance(state.timeUp())))
+                .cancelWhenDone(result);
     }
 
     private void advance(Contender next) {
@@ -152,7 +152,8 @@ final class Acquisition {
     }
 
     private CompletableFuture<Void> deletionOf(QueuePlace.Behind place) {
-        return PredecessorWatch.deletionIn(queues, KeyRange.key(place.predecessor().keyBytes()), place.revision());
+        return PredecessorWatch.deletionIn(
+                queues, KeyRange.key(place.predecessor().keyBytes()), place.revision());
     }
 
     private void hold() {
@@ -270,7 +271,8 @@ final class Acquisition {
     }
 
     private void onInternalError(Throwable thrown) {
-        if (result.completeExceptionally(WorkFailures.internalError("acquiring the " + queue, thrown, state.outcome()))) {
+        if (result.completeExceptionally(
+                WorkFailures.internalError("acquiring the " + queue, thrown, state.outcome()))) {
             leave();
         } else {
             Futures.log(thrown);

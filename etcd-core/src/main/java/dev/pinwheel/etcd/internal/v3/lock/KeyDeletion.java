@@ -102,7 +102,8 @@ final class KeyDeletion implements Source.Listener<WatchEvent> {
     }
 
     private void onInternalError(Throwable thrown) {
-        deleted.completeExceptionally(WorkFailures.internalError("the watch of " + Bytes.utf8(key), thrown, Outcome.NOT_APPLIED));
+        deleted.completeExceptionally(
+                WorkFailures.internalError("the watch of " + Bytes.utf8(key), thrown, Outcome.NOT_APPLIED));
         Futures.log(thrown);
     }
 }

@@ -18,7 +18,9 @@ record WaitLimit(Deadline deadline) {
     /** Returns how long a request that begins now may take; empty if only the deadline for calls limits it. */
     Optional<Duration> forRequest(Calls calls) {
         Duration forAResponse = calls.options().responseTimeout();
-        if (!calls.hasDefaultDeadline() || forAResponse.isZero() || !calls.options().hasResponse()) {
+        if (!calls.hasDefaultDeadline()
+                || forAResponse.isZero()
+                || !calls.options().hasResponse()) {
             return Optional.empty(); // The user has chosen so, or the client may still be loading classes.
         }
         return Stream.of(deadline.left(), FOR_A_REQUEST, forAResponse).max(Comparator.naturalOrder());

@@ -60,7 +60,8 @@ final class GuardHistory implements Source.Listener<WatchEvent> {
 
     private void checkLater() {
         calls.timer()
-                .after(NEXT_CHECK, () -> Futures.guard(this::checkStillLost, answer::completeExceptionally)).cancelWhenDone(answer);
+                .after(NEXT_CHECK, () -> Futures.guard(this::checkStillLost, answer::completeExceptionally))
+                .cancelWhenDone(answer);
     }
 
     private void checkStillLost() {
@@ -117,7 +118,8 @@ final class GuardHistory implements Source.Listener<WatchEvent> {
         end(
                 event instanceof WatchEvent.Put put
                         ? new FirstChange(
-                                put.entry().modRevision(), GuardMark.of(put.entry().valueBytes()))
+                                put.entry().modRevision(),
+                                GuardMark.of(put.entry().valueBytes()))
                         : new FirstChange(event.position().revision(), GuardMark.MISSING));
     }
 

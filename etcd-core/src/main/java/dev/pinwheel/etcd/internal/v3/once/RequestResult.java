@@ -30,7 +30,8 @@ record RequestResult(
     }
 
     static RequestResult refused(RefusedException refused, boolean isRepeated) {
-        GuardFinding answer = refused.reason() == Reason.OUT_OF_SPACE ? GuardFinding.Plain.OUT_OF_SPACE : GuardFinding.Plain.REFUSED;
+        GuardFinding answer =
+                refused.reason() == Reason.OUT_OF_SPACE ? GuardFinding.Plain.OUT_OF_SPACE : GuardFinding.Plain.REFUSED;
         return new RequestResult(answer, isRepeated, Optional.empty(), List.of(), Optional.of(refused));
     }
 
@@ -38,7 +39,8 @@ record RequestResult(
     static RequestResult failed(EtcdException failure) {
         return failure instanceof RefusedException refused // The login that the request needs.
                 ? refused(refused, refused.outcome() == Outcome.UNKNOWN)
-                : new RequestResult(GuardFinding.Plain.UNANSWERED, false, Optional.empty(), List.of(), Optional.of(failure));
+                : new RequestResult(
+                        GuardFinding.Plain.UNANSWERED, false, Optional.empty(), List.of(), Optional.of(failure));
     }
 
     /** A restored backup, for example, may not have the lease. */

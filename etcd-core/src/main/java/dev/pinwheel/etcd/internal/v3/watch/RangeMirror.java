@@ -36,8 +36,7 @@ final class RangeMirror implements Mirror {
         this.watch = watch;
         this.copy = watch.copy();
         this.calls = calls;
-        this.listeners =
-                new ChangeListeners(copy, calls.callbacks(), calls.events());
+        this.listeners = new ChangeListeners(copy, calls.callbacks(), calls.events());
         this.tracking = unclosed.track(this, name, watch::close, openedHere);
     }
 

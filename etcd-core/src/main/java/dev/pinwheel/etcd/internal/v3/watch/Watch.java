@@ -172,8 +172,9 @@ final class Watch implements EventSource {
             begin(state.task());
         } else {
             Object waiting = new Object();
-            Timer.Task wake =
-                    watches.environment().timer().after(pause, () -> steps.addIfCurrent(waiting, () -> begin(state.task())));
+            Timer.Task wake = watches.environment()
+                    .timer()
+                    .after(pause, () -> steps.addIfCurrent(waiting, () -> begin(state.task())));
             steps.doing(waiting, wake::cancel);
         }
     }
@@ -257,7 +258,8 @@ final class Watch implements EventSource {
     }
 
     private void endWithInternalError(Throwable cause) {
-        endNow(() -> watches.isClosed() ? WatchExceptions.clientClosed(range) : WatchExceptions.internalError(range, cause));
+        endNow(() ->
+                watches.isClosed() ? WatchExceptions.clientClosed(range) : WatchExceptions.internalError(range, cause));
     }
 
     private void endNow(Supplier<RuntimeException> reason) {

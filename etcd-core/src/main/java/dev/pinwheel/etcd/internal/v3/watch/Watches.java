@@ -121,7 +121,8 @@ public final class Watches implements AutoCloseable {
     /** Opens a watch that passes its events to a consumer. */
     public CompletableFuture<Void> watch(WatchedRange range, WatchOptions options, Consumer<WatchEvent> consumer) {
         requireNonNull(consumer, "consumer");
-        ConsumerSubscriber subscriber = new ConsumerSubscriber(consumer, environment().events());
+        ConsumerSubscriber subscriber =
+                new ConsumerSubscriber(consumer, environment().events());
         publisher(range, options).subscribe(subscriber);
         return subscriber.future();
     }
@@ -218,7 +219,9 @@ public final class Watches implements AutoCloseable {
     /** Tries all endpoints without a pause, and only then begins to wait between attempts. */
     Duration pauseBeforeStream() {
         int failed = failures.get();
-        return BackOff.before(failed == 0 ? 0 : 1 + failed / streams.endpoints().size(), environment().random());
+        return BackOff.before(
+                failed == 0 ? 0 : 1 + failed / streams.endpoints().size(),
+                environment().random());
     }
 
     /** A member has responded on a stream. */

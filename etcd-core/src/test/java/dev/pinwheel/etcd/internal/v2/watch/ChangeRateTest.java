@@ -12,7 +12,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ChangeRateTest {
     private static final Duration MINUTE = Duration.ofSeconds(60);
 
-    private final ChangeRate quiet = new ChangeRate(100, Duration.ZERO, ChangeRate.MAX_POLL_TIME, ChangeRate.MAX_POLL_TIME);
+    private final ChangeRate quiet =
+            new ChangeRate(100, Duration.ZERO, ChangeRate.MAX_POLL_TIME, ChangeRate.MAX_POLL_TIME);
 
     @Test // W2
     void onQuietStore_pollsAreOpenForAlmostAMinute() {

@@ -58,7 +58,8 @@ class ContenderTest {
     @Test
     void lostPlace_beginsAgainUnlessTheTimeIsUp() {
         assertThat(waiting.lostPlace(QUEUE)).isEqualTo(new Contender(new Grant(), 0, false, true));
-        assertThat(looking.timeUp().arrived(new QueuePlace.Gone(), QUEUE).task()).isInstanceOf(Fail.class);
+        assertThat(looking.timeUp().arrived(new QueuePlace.Gone(), QUEUE).task())
+                .isInstanceOf(Fail.class);
     }
 
     @Test

@@ -90,7 +90,9 @@ class LockQueueTest {
         assertThat(Stream.of(found(OWN), more, found(DATA))
                         .map(others -> election.entered(new Txn.Result(header(), false, List.of(found(OWN), others)))))
                 .containsExactly(
-                        new QueuePlace.First(7, REVISION), new QueuePlace.Waiting(7, REVISION), new QueuePlace.Waiting(7, REVISION));
+                        new QueuePlace.First(7, REVISION),
+                        new QueuePlace.Waiting(7, REVISION),
+                        new QueuePlace.Waiting(7, REVISION));
     }
 
     @Test // L3: lower-case hexadecimal without leading zeros.
