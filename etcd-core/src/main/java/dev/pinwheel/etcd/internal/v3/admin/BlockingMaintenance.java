@@ -1,12 +1,18 @@
 package dev.pinwheel.etcd.internal.v3.admin;
 
 import dev.pinwheel.etcd.MemberAddress;
+import dev.pinwheel.etcd.RefusedException;
+import dev.pinwheel.etcd.RefusedException.Reason;
 import dev.pinwheel.etcd.internal.cluster.Cluster;
 import dev.pinwheel.etcd.internal.engine.ApiCall;
 import dev.pinwheel.etcd.internal.engine.Calls;
+import dev.pinwheel.etcd.internal.failover.CallKind;
 import dev.pinwheel.etcd.internal.failover.Endpoints;
 import dev.pinwheel.etcd.internal.v3.GrpcCalls;
 import dev.pinwheel.etcd.internal.v3.V3Names;
+import dev.pinwheel.etcd.internal.v3.wire.KvRequests;
+import dev.pinwheel.etcd.internal.v3.wire.KvResponses;
+import dev.pinwheel.etcd.internal.v3.wire.MaintenanceMessages;
 import dev.pinwheel.etcd.v3.admin.Maintenance;
 import java.net.URI;
 import java.nio.file.Path;
@@ -18,40 +24,87 @@ public record BlockingMaintenance(Calls calls, Cluster cluster) implements Maint
 
     @Override
     public Status status(URI endpoint) {
-        return callAt(endpoint, calls, V3Names.MAINTENANCE_STATUS, MaintenanceOperations.status(endpoint));
+        ApiCall<Status> status = GrpcCalls.of(
+                V3Names.MAINTENANCE_STATUS,
+                MaintenanceMessages.empty(),
+                CallKind.LOCAL_READ,
+                "the status of " + endpoint,
+                MaintenanceMessages::status);
+        return callAt(endpoint, calls, V3Names.MAINTENANCE_STATUS, status);
     }
 
     @Override
     public KvHash hashKv(URI endpoint, long revision) {
-        return callAt(
-                endpoint,
-                calls.forLongOperations(),
+        if (revision < 0) {
+            throw new IllegalArgumentException(
+                    "revision is " + revision + "; give that of a status, or 0 for the latest of the member");
+        }
+        ApiCall<KvHash> hash = GrpcCalls.of(
                 V3Names.MAINTENANCE_HASH_KV,
-                MaintenanceOperations.hashKv(endpoint, revision));
+                MaintenanceMessages.hashKv(revision),
+                CallKind.LOCAL_READ,
+                "the hash of " + endpoint,
+                message -> MaintenanceMessages.hashKv(revision, message));
+        return callAt(endpoint, calls.forLongOperations(), V3Names.MAINTENANCE_HASH_KV, hash);
     }
 
     @Override
     public List<Alarm> alarms() {
-        return GrpcCalls.observe(calls, MaintenanceOperations.alarms());
+        ApiCall<List<Alarm>> alarms = GrpcCalls.of(
+                V3Names.MAINTENANCE_ALARM,
+                MaintenanceMessages.empty(),
+                CallKind.READ,
+                "list alarms",
+                MaintenanceMessages::alarms);
+        return GrpcCalls.observe(calls, alarms);
     }
 
     @Override
     public void disarm(Alarm alarm) {
-        GrpcCalls.observe(calls, MaintenanceOperations.disarm(alarm));
+        ApiCall<byte[]> disarm = GrpcCalls.of(
+                V3Names.MAINTENANCE_ALARM,
+                MaintenanceMessages.disarm(Arguments.memberId(alarm.memberId()), alarm.type()),
+                CallKind.REPEATABLE_WRITE,
+                "disarm " + alarm,
+                response -> response);
+        GrpcCalls.observe(calls, disarm);
     }
 
+    /** May be repeated: if the history is compacted then, the first attempt was applied. */
     @Override
     public void compact(long revision) {
-        calls.forLongOperations().observe(V3Names.MAINTENANCE_COMPACT, MaintenanceOperations.compact(revision));
+        if (revision < 1) {
+            throw new IllegalArgumentException(
+                    "revision is " + revision + "; give the first revision to keep, such as that of a result's header");
+        }
+        ApiCall<Boolean> compact = GrpcCalls.of(
+                V3Names.KV_COMPACT,
+                KvRequests.compact(revision, true),
+                CallKind.REPEATABLE_WRITE,
+                "compact up to revision " + revision,
+                message -> KvResponses.compact(message).revision() > 0);
+        ApiCall<Boolean> repeatable = new ApiCall<>(compact.request(), (request, response) -> {
+            try {
+                return compact.reader().read(request, response);
+            } catch (RefusedException refused) {
+                if (response.isRepeated() && refused.reason() == Reason.COMPACTED) {
+                    return true;
+                }
+                throw refused;
+            }
+        });
+        calls.forLongOperations().observe(V3Names.MAINTENANCE_COMPACT, repeatable);
     }
 
     @Override
     public void defragment(URI endpoint) {
-        callAt(
-                endpoint,
-                calls.forLongOperations(),
+        ApiCall<byte[]> defragment = GrpcCalls.of(
                 V3Names.MAINTENANCE_DEFRAGMENT,
-                MaintenanceOperations.defragment(endpoint));
+                MaintenanceMessages.empty(),
+                CallKind.LOCAL_WRITE,
+                "defragment " + endpoint,
+                response -> response);
+        callAt(endpoint, calls.forLongOperations(), V3Names.MAINTENANCE_DEFRAGMENT, defragment);
     }
 
     @Override
@@ -87,7 +140,8 @@ public record BlockingMaintenance(Calls calls, Cluster cluster) implements Maint
     }
 
     private boolean isMember(URI endpoint, Calls together) {
-        List<MemberAddress> members = together.await(MembersOperations.listLocally()).stream()
+        // One member's own list needs no leader.
+        List<MemberAddress> members = together.await(BlockingMembers.listing(CallKind.LOCAL_READ)).stream()
                 .map(member -> new MemberAddress(member.id(), member.name(), member.clientUrls()))
                 .toList();
         return cluster.endpointsOf(members).contains(endpoint);

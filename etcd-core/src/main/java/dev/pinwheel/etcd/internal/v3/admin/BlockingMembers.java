@@ -7,11 +7,16 @@ import dev.pinwheel.etcd.NoLeaderException;
 import dev.pinwheel.etcd.internal.cluster.Cluster;
 import dev.pinwheel.etcd.internal.engine.ApiCall;
 import dev.pinwheel.etcd.internal.engine.Calls;
+import dev.pinwheel.etcd.internal.failover.CallKind;
 import dev.pinwheel.etcd.internal.v3.GrpcCalls;
 import dev.pinwheel.etcd.internal.v3.V3Names;
-import dev.pinwheel.etcd.v2.members.Member;
+import dev.pinwheel.etcd.internal.v3.wire.ClusterMember;
+import dev.pinwheel.etcd.internal.v3.wire.ClusterMessages;
+import dev.pinwheel.etcd.internal.v3.wire.MaintenanceMessages;
+import dev.pinwheel.etcd.internal.v3.wire.MalformedMessageException;
 import dev.pinwheel.etcd.v3.admin.Members;
 import java.net.URI;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -20,7 +25,16 @@ public record BlockingMembers(Calls calls, Cluster cluster) implements Members {
 
     @Override
     public List<Member> list() {
-        return GrpcCalls.observe(calls, MembersOperations.list());
+        return GrpcCalls.observe(calls, listing(CallKind.READ));
+    }
+
+    static ApiCall<List<Member>> listing(CallKind kind) {
+        return GrpcCalls.of(
+                V3Names.CLUSTER_MEMBER_LIST,
+                ClusterMessages.memberList(!kind.isLocal()),
+                kind,
+                "list members",
+                BlockingMembers::members);
     }
 
     @Override
@@ -29,9 +43,15 @@ public record BlockingMembers(Calls calls, Cluster cluster) implements Members {
     }
 
     private static Member leader(Calls together) {
+        ApiCall<String> leaderId = GrpcCalls.of(
+                V3Names.MAINTENANCE_STATUS,
+                MaintenanceMessages.empty(),
+                CallKind.READ,
+                "find the leader",
+                message -> MaintenanceMessages.status(message).leaderId());
         try {
-            String id = together.await(MembersOperations.leaderId());
-            return together.await(MembersOperations.list()).stream()
+            String id = together.await(leaderId);
+            return together.await(listing(CallKind.READ)).stream()
                     .filter(member -> member.id().equals(id))
                     .findFirst()
                     .orElseThrow(() -> noLeader(null));
@@ -42,33 +62,57 @@ public record BlockingMembers(Calls calls, Cluster cluster) implements Members {
 
     @Override
     public Member add(String... peerUrls) {
-        return GrpcCalls.observe(calls, MembersOperations.add(false, peerUrls));
+        return add(false, peerUrls);
     }
 
     @Override
     public Member addLearner(String... peerUrls) {
-        return GrpcCalls.observe(calls, MembersOperations.add(true, peerUrls));
+        return add(true, peerUrls);
+    }
+
+    private Member add(boolean isLearner, String[] peerUrls) {
+        List<String> urls = Arguments.peerUrls(peerUrls);
+        ApiCall<Member> add = GrpcCalls.of(
+                V3Names.CLUSTER_MEMBER_ADD,
+                ClusterMessages.add(urls, isLearner),
+                CallKind.WRITE,
+                (isLearner ? "add learner " : "add member ") + urls,
+                message -> member(ClusterMessages.added(message)));
+        return GrpcCalls.observe(calls, add);
     }
 
     @Override
     public void promote(String id) {
-        GrpcCalls.observe(calls, MembersOperations.promote(id));
+        change(V3Names.CLUSTER_MEMBER_PROMOTE, ClusterMessages.member(Arguments.memberId(id)), "promote member " + id);
     }
 
     @Override
     public void update(String id, String... peerUrls) {
-        GrpcCalls.observe(calls, MembersOperations.update(id, peerUrls));
+        List<String> urls = Arguments.peerUrls(peerUrls);
+        change(
+                V3Names.CLUSTER_MEMBER_UPDATE,
+                ClusterMessages.update(Arguments.memberId(id), urls),
+                "update member " + id + " to " + urls);
     }
 
     @Override
     public void remove(String id) {
-        GrpcCalls.observe(calls, MembersOperations.remove(id));
+        change(V3Names.CLUSTER_MEMBER_REMOVE, ClusterMessages.member(Arguments.memberId(id)), "remove member " + id);
+    }
+
+    private void change(String method, byte[] message, String subject) {
+        GrpcCalls.observe(calls, GrpcCalls.of(method, message, CallKind.WRITE, subject, response -> response));
     }
 
     /** Only the leader accepts this call. If no endpoint is the leader, the cluster knows where it is. */
     @Override
     public void moveLeader(String id) {
-        ApiCall<byte[]> move = MembersOperations.moveLeader(id);
+        ApiCall<byte[]> move = GrpcCalls.of(
+                V3Names.MAINTENANCE_MOVE_LEADER,
+                ClusterMessages.member(Arguments.memberId(id)),
+                CallKind.REPEATABLE_WRITE, // If the member is the leader already, nothing happens.
+                "make member " + id + " the leader",
+                message -> message);
         calls.observeAction(V3Names.MAINTENANCE_MOVE_LEADER, move.request(), on -> moveLeader(move, on.asOne()));
     }
 
@@ -86,6 +130,23 @@ public record BlockingMembers(Calls calls, Cluster cluster) implements Members {
 
     private List<URI> endpointsOf(Member member) {
         return cluster.endpointsOf(List.of(new MemberAddress(member.id(), member.name(), member.clientUrls())));
+    }
+
+    private static List<Member> members(byte[] message) throws MalformedMessageException {
+        List<Member> members = new ArrayList<>();
+        for (ClusterMember member : ClusterMessages.members(message)) {
+            members.add(member(member));
+        }
+        return List.copyOf(members);
+    }
+
+    private static Member member(ClusterMember member) {
+        return Member.of(
+                member.id(), member.name(), uris(member.peerUrls()), uris(member.clientUrls()), member.isLearner());
+    }
+
+    private static List<URI> uris(List<String> urls) {
+        return urls.stream().map(URI::create).toList();
     }
 
     private static boolean isUnprocessed(ClusterException failed) {
