@@ -13,6 +13,7 @@ import dev.pinwheel.etcd.internal.engine.Steps;
 import dev.pinwheel.etcd.internal.failover.Probe;
 import dev.pinwheel.etcd.internal.protocol.Protocol;
 import dev.pinwheel.etcd.internal.runtime.Deadline;
+import dev.pinwheel.etcd.internal.runtime.Pauses;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -76,15 +77,12 @@ public final class QuorumWait {
     }
 
     private Steps<Boolean> pause(Duration time) {
+        Pauses pauses = calls.options().environment().pauses();
         return BackgroundWork.of(
                 "the wait for the cluster",
                 () -> {
                     CompletableFuture<Boolean> end = new CompletableFuture<>();
-                    calls.options()
-                            .environment()
-                            .pauses()
-                            .after(time, () -> end.complete(true))
-                            .cancelWhenDone(end);
+                    pauses.after(time, () -> end.complete(true)).cancelWhenDone(end);
                     return end;
                 },
                 Outcome.NOT_APPLIED);

@@ -79,8 +79,8 @@ abstract class Attempt implements ResponseListener {
         this.request = request;
         this.leavesSuspect = leavesSuspect;
         this.token = options.authorization().value();
-        this.timeout = new AttemptTimeout(
-                options, engine.shared().first(), engine.membership(), connection, request, alternatives, this::abort);
+        this.timeout =
+                new AttemptTimeout(options, engine.shared().first(), connection, request, alternatives, this::abort);
         this.sent =
                 connection.carry(request, token, options.deadline(), options.purpose() == CallOptions.Purpose.IDENTITY);
         this.body = new BodyBuffer(engine.settings().bodyLimit());

@@ -22,7 +22,6 @@ final class AttemptTimeout {
 
     private final CallOptions options;
     private final FirstResponse first;
-    private final Health.Membership membership;
     private final Connection connection;
     private final Request request;
     private final int alternatives;
@@ -50,7 +49,6 @@ final class AttemptTimeout {
     AttemptTimeout(
             CallOptions options,
             FirstResponse first,
-            Health.Membership membership,
             Connection connection,
             Request request,
             int alternatives,
@@ -58,11 +56,10 @@ final class AttemptTimeout {
         Optional<Deadline> deadline = options.deadline();
         this.options = options;
         this.first = first;
-        this.membership = membership;
         this.connection = connection;
         this.request = request;
         this.alternatives = alternatives;
-        this.termBefore = membership.term();
+        this.termBefore = options.membership().term();
         this.configured = options.responseTimeout();
         this.share = alternatives > 0 && deadline.isPresent() ? deadline.get().share(alternatives + 1) : Duration.ZERO;
         this.abort = abort;
@@ -219,7 +216,7 @@ final class AttemptTimeout {
 
     private void reportWait() {
         isWaitReported = true;
-        write = SlowWrite.of(options, membership, connection, request.kind(), startedAt, termBefore, alternatives);
+        write = SlowWrite.of(options, connection, request.kind(), startedAt, termBefore, alternatives);
         Health.Use ofEndpoint = options.monitor()
                 .map(monitor -> monitor.callWaits(connection.target(), () -> abort.accept(Abort.SUSPECT)))
                 .orElse(Health.Use.ENDED);

@@ -176,6 +176,10 @@ public record CallOptions(
         return purpose == Purpose.CLUSTER ? Optional.of(engine.monitor()) : Optional.empty();
     }
 
+    Health.Membership membership() {
+        return engine.membership();
+    }
+
     /** Whether the engine makes the call for itself. */
     boolean isInternal() {
         return purpose == Purpose.LOGIN || isProbe();

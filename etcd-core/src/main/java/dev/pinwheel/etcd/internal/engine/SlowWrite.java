@@ -53,13 +53,7 @@ final class SlowWrite {
      * @param alternatives how many other endpoints may get the request
      */
     static Optional<SlowWrite> of(
-            CallOptions options,
-            Health.Membership membership,
-            Connection connection,
-            CallKind kind,
-            long sentAt,
-            long termBefore,
-            int alternatives) {
+            CallOptions options, Connection connection, CallKind kind, long sentAt, long termBefore, int alternatives) {
         if (!kind.isWrite()
                 || kind.isLocal()
                 || options.monitor().isEmpty()
@@ -74,7 +68,7 @@ final class SlowWrite {
                 : Optional.of(deadline).filter(own -> options.deadline().isEmpty());
         return options.protocol()
                 .termProbe()
-                .map(probe -> new SlowWrite(membership, connection, probe, sentAt, termBefore, limit));
+                .map(probe -> new SlowWrite(options.membership(), connection, probe, sentAt, termBefore, limit));
     }
 
     /** Returns what is known now, and asks the member again. */

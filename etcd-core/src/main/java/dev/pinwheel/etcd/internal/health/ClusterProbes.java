@@ -110,11 +110,12 @@ final class ClusterProbes {
             seen.add(known.id());
         }
         replacement = replacement.after(known.id(), seen, hasSilent, environment.nanoTime());
+        Probes other = ofSibling;
         if (replacement.isDecided()) {
             // Its open connections may still lead to the client's cluster, if a balancer avoids the members in use.
             ask(
-                    ofSibling,
-                    ofSibling.connections().used(),
+                    other,
+                    other.connections().used(),
                     (target, origin) -> identity().accepts(origin),
                     () -> follow(known));
         } else {

@@ -13,6 +13,7 @@ import java.net.URI;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.Flow;
+import java.util.random.RandomGenerator;
 import java.util.stream.LongStream;
 
 /** Opens the watches of a client, and ends them when the client is closed. Thread-safe. */
@@ -82,6 +83,10 @@ public final class OpenWatches implements AutoCloseable {
 
     CallOptions polls() {
         return polls;
+    }
+
+    RandomGenerator random() {
+        return polls.environment().random();
     }
 
     StoreProgress progress() {

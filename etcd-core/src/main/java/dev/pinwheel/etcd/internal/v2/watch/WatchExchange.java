@@ -111,16 +111,12 @@ final class WatchExchange implements MessageStream.Listener {
     void waitFor(Duration atMost) {
         if (current instanceof MessageStream poll) {
             Duration time = ChangeRate.shorter(atMost, watches.progress().pollTime());
-            waitFor(
-                    poll,
-                    now().plus(ChangeRate.withJitter(
-                            time, watches.polls().settings().random())));
+            waitFor(poll, now().plus(ChangeRate.withJitter(time, watches.random())));
         }
     }
 
     private void waitFor(MessageStream poll, Duration end) {
-        Duration window = ChangeRate.withJitter(
-                watches.progress().window(), watches.polls().settings().random());
+        Duration window = ChangeRate.withJitter(watches.progress().window(), watches.random());
         after(ChangeRate.shorter(window, end.minus(now())), poll, () -> {
             if (now().compareTo(end) >= 0 || watches.isSuspect(endpoint.uri())) {
                 stopWaiting(poll, 0);
@@ -169,7 +165,7 @@ final class WatchExchange implements MessageStream.Listener {
     }
 
     private void pause(int failures, Runnable next) {
-        Duration delay = BackOff.before(failures, watches.polls().settings().random());
+        Duration delay = BackOff.before(failures, watches.random());
         if (delay.isZero()) {
             next.run();
         } else {

@@ -118,7 +118,7 @@ final class HeldExclusiveKey implements ExclusiveKey, LeasedGuard {
         tracking.closed();
         actions.close();
         CompletableFuture<Boolean> release = key.kept().close();
-        key.kept().runtime().awaitEnd(release);
+        key.kept().calls().runtime().awaitEnd(release);
         boolean isNews = ownership.lossReason().isEmpty() && !release.join();
         if (isNews) {
             report(session.kept(), key, GONE);

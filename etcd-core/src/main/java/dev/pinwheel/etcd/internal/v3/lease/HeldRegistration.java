@@ -100,7 +100,7 @@ final class HeldRegistration implements Registration {
     @Override
     public void close() {
         whenClosed.run();
-        key.runtime().awaitEnd(key.close());
+        key.calls().runtime().awaitEnd(key.close());
     }
 
     /** Deletes the key in the background, because the application has never got the registration. */

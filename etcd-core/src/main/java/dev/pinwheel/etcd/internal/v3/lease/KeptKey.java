@@ -7,7 +7,6 @@ import dev.pinwheel.etcd.RefusedException;
 import dev.pinwheel.etcd.RefusedException.Reason;
 import dev.pinwheel.etcd.WatchPosition;
 import dev.pinwheel.etcd.internal.engine.Calls;
-import dev.pinwheel.etcd.internal.runtime.ClientRuntime;
 import dev.pinwheel.etcd.internal.runtime.Deadline;
 import dev.pinwheel.etcd.internal.runtime.Futures;
 import dev.pinwheel.etcd.internal.runtime.Mailbox;
@@ -337,9 +336,5 @@ final class KeptKey {
     @Override
     public String toString() {
         return ownership == null ? "registration of " + first.keyBytes() : ownership.toString();
-    }
-
-    ClientRuntime runtime() {
-        return calls.runtime();
     }
 }

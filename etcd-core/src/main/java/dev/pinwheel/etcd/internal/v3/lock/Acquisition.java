@@ -101,10 +101,8 @@ final class Acquisition {
 
     private void limit(Duration atMost) {
         retries.logNothing();
-        queues.calls()
-                .timer()
-                .after(atMost, () -> steps.execute(() -> advance(state.timeUp())))
-                .cancelWhenDone(result);
+        Timer timer = queues.calls().timer();
+        timer.after(atMost, () -> steps.execute(() -> advance(state.timeUp()))).cancelWhenDone(result);
     }
 
     private void advance(Contender next) {

@@ -1,5 +1,6 @@
 package dev.pinwheel.etcd.internal.v3.lock;
 
+import dev.pinwheel.etcd.internal.engine.CallOptions;
 import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.runtime.Deadline;
 import java.time.Duration;
@@ -17,10 +18,9 @@ record WaitLimit(Deadline deadline) {
 
     /** Returns how long a request that begins now may take; empty if only the deadline for calls limits it. */
     Optional<Duration> forRequest(Calls calls) {
-        Duration forAResponse = calls.options().responseTimeout();
-        if (!calls.hasDefaultDeadline()
-                || forAResponse.isZero()
-                || !calls.options().hasResponse()) {
+        CallOptions options = calls.options();
+        Duration forAResponse = options.responseTimeout();
+        if (!calls.hasDefaultDeadline() || forAResponse.isZero() || !options.hasResponse()) {
             return Optional.empty(); // The user has chosen so, or the client may still be loading classes.
         }
         return Stream.of(deadline.left(), FOR_A_REQUEST, forAResponse).max(Comparator.naturalOrder());
