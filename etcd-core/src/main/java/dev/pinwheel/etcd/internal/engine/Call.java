@@ -352,7 +352,7 @@ public final class Call {
                     : new Rings(all.current().pinnedTo(options.rings().current().first()));
             CallOptions forAll = options.to(CallOptions.Purpose.LOGIN, endpoints)
                     .within(LOGIN_TIMEOUT)
-                    .withDefaultResponseTimeout()
+                    .withResponseTimeout(options.settings().responseTimeout())
                     .on(Runnable::run, Optional.empty()); // Other callers wait for it, too.
             new Call(forAll, login).start(then);
         });

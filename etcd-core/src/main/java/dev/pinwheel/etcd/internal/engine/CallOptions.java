@@ -86,13 +86,8 @@ public record CallOptions(
         return until(Optional.of(Deadline.in(runtime(), allowed)));
     }
 
-    CallOptions withoutResponseTimeout() {
-        return new CallOptions(engine, purpose, rings, Duration.ZERO, deadline, callbacks, caller, observed);
-    }
-
-    CallOptions withDefaultResponseTimeout() {
-        Duration configured = engine.settings().responseTimeout();
-        return new CallOptions(engine, purpose, rings, configured, deadline, callbacks, caller, observed);
+    CallOptions withResponseTimeout(Duration other) {
+        return new CallOptions(engine, purpose, rings, other, deadline, callbacks, caller, observed);
     }
 
     /** Returns a copy with other threads for the futures and the exchanges. */

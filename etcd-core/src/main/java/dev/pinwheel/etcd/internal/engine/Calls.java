@@ -155,8 +155,8 @@ public record Calls(CallOptions options, Supplier<Optional<Deadline>> deadlines,
      * user has set one for them (F11).
      */
     public Calls forLongOperations() {
-        return new Calls(
-                options.withoutResponseTimeout(), hasDefaultDeadline ? Optional::empty : deadlines, hasDefaultDeadline);
+        CallOptions unlimited = options.withResponseTimeout(Duration.ZERO);
+        return new Calls(unlimited, hasDefaultDeadline ? Optional::empty : deadlines, hasDefaultDeadline);
     }
 
     /** Returns a view whose operations share one deadline, which begins now. */

@@ -31,12 +31,14 @@ public record DirectCalls(Engine engine) {
 
     /** Sends a request with a timeout of its own. */
     public void askWithin(URI endpoint, Request request, Duration timeout, Consumer<CallResult> then) {
-        new Call(options(Purpose.PROBE, endpoint).within(timeout).withoutResponseTimeout(), request).start(then);
+        CallOptions options = options(Purpose.PROBE, endpoint).within(timeout);
+        new Call(options.withResponseTimeout(Duration.ZERO), request).start(then);
     }
 
     /** Sends a probe with credentials to a target of the ring. */
     void askAsUser(URI target, Request probe, Duration timeout, Consumer<CallResult> then) {
-        new Call(options(Purpose.IDENTITY, target).within(timeout).withoutResponseTimeout(), probe).start(then);
+        CallOptions options = options(Purpose.IDENTITY, target).within(timeout);
+        new Call(options.withResponseTimeout(Duration.ZERO), probe).start(then);
     }
 
     /** Asks a target of the ring where it belongs. The result is empty if it has not answered. */

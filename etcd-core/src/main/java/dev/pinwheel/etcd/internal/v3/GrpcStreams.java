@@ -5,7 +5,6 @@ import dev.pinwheel.etcd.internal.engine.CallOptions;
 import dev.pinwheel.etcd.internal.health.Probes;
 import dev.pinwheel.etcd.internal.protocol.Request;
 import dev.pinwheel.etcd.internal.runtime.Futures;
-import dev.pinwheel.etcd.internal.runtime.Timer;
 import dev.pinwheel.etcd.internal.v3.wire.GrpcMessageReader;
 import java.net.URI;
 import java.util.List;
@@ -65,10 +64,5 @@ public record GrpcStreams(CallOptions options, int messageLimit) {
                 action.run();
             }
         });
-    }
-
-    /** Returns the client's timer. */
-    public Timer timer() {
-        return options.timer();
     }
 }

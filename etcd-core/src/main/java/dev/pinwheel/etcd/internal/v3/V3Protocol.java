@@ -30,7 +30,6 @@ import dev.pinwheel.etcd.internal.v3.wire.MaintenanceMessages;
 import dev.pinwheel.etcd.internal.v3.wire.MalformedMessageException;
 import dev.pinwheel.etcd.internal.v3.wire.Namespace;
 import dev.pinwheel.etcd.internal.v3.wire.OriginReader;
-import dev.pinwheel.etcd.internal.v3.wire.QuorumReads;
 import dev.pinwheel.etcd.spi.Headers;
 import dev.pinwheel.etcd.spi.HttpRequest;
 import dev.pinwheel.etcd.spi.TransportException;
@@ -264,7 +263,7 @@ public final class V3Protocol implements ClusterProtocol {
     public Request quorumRead(Request allowed) {
         RequestBody body = allowed.body();
         byte[] count = body != null && allowed.path().endsWith(".KV/Range")
-                ? QuorumReads.ofFirstKey(body.bytes(), GrpcCalls.PREFIX_LENGTH)
+                ? KvRequests.quorumRead(body.bytes(), GrpcCalls.PREFIX_LENGTH)
                 : HEALTH;
         return GrpcCalls.of(V3Names.KV_RANGE, count, CallKind.READ, "a probe", message -> message)
                 .request();

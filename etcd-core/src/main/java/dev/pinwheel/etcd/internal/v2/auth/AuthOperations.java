@@ -7,18 +7,12 @@ import dev.pinwheel.etcd.v2.auth.AuthException;
 import tools.jackson.core.json.JsonFactory;
 
 /** Makes the requests about authentication, and reads the responses. Each call is a value. Thread-safe. */
-public final class AuthOperations {
+public record AuthOperations(JsonApi api) {
     private static final String PATH = "/v2/auth/enable";
-
-    private final JsonApi api;
-    private final UsersOperations users;
-    private final RolesOperations roles;
 
     /** On the accounts of whichever cluster is asked. */
     public AuthOperations(JsonFactory json) {
-        this.api = new JsonApi(json, AuthException::new);
-        this.users = new UsersOperations(api);
-        this.roles = new RolesOperations(api);
+        this(new JsonApi(json, AuthException::new));
     }
 
     ApiCall<Boolean> isEnabled() {
@@ -34,10 +28,10 @@ public final class AuthOperations {
     }
 
     UsersOperations users() {
-        return users;
+        return new UsersOperations(api);
     }
 
     RolesOperations roles() {
-        return roles;
+        return new RolesOperations(api);
     }
 }

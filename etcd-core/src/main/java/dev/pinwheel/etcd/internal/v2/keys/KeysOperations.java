@@ -25,19 +25,9 @@ import tools.jackson.core.json.JsonFactory;
  * Makes the requests about keys, and reads the responses. Each call is a value. Sends parameters as a form if the
  * server reads one, because the length of a request line is limited. Thread-safe.
  */
-public final class KeysOperations {
+public record KeysOperations(JsonFactory json, KeySpace space, CallKind unconditionalSets) {
     /** How often to remove a time to live from a node that others keep changing. */
     private static final int TTL_REMOVALS = 10;
-
-    private final JsonFactory json;
-    private final KeySpace space;
-    private final CallKind unconditionalSets;
-
-    private KeysOperations(JsonFactory json, KeySpace space, CallKind unconditionalSets) {
-        this.json = json;
-        this.space = space;
-        this.unconditionalSets = unconditionalSets;
-    }
 
     /**
      * Returns the operations for servers that have the keys at etcd's own path.

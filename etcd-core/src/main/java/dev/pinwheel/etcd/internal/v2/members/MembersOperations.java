@@ -14,15 +14,13 @@ import java.util.regex.Pattern;
 import tools.jackson.core.json.JsonFactory;
 
 /** Makes the requests about members, and reads the responses. Each call is a value. Thread-safe. */
-public final class MembersOperations {
+public record MembersOperations(JsonApi api) {
     private static final String PATH = "/v2/members";
     private static final Pattern ID = Pattern.compile("[0-9a-fA-F]{1,16}");
 
-    private final JsonApi api;
-
     /** On the members of whichever cluster is asked. */
     public MembersOperations(JsonFactory json) {
-        this.api = new JsonApi(json, MembersException::new);
+        this(new JsonApi(json, MembersException::new));
     }
 
     /** All members. */

@@ -18,16 +18,14 @@ import java.util.Optional;
 import tools.jackson.core.json.JsonFactory;
 
 /** Makes the requests about statistics, and reads the responses. Each call is a value. Thread-safe. */
-public final class StatsOperations {
+public record StatsOperations(JsonApi api) {
     private static final int FORBIDDEN = 403;
-
-    private final JsonApi api;
 
     /** On whichever member is asked. */
     public StatsOperations(JsonFactory json) {
-        this.api = new JsonApi(json, (call, status, reason, endpoint) -> {
+        this(new JsonApi(json, (call, status, reason, endpoint) -> {
             throw new UnreadableResponseException("a refusal that is not etcd's");
-        });
+        }));
     }
 
     /** The version of the etcd that answers. */

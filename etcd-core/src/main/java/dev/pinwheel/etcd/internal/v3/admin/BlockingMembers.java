@@ -13,11 +13,10 @@ import dev.pinwheel.etcd.internal.v3.V3Names;
 import dev.pinwheel.etcd.internal.v3.wire.ClusterMember;
 import dev.pinwheel.etcd.internal.v3.wire.ClusterMessages;
 import dev.pinwheel.etcd.internal.v3.wire.MaintenanceMessages;
-import dev.pinwheel.etcd.internal.v3.wire.MalformedMessageException;
 import dev.pinwheel.etcd.v3.admin.Members;
 import java.net.URI;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** The blocking API for members. */
@@ -34,7 +33,9 @@ public record BlockingMembers(Calls calls, Cluster cluster) implements Members {
                 ClusterMessages.memberList(!kind.isLocal()),
                 kind,
                 "list members",
-                BlockingMembers::members);
+                message -> ClusterMessages.members(message).stream()
+                        .map(BlockingMembers::member)
+                        .collect(Collectors.toUnmodifiableList()));
     }
 
     @Override
@@ -130,14 +131,6 @@ public record BlockingMembers(Calls calls, Cluster cluster) implements Members {
 
     private List<URI> endpointsOf(Member member) {
         return cluster.endpointsOf(List.of(new MemberAddress(member.id(), member.name(), member.clientUrls())));
-    }
-
-    private static List<Member> members(byte[] message) throws MalformedMessageException {
-        List<Member> members = new ArrayList<>();
-        for (ClusterMember member : ClusterMessages.members(message)) {
-            members.add(member(member));
-        }
-        return List.copyOf(members);
     }
 
     private static Member member(ClusterMember member) {

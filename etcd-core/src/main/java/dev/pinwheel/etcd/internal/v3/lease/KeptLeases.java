@@ -111,7 +111,12 @@ public final class KeptLeases implements KeyLeases {
 
     private KeptLease keep(long id, LeaseTiming timing) {
         KeptLease lease = new KeptLease(
-                id, timing.renewedFirstAfter(firstRenewal), renewals, streams.timer(), losses, this::lost);
+                id,
+                timing.renewedFirstAfter(firstRenewal),
+                renewals,
+                streams.options().timer(),
+                losses,
+                this::lost);
         kept.add(lease);
         if (isClosed) {
             lease.clientClosed(); // A contender may still get it, and must not take its place for a lock.
@@ -261,7 +266,7 @@ public final class KeptLeases implements KeyLeases {
 
     private void awaitEnd(CompletableFuture<Void> work, Duration atMost) {
         if (!work.isDone()) {
-            Timer.Task late = streams.timer().after(atMost, () -> work.complete(null));
+            Timer.Task late = streams.options().timer().after(atMost, () -> work.complete(null));
             streams.options().runtime().awaitEnd(work);
             late.cancel();
         }

@@ -65,7 +65,7 @@ final class Renewals {
         waiting.add(new Due(lease, sentAt));
         if (isCollecting.compareAndSet(false, true)) {
             try {
-                streams.timer().after(COLLECTED_FOR, this::send);
+                streams.options().timer().after(COLLECTED_FOR, this::send);
             } catch (Throwable thrown) {
                 isCollecting.set(false); // Otherwise no lease would ever be renewed again.
                 throw thrown;
@@ -112,7 +112,7 @@ final class Renewals {
             try {
                 GrpcStream opened = streams.open(endpoint, request, this);
                 stream = opened;
-                timeout = streams.timer().after(MAX_STREAM_TIME, opened::close);
+                timeout = streams.options().timer().after(MAX_STREAM_TIME, opened::close);
                 opened.send(messages.toByteArray());
                 opened.fetch(Long.MAX_VALUE);
             } catch (IllegalStateException closed) {

@@ -50,7 +50,7 @@ final class SingleRenewal implements GrpcStream.Listener {
             GrpcStream opened = streams.open(
                     GrpcCalls.stream(V3Names.LEASE_RPC_KEEP_ALIVE, "the renewal of " + LeaseOperations.name(id)), this);
             stream = opened;
-            timeout = streams.timer().after(MAX_STREAM_TIME, this::giveUp);
+            timeout = streams.options().timer().after(MAX_STREAM_TIME, this::giveUp);
             opened.send(LeaseMessages.renew(id));
             opened.fetch(Long.MAX_VALUE);
         } catch (IllegalStateException closed) {

@@ -190,7 +190,7 @@ final class WatchStream {
         if (pause.isZero()) {
             inOrder.run();
         } else {
-            streams.timer().after(pause, inOrder);
+            streams.options().timer().after(pause, inOrder);
         }
     }
 

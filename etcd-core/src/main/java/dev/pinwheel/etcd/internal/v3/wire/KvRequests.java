@@ -38,6 +38,20 @@ public record KvRequests(Namespace namespace) {
         return new ProtoWriter().number(1, revision).flag(2, waits).toGrpcMessage();
     }
 
+    /**
+     * Returns a {@code RangeRequest} that counts the first key of the client's own one at {@code start}. It asks a
+     * quorum for the cluster's revision, with a key that the user may read.
+     */
+    public static byte[] quorumRead(byte[] range, int start) {
+        try {
+            ProtoReader reader = new ProtoReader(range, start, range.length);
+            reader.next(); // The client writes the key first.
+            return new ProtoWriter().bytes(1, reader.bytes()).flag(9, true).toGrpcMessage();
+        } catch (MalformedMessageException impossible) {
+            throw new IllegalArgumentException("the client has written a range without a key", impossible);
+        }
+    }
+
     private ProtoWriter message(Get get) {
         boolean isSorted = get.sortKey() != Get.SortKey.KEY || get.sortOrder() != Get.SortOrder.ASCENDING;
         return namespace
