@@ -113,7 +113,7 @@ public final class Watches implements AutoCloseable {
     /** Returns a publisher that opens a watch for each subscriber. */
     public Flow.Publisher<WatchEvent> publisher(WatchedRange range, WatchOptions options) {
         return new EventPublisher<>(
-                streams.options().callbacks()::execute,
+                signal -> streams.options().callbacks().execute(signal),
                 environment().runtime(),
                 listener -> new Watch(this, range, options, listener, () -> {}));
     }
