@@ -3,7 +3,7 @@ package dev.pinwheel.etcd.internal.observe;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pinwheel.etcd.ClientListener;
-import dev.pinwheel.etcd.internal.engine.Request;
+import dev.pinwheel.etcd.internal.protocol.Request;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,8 +1,8 @@
 package dev.pinwheel.etcd.benchmarks.micro;
 
 import dev.pinwheel.etcd.benchmarks.client.RawResponses;
-import dev.pinwheel.etcd.internal.engine.Response;
-import dev.pinwheel.etcd.internal.engine.UnreadableResponseException;
+import dev.pinwheel.etcd.internal.protocol.Response;
+import dev.pinwheel.etcd.internal.protocol.UnreadableResponseException;
 import dev.pinwheel.etcd.internal.v2.keys.ReadDecoder;
 import dev.pinwheel.etcd.v2.keys.KeysResponse;
 import java.io.IOException;

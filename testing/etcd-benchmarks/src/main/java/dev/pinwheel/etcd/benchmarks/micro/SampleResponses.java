@@ -1,6 +1,6 @@
 package dev.pinwheel.etcd.benchmarks.micro;
 
-import dev.pinwheel.etcd.internal.engine.Response;
+import dev.pinwheel.etcd.internal.protocol.Response;
 import dev.pinwheel.etcd.spi.Headers;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
