@@ -30,7 +30,7 @@ import java.util.concurrent.atomic.AtomicLong;
 /** Uses jetcd while members fail, as {@link FaultWorkload} does with Pinwheel. */
 final class JetcdWorkload {
     private static final Duration DEADLINE = Duration.ofSeconds(10);
-    private static final Duration LONGEST_LOCK_WAIT = Duration.ofSeconds(20);
+    private static final Duration MAX_LOCK_WAIT = Duration.ofSeconds(20);
     private static final ByteSequence COUNTER = bytes("/counter");
 
     private final Client client;
@@ -228,7 +228,7 @@ final class JetcdWorkload {
                 lease = JetcdLease.grant(client.getLeaseClient(), JetcdLease.Listener.NONE);
             }
             ByteSequence key = JetcdDriver.await(
-                            client.getLockClient().lock(bytes("/w/lock"), lease.id()), LONGEST_LOCK_WAIT)
+                            client.getLockClient().lock(bytes("/w/lock"), lease.id()), MAX_LOCK_WAIT)
                     .getKey();
             entry.end("held", key.toString(UTF_8), holder);
             if (lease.isLostWithin(time)) {

@@ -14,15 +14,22 @@ import java.util.random.RandomGenerator;
  * What {@code etcd-recipes} needs of a client beyond its public API: its clock and threads, and its leases and locks.
  * The engine's threads complete the futures, so their stages must not block. Thread-safe.
  *
- * <p>The recipes refuse a client of another version. Those of version 0.3 do not, and fail if a method here is renamed.
+ * <p>The recipes refuse a client of another version, so this interface may change.
  */
 public interface RecipeSupport {
 
     /** The time for a wait without a limit. */
     long FOR_EVER = Long.MAX_VALUE;
 
-    /** Returns the support of a client or of a view. A wrapper of the client has to pass {@code locks()} on. */
+    /** Refuses the recipes of version 0.3, which begin here and do not check the client's version themselves. */
+    @SuppressWarnings("DoNotCallSuggester") // Only their class files call it.
     static RecipeSupport of(EtcdClient etcd) {
+        throw new IllegalStateException("etcd-recipes 0.3 needs a client of the same version, but found a later one;"
+                + " import the BOM dev.pinwheel.etcd:etcd-bom, and declare Pinwheel's artifacts without versions");
+    }
+
+    /** Returns the support of a client or of a view. A wrapper of the client has to pass {@code locks()} on. */
+    static RecipeSupport forClient(EtcdClient etcd) {
         if (etcd.locks() instanceof OfLocks locks) {
             return locks.recipeSupport();
         }
@@ -55,7 +62,7 @@ public interface RecipeSupport {
     Optional<Duration> deadlineWithin(Duration left);
 
     /** Returns whether a repetition can succeed without a change of the application, as after an outage. */
-    boolean canPass(EtcdException failure);
+    boolean isRetryable(EtcdException failure);
 
     /**
      * Returns the pauses between the attempts of some work.
@@ -126,7 +133,7 @@ public interface RecipeSupport {
         CompletableFuture<?> loss();
 
         /** Notes that a request with this lease had no response, and so may still arrive. */
-        void doubt();
+        void markNotReusable();
 
         /** Notes the only key that the user had at a revision. A reused lease loses the keys of earlier users. */
         default void waitsWith(String key, long revision) {}

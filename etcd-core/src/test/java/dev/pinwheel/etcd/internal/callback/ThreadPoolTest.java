@@ -24,10 +24,10 @@ import org.junit.jupiter.api.Test;
 
 /** The threads that run a client's callbacks (E13). */
 class ThreadPoolTest {
-    private static final int MOST = 64;
+    private static final int MAX_THREADS = 64;
 
     private final Queue<Thread> started = new ConcurrentLinkedQueue<>();
-    private final ThreadPool callbacks = new ThreadPool(MOST, this::newThread, runtime());
+    private final ThreadPool callbacks = new ThreadPool(MAX_THREADS, this::newThread, runtime());
     private final CompletableFuture<Boolean> end = new CompletableFuture<>();
 
     private Thread newThread(Runnable task) {
@@ -56,15 +56,15 @@ class ThreadPoolTest {
             block();
         };
 
-        IntStream.range(0, MOST - 1).forEach(i -> callbacks.execute(blocking));
+        IntStream.range(0, MAX_THREADS - 1).forEach(i -> callbacks.execute(blocking));
         callbacks.execute(other::countDown);
-        await().until(() -> begun.get() == MOST - 1 && other.getCount() == 0);
-        IntStream.range(0, MOST).forEach(i -> callbacks.execute(blocking));
-        await().until(() -> begun.get() == MOST);
+        await().until(() -> begun.get() == MAX_THREADS - 1 && other.getCount() == 0);
+        IntStream.range(0, MAX_THREADS).forEach(i -> callbacks.execute(blocking));
+        await().until(() -> begun.get() == MAX_THREADS);
         end.complete(true);
 
-        await().until(() -> begun.get() == 2 * MOST - 1);
-        assertThat(started).hasSize(MOST);
+        await().until(() -> begun.get() == 2 * MAX_THREADS - 1);
+        assertThat(started).hasSize(MAX_THREADS);
     }
 
     @Test
@@ -85,7 +85,7 @@ class ThreadPoolTest {
     void brokenTask_leavesNothingToTheNext() {
         Queue<Boolean> interrupted = new ConcurrentLinkedQueue<>();
         Queue<Throwable> thrown = new ConcurrentLinkedQueue<>();
-        IntStream.range(0, MOST - 1).forEach(i -> callbacks.execute(this::block)); // One thread is left.
+        IntStream.range(0, MAX_THREADS - 1).forEach(i -> callbacks.execute(this::block)); // One thread is left.
         callbacks.execute(() -> {
             Thread thread = Thread.currentThread();
             thread.setUncaughtExceptionHandler((where, failure) -> thrown.add(failure));
@@ -118,7 +118,7 @@ class ThreadPoolTest {
         CountDownLatch last = new CountDownLatch(1);
         AtomicReference<ThreadPool> tested = new AtomicReference<>();
         ThreadPool few = new ThreadPool(
-                MOST,
+                MAX_THREADS,
                 task -> started.isEmpty()
                         ? newThread(task)
                         : new Thread(task) {
@@ -167,7 +167,7 @@ class ThreadPoolTest {
     @Test
     void processWithoutThreads_runsTheTaskOnTheCaller() {
         ThreadPool none = new ThreadPool(
-                MOST,
+                MAX_THREADS,
                 task -> new Thread(task) {
                     @Override
                     public synchronized void start() {

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 
 /** Keys that the client keeps in etcd, when single requests fail. */
 class RegistrationTest {
-    private static final Duration LONGEST = Duration.ofSeconds(5);
+    private static final Duration MAX_WAIT = Duration.ofSeconds(5);
     private static final Executor OWN_THREAD = VirtualTime::start;
     private static final RandomGenerator LONG_PAUSES = new RandomGenerator() {
         @Override
@@ -50,12 +50,12 @@ class RegistrationTest {
                             ? new Reaction.Held(Headers.of(), "not of etcd", answered, true)
                             : etcd.answer(request));
             CompletableFuture<Void> update = CompletableFuture.runAsync(() -> registration.update("2"), OWN_THREAD);
-            join(sent, LONGEST);
+            join(sent, MAX_WAIT);
 
             CompletableFuture<Void> closing = CompletableFuture.runAsync(registration::close, OWN_THREAD);
-            assertThatThrownBy(() -> join(update, LONGEST)).isInstanceOf(CompletionException.class);
+            assertThatThrownBy(() -> join(update, MAX_WAIT)).isInstanceOf(CompletionException.class);
             answered.complete(null);
-            assertTakes(0, () -> join(closing, LONGEST));
+            assertTakes(0, () -> join(closing, MAX_WAIT));
         }
         assertThat(etcd.store().entries()).isEmpty();
     }

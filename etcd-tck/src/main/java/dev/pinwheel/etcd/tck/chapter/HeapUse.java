@@ -20,7 +20,7 @@ import java.util.List;
 /** Measures the heap that silent exchanges use. If it is too much, subtracts that of the server and of bare sockets. */
 final class HeapUse {
     private static final int EXCHANGES = 300;
-    private static final long MOST = 32 * 1024;
+    private static final long MAX_BYTES = 32 * 1024;
     private static final Duration CONNECTING = Duration.ofSeconds(30);
 
     private HeapUse() {}
@@ -35,11 +35,11 @@ final class HeapUse {
         }
         awaitAll(server, fixture.timeouts());
         long total = used(fixture.timeouts()) - before;
-        if (total > MOST * EXCHANGES) {
+        if (total > MAX_BYTES * EXCHANGES) {
             total -= bareSockets(fixture);
         }
         long each = total / EXCHANGES;
-        assertTrue(each <= MOST, () -> each + " bytes of heap for a silent exchange; at most " + MOST);
+        assertTrue(each <= MAX_BYTES, () -> each + " bytes of heap for a silent exchange; at most " + MAX_BYTES);
     }
 
     private static long bareSockets(Fixture fixture) throws Exception {

@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Test;
 
 /** T7: many exchanges at once, limits, idle connections and threads. */
 public abstract class ScaleChapter {
-    private static final int MOST_THREADS = 256;
+    private static final int MAX_THREADS = 256;
     private static final Duration CONNECTING = Duration.ofSeconds(30);
 
     private static Script answeringWhenAllowed(Semaphore mayAnswer) {
@@ -134,7 +134,7 @@ public abstract class ScaleChapter {
     static void assertFewThreads(int threadsBefore, int exchanges, Fixture fixture) {
         int threads = threadCount() - threadsBefore;
         boolean declared = fixture.factory().capabilities().contains(Capability.THREAD_PER_EXCHANGE);
-        assertTrue(declared || threads <= MOST_THREADS, () -> threads + " threads for " + exchanges + " exchanges");
+        assertTrue(declared || threads <= MAX_THREADS, () -> threads + " threads for " + exchanges + " exchanges");
     }
 
     static int threadCount() {

@@ -12,7 +12,7 @@ import java.util.Optional;
 
 /** An address on loopback that stops answering TCP connects once its queue is full. */
 public final class BlackHole implements AutoCloseable {
-    private static final int MOST = 200;
+    private static final int MAX_CONNECTIONS = 200;
     private static final int UNANSWERED_MILLIS = 300;
 
     private final ServerSocket listening;
@@ -45,7 +45,7 @@ public final class BlackHole implements AutoCloseable {
 
     /** Fills the queue, so that later connects get no answer; false if this kernel does not allow it. */
     public boolean fill() {
-        for (int i = 0; i < MOST; i++) {
+        for (int i = 0; i < MAX_CONNECTIONS; i++) {
             Socket filler = new Socket();
             queue.add(filler);
             try {

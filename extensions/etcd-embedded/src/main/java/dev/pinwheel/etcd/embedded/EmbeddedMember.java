@@ -34,7 +34,7 @@ import java.util.Optional;
  * <p>Thread-safe.
  */
 public final class EmbeddedMember {
-    private static final Duration LONGEST_END = Duration.ofHours(1);
+    private static final Duration MAX_END = Duration.ofHours(1);
 
     private final Object lock = new Object();
     private final String name;
@@ -115,7 +115,7 @@ public final class EmbeddedMember {
             if (!(state instanceof Running running)) {
                 throw wrongState("shut down", "call resume() or restart() first");
             }
-            running.server().shutDown(LONGEST_END);
+            running.server().shutDown(MAX_END);
             control.handOver();
             state = new Ending(running.server(), reservePort(running.server()));
         }

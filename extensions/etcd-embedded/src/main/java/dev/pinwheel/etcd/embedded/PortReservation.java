@@ -18,7 +18,7 @@ import java.util.concurrent.locks.LockSupport;
  * <p>Holds a socket that is bound, but neither connects nor listens.
  */
 final class PortReservation implements AutoCloseable {
-    private static final Duration LONGEST_WAIT = Duration.ofSeconds(5);
+    private static final Duration MAX_WAIT = Duration.ofSeconds(5);
     private static final Duration PAUSE = Duration.ofMillis(2);
 
     private final SocketChannel holder;
@@ -39,7 +39,7 @@ final class PortReservation implements AutoCloseable {
      * socket for a moment, so the port may not be free at once.
      */
     static PortReservation afterListener(InetSocketAddress address) throws IOException {
-        long end = System.nanoTime() + LONGEST_WAIT.toNanos();
+        long end = System.nanoTime() + MAX_WAIT.toNanos();
         while (true) {
             try {
                 return of(address);

@@ -22,7 +22,7 @@ import java.util.concurrent.TimeoutException;
 
 /** Sends requests to members with the JDK's client. */
 final class Http {
-    private static final Duration LONGEST = Waits.LIMIT;
+    private static final Duration MAX_WAIT = Waits.LIMIT;
 
     private final HttpClient client =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
@@ -41,7 +41,7 @@ final class Http {
             throws IOException, InterruptedException {
         return client.send(
                 HttpRequest.newBuilder(member.resolve(path))
-                        .timeout(LONGEST)
+                        .timeout(MAX_WAIT)
                         .header("Content-Type", "application/json")
                         .method(method, BodyPublishers.ofString(body))
                         .build(),
@@ -81,7 +81,7 @@ final class Http {
 
     HttpResponse<String> sendPath(String method, URI member, String path) throws IOException, InterruptedException {
         HttpRequest request = HttpRequest.newBuilder(member.resolve(path))
-                .timeout(LONGEST)
+                .timeout(MAX_WAIT)
                 .method(method, BodyPublishers.noBody())
                 .build();
         return client.send(request, BodyHandlers.ofString());
@@ -95,6 +95,6 @@ final class Http {
     }
 
     private static HttpRequest.Builder request(URI member, String key) {
-        return HttpRequest.newBuilder(URI.create(member + "/v2/keys" + key)).timeout(LONGEST);
+        return HttpRequest.newBuilder(URI.create(member + "/v2/keys" + key)).timeout(MAX_WAIT);
     }
 }

@@ -22,8 +22,8 @@ final class Copy {
     private static final Duration CHECK_INTERVAL = Duration.ofMillis(500);
     private static final Duration BATCH_TIME = Duration.ofMillis(50);
     private static final Duration EVENT_WAIT = Duration.ofMillis(10);
-    private static final Duration LONGEST_SILENCE = Duration.ofSeconds(2);
-    private static final Duration LONGEST_PAUSE = Duration.ofSeconds(10);
+    private static final Duration MAX_SILENCE = Duration.ofSeconds(2);
+    private static final Duration MAX_PAUSE = Duration.ofSeconds(10);
 
     private final Queue<CompletableFuture<Boolean>> requests = new ConcurrentLinkedQueue<>();
     private final AtomicReference<Progress> progress = new AtomicReference<>(Progress.START);
@@ -52,7 +52,7 @@ final class Copy {
         Progress copied = requireNonNull(progress.get());
         Progress now = copied.withProblem(copied.problem().or(leases::problem));
         // A call to a silent cluster fails only after its timeout. Meanwhile "0 changes behind" would be wrong.
-        boolean isOld = System.nanoTime() - lastCheck > LONGEST_SILENCE.toNanos();
+        boolean isOld = System.nanoTime() - lastCheck > MAX_SILENCE.toNanos();
         return isOld ? now.behind(now.isFollowing(), Math.max(1, now.changesBehind())) : now;
     }
 
@@ -111,7 +111,7 @@ final class Copy {
         long start = System.nanoTime();
         Source.Snapshot snapshot = source.snapshot(target.state());
         long end = System.nanoTime();
-        nextSnapshot = end + Math.min(4 * (end - start), LONGEST_PAUSE.toNanos());
+        nextSnapshot = end + Math.min(4 * (end - start), MAX_PAUSE.toNanos());
         return snapshot;
     }
 

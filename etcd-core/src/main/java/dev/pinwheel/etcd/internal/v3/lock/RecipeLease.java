@@ -35,7 +35,7 @@ record RecipeLease(Queues queues, LeaseUse lease) implements RecipeSupport.OwnLe
     }
 
     @Override
-    public void doubt() {
+    public void markNotReusable() {
         lease.retire();
     }
 

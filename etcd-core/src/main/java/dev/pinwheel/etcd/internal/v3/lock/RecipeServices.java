@@ -68,7 +68,7 @@ record RecipeServices(Queues queues) implements RecipeSupport {
     }
 
     @Override
-    public boolean canPass(EtcdException failure) {
+    public boolean isRetryable(EtcdException failure) {
         return queues.calls().isOutage(failure) || Refusals.is(failure, Reason.OUT_OF_SPACE);
     }
 

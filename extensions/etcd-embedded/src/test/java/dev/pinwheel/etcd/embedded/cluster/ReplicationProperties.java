@@ -17,7 +17,7 @@ import net.jqwik.api.Tuple;
 
 /** Random incidents must not cause different histories. */
 final class ReplicationProperties {
-    private static final int MOST_MEMBERS = 5;
+    private static final int MAX_MEMBERS = 5;
     private static final int MAX_SIZE = 60;
 
     @Property
@@ -58,7 +58,7 @@ final class ReplicationProperties {
 
     @Provide
     Arbitrary<Integer> sizes() {
-        return Arbitraries.integers().between(1, MOST_MEMBERS);
+        return Arbitraries.integers().between(1, MAX_MEMBERS);
     }
 
     @Provide
@@ -68,7 +68,7 @@ final class ReplicationProperties {
                 Tuple.of(2, Arbitraries.of(Incident.WRITE, Incident.WRITE_WITH_TTL)),
                 Tuple.of(2, Arbitraries.of(Incident.WRITE_V3, Incident.WRITE_V3_WITH_LEASE)),
                 Tuple.of(1, Arbitraries.of(Incident.PASS_TIME)));
-        return Combinators.combine(Arbitraries.integers().between(0, MOST_MEMBERS - 1), incidents)
+        return Combinators.combine(Arbitraries.integers().between(0, MAX_MEMBERS - 1), incidents)
                 .as(Step::new)
                 .list()
                 .ofMaxSize(MAX_SIZE);

@@ -19,15 +19,15 @@ import java.util.regex.Pattern;
 
 /** One of the compared servers. Returns responses without the values that must differ. */
 final class ComparedServer {
-    private static final Duration LONGEST_WATCH = Duration.ofMillis(300);
-    private static final Duration LONGEST = Waits.LIMIT;
+    private static final Duration MAX_WATCH = Duration.ofMillis(300);
+    private static final Duration MAX_WAIT = Waits.LIMIT;
     private static final Pattern OFFSET = Pattern.compile("\\{\\+(\\d+)}");
     private static final Pattern INDEX = Pattern.compile("(Index\":|index\":|\\[)(\\d+)|(\\d+)(?=])|(\\d{20})");
     private static final Pattern CLOCK = Pattern.compile("\"(expiration|ttl)\":(\"[^\"]*\"|\\d+)");
 
     private final HttpClient client = HttpClient.newBuilder()
             .version(HttpClient.Version.HTTP_1_1)
-            .connectTimeout(LONGEST)
+            .connectTimeout(MAX_WAIT)
             .build();
     private final URI endpoint;
 
@@ -45,8 +45,8 @@ final class ComparedServer {
             for (int i = 0; i < watches.size(); i++) {
                 CompletableFuture<String> own = watches.get(i).body();
                 CompletableFuture<String> others = other.watches().get(i).body();
-                if (endsWithin(CompletableFuture.anyOf(own, others), LONGEST_WATCH)) {
-                    var unused = endsWithin(CompletableFuture.allOf(own, others), LONGEST);
+                if (endsWithin(CompletableFuture.anyOf(own, others), MAX_WATCH)) {
+                    var unused = endsWithin(CompletableFuture.allOf(own, others), MAX_WAIT);
                 } else {
                     own.obtrudeValue("nothing");
                     others.obtrudeValue("nothing");
@@ -138,7 +138,7 @@ final class ComparedServer {
 
     private HttpRequest.Builder request(String method, String key, String parameters) {
         URI target = URI.create(endpoint + "/v2/keys" + key + (parameters.isEmpty() ? "" : "?" + parameters));
-        return HttpRequest.newBuilder(target).timeout(LONGEST).method(method, HttpRequest.BodyPublishers.noBody());
+        return HttpRequest.newBuilder(target).timeout(MAX_WAIT).method(method, HttpRequest.BodyPublishers.noBody());
     }
 
     private static long index(HttpResponse<?> answer) {

@@ -29,7 +29,7 @@ import net.jqwik.api.lifecycle.BeforeProperty;
 final class DifferentialProperties {
     private static final int TRIES = 20;
     private static final int SEQUENCES = Integer.getInteger("differential.sequences", 1);
-    private static final int LONGEST = 15;
+    private static final int MAX_STEPS = 15;
 
     private final List<Runnable> closers = new ArrayList<>();
     private ComparedServer real;
@@ -75,7 +75,7 @@ final class DifferentialProperties {
 
     @Provide
     Arbitrary<List<List<Step>>> sequences() {
-        return steps().list().ofMinSize(1).ofMaxSize(LONGEST).list().ofSize(SEQUENCES);
+        return steps().list().ofMinSize(1).ofMaxSize(MAX_STEPS).list().ofSize(SEQUENCES);
     }
 
     private static Arbitrary<Step> steps() {

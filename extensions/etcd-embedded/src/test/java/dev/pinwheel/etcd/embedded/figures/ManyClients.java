@@ -15,7 +15,7 @@ import java.util.List;
 
 /** Many clients on one thread, each with its own connection. They expect small responses. */
 final class ManyClients implements AutoCloseable {
-    private static final Duration LONGEST_SILENCE = Duration.ofSeconds(30);
+    private static final Duration MAX_SILENCE = Duration.ofSeconds(30);
 
     private final Selector selector = Selector.open();
     private final List<SocketChannel> clients = new ArrayList<>();
@@ -79,8 +79,8 @@ final class ManyClients implements AutoCloseable {
     }
 
     private void receive(Received received) throws IOException {
-        if (selector.select(LONGEST_SILENCE.toMillis()) == 0) {
-            throw new IOException("nothing came for " + LONGEST_SILENCE);
+        if (selector.select(MAX_SILENCE.toMillis()) == 0) {
+            throw new IOException("nothing came for " + MAX_SILENCE);
         }
         for (SelectionKey key : selector.selectedKeys()) {
             if (((SocketChannel) key.channel()).read(in.clear()) < 0) {

@@ -19,7 +19,7 @@ import java.util.Set;
 /** Runs one scenario on a cluster, and returns the differences of each step. */
 final class Player implements AutoCloseable {
     private static final long TICK_MILLIS = 100;
-    private static final Duration LONGEST = Waits.LIMIT;
+    private static final Duration MAX_WAIT = Waits.LIMIT;
     private static final List<String> EXTRA_HEADERS =
             List.of("Location", "Allow", "X-Etcd-Cluster-Id", "X-Raft-Index", "X-Raft-Term");
 
@@ -91,18 +91,18 @@ final class Player implements AutoCloseable {
         if (step.get("idle") instanceof String name) {
             boolean isSilent =
                     OpenResponse.NONE.equals(map(step.get("response")).get("body"));
-            return body(watch(name).next(isSilent ? Duration.ofMillis((Long) step.get("ms")) : LONGEST));
+            return body(watch(name).next(isSilent ? Duration.ofMillis((Long) step.get("ms")) : MAX_WAIT));
         }
         if (step.get("end") instanceof String name) {
-            return body(watch(name).next(LONGEST));
+            return body(watch(name).next(MAX_WAIT));
         }
         if (step.get("read") instanceof String name) {
             passUntilExpired((List<?>) map(step.get("response")).get("body"));
-            return body(lines(watch(name), (Long) step.getOrDefault("events", 1L), LONGEST));
+            return body(lines(watch(name), (Long) step.getOrDefault("events", 1L), MAX_WAIT));
         }
         if (step.get("drain") instanceof String name) {
             int recorded = ((List<?>) map(step.get("response")).get("body")).size();
-            List<Object> lines = lines(watch(name), recorded, LONGEST);
+            List<Object> lines = lines(watch(name), recorded, MAX_WAIT);
             if (lines.stream().noneMatch(OpenResponse::isLast)) {
                 lines.addAll(lines(watch(name), Long.MAX_VALUE, Duration.ofMillis((Long) step.get("ms"))));
             }
@@ -128,7 +128,7 @@ final class Player implements AutoCloseable {
         for (Object event : events) {
             if ("expire".equals(map(event).get("action"))) {
                 long expired = names.index(Paths.walk(event, "node.modifiedIndex.$index"));
-                for (long passed = 0; index() < expired && passed < LONGEST.toMillis(); passed += TICK_MILLIS) {
+                for (long passed = 0; index() < expired && passed < MAX_WAIT.toMillis(); passed += TICK_MILLIS) {
                     pass(TICK_MILLIS);
                 }
             }

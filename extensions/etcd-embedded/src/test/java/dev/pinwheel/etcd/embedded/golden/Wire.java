@@ -15,7 +15,7 @@ import java.util.Map;
 
 /** A connection that sends targets unchanged, unlike the JDK's client. */
 final class Wire implements AutoCloseable {
-    private static final int LONGEST_MILLIS = (int) Waits.LIMIT.toMillis();
+    private static final int MAX_MILLIS = (int) Waits.LIMIT.toMillis();
 
     private final Socket socket;
     private final InputStream input;
@@ -23,7 +23,7 @@ final class Wire implements AutoCloseable {
     Wire(URI endpoint) throws IOException {
         this.socket = new Socket(endpoint.getHost(), endpoint.getPort());
         socket.setTcpNoDelay(true);
-        socket.setSoTimeout(LONGEST_MILLIS);
+        socket.setSoTimeout(MAX_MILLIS);
         this.input = new BufferedInputStream(socket.getInputStream());
     }
 

@@ -15,10 +15,10 @@ import java.time.Duration;
 
 /** Checks the arguments, and creates the recipes. Thread-safe. */
 public final class ClientRecipes implements Recipes {
-    private static final Duration USUAL_TTL = Duration.ofSeconds(15);
+    private static final Duration DEFAULT_TTL = Duration.ofSeconds(15);
 
     /** Each look of a contender reads all permits, and each worker copies all shards. */
-    private static final int LARGEST_COUNT = 1024;
+    private static final int MAX_COUNT = 1024;
 
     private final Context context;
 
@@ -29,7 +29,7 @@ public final class ClientRecipes implements Recipes {
     /** Returns the recipes with the usual time to live. */
     public static Recipes of(EtcdClient etcd) {
         VersionCheck.requireMatchingClient();
-        return new ClientRecipes(new Context(etcd, RecipeSupport.of(etcd), USUAL_TTL));
+        return new ClientRecipes(new Context(etcd, RecipeSupport.of(etcd), DEFAULT_TTL));
     }
 
     @Override
@@ -78,8 +78,8 @@ public final class ClientRecipes implements Recipes {
     }
 
     private static int requireCount(String argument, int count) {
-        if (count < 1 || count > LARGEST_COUNT) {
-            throw new IllegalArgumentException(argument + " is " + count + "; give 1 to " + LARGEST_COUNT);
+        if (count < 1 || count > MAX_COUNT) {
+            throw new IllegalArgumentException(argument + " is " + count + "; give 1 to " + MAX_COUNT);
         }
         return count;
     }

@@ -28,7 +28,7 @@ import java.util.function.BiFunction;
  */
 final class Contender {
     /** Some versions of etcd lose an event after a compaction, so a contender also looks by itself. */
-    private static final long LONGEST_WAIT = TimeUnit.SECONDS.toNanos(30);
+    private static final long MAX_WAIT = TimeUnit.SECONDS.toNanos(30);
 
     /** A shorter wait saves the watch of the contender's own key. */
     private static final long SHORT_WAIT = TimeUnit.MILLISECONDS.toNanos(500);
@@ -138,7 +138,7 @@ final class Contender {
         try {
             result = commit(enter.txn());
         } catch (EtcdException failure) {
-            if (support.canPass(failure)) {
+            if (support.isRetryable(failure)) {
                 lease.discard(); // Its key must not block others during the pause.
             }
             pauseOrThrow(failure);
@@ -152,7 +152,7 @@ final class Contender {
         try {
             result = commit(send.txn());
         } catch (EtcdException failure) {
-            lease.doubt();
+            lease.markNotReusable();
             pauseOrThrow(failure);
             return send;
         }
@@ -172,7 +172,7 @@ final class Contender {
                 CompletableFuture<Void> own = support.deletionIn(KeyRange.key(step.ownKey()), step.revision());
                 var unused = own.thenRun(() -> woken.complete(null));
                 unused = woken.whenComplete((done, cancelled) -> own.cancel(false));
-                await(woken, LONGEST_WAIT);
+                await(woken, MAX_WAIT);
             }
             return woken.isDone() || left() > 0;
         } finally {
@@ -181,7 +181,7 @@ final class Contender {
     }
 
     private void pauseOrThrow(EtcdException failure) {
-        if (!support.canPass(failure) || left() <= 0) {
+        if (!support.isRetryable(failure) || left() <= 0) {
             throw failure;
         }
         CompletableFuture<Void> pause = pauses.after(failure);

@@ -29,7 +29,7 @@ final class Membership {
     private static final int BATCH = 100;
 
     /** The mirror's listener runs on the executor for callbacks, which may be busy. */
-    private static final long LONGEST_WAIT = TimeUnit.SECONDS.toNanos(1);
+    private static final long MAX_WAIT = TimeUnit.SECONDS.toNanos(1);
 
     private final Context context;
     private final RecipeSupport support;
@@ -96,7 +96,7 @@ final class Membership {
                 try {
                     step(pauses);
                 } catch (EtcdException failure) {
-                    if (!support.canPass(failure)) {
+                    if (!support.isRetryable(failure)) {
                         throw failure;
                     }
                     pause(pauses.after(failure));
@@ -135,7 +135,7 @@ final class Membership {
         Txn[] writes = followPlan().stream().limit(BATCH).toArray(Txn[]::new);
         if (writes.length == 0) {
             pauses.succeeded();
-            context.await(change, LONGEST_WAIT, keys);
+            context.await(change, MAX_WAIT, keys);
             return;
         }
         Txn.Result result = context.etcd().kv().commit(Txn.when().then(writes));
@@ -237,7 +237,7 @@ final class Membership {
                 return;
             }
             readPlan();
-            context.await(change, LONGEST_WAIT, keys);
+            context.await(change, MAX_WAIT, keys);
         }
     }
 

@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 /** A shard with the thread of its job. Once the job is stopped, its token is never used again. Thread-safe. */
 final class OwnedShard extends NumberedLock implements Shard {
     private static final long PAUSE = TimeUnit.SECONDS.toNanos(1);
-    private static final int MOST_CAUSES = 16;
+    private static final int MAX_CAUSES = 16;
 
     final long token;
 
@@ -120,7 +120,7 @@ final class OwnedShard extends NumberedLock implements Shard {
     /** Jobs often wrap what an interrupt has thrown. Causes can form a cycle. */
     private static boolean followsFromStop(Throwable thrown) {
         return Stream.iterate(thrown, Objects::nonNull, Throwable::getCause)
-                .limit(MOST_CAUSES)
+                .limit(MAX_CAUSES)
                 .anyMatch(cause -> cause instanceof InterruptedException
                         || cause instanceof CallCancelledException
                         || cause instanceof LockLostException);

@@ -52,7 +52,7 @@ final class ShardWorker implements Worker {
             } catch (EtcdException failure) {
                 boolean isLeaseLost = failure instanceof RefusedException refused
                         && refused.reason() == RefusedException.Reason.LEASE_NOT_FOUND;
-                if (!isLeaseLost && !support.canPass(failure)) {
+                if (!isLeaseLost && !support.isRetryable(failure)) {
                     throw failure;
                 }
                 pauseAfter(failure);

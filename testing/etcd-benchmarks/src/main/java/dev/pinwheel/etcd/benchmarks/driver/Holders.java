@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
 /** Holds leases and locks of a {@link FaultWorkload} until they are lost. */
 record Holders(EtcdClient etcd, ResultLog log) {
     private static final Duration TTL = Duration.ofSeconds(5);
-    private static final Duration LONGEST_WAIT = Duration.ofSeconds(20);
+    private static final Duration MAX_WAIT = Duration.ofSeconds(20);
     private static final String LEASED_KEY = "/w/lease";
     private static final String LOCK = "/w/lock";
 
@@ -40,7 +40,7 @@ record Holders(EtcdClient etcd, ResultLog log) {
     void holdLock(String holder, Duration time) throws InterruptedException {
         ResultLog.Entry entry = log.begin("lock");
         try {
-            Optional<Lock> acquired = etcd.locks().withTtl(TTL).tryAcquire(LOCK, LONGEST_WAIT);
+            Optional<Lock> acquired = etcd.locks().withTtl(TTL).tryAcquire(LOCK, MAX_WAIT);
             if (acquired.isEmpty()) {
                 entry.end("error", "-", holder);
                 return;

@@ -12,7 +12,7 @@ import java.time.temporal.ChronoUnit;
  */
 record ResultLog(PrintStream out) {
     private static final String NOTHING = "-";
-    private static final int LONGEST_MESSAGE = 160;
+    private static final int MAX_MESSAGE = 160;
 
     /** Starts the entry of something that takes time. */
     Entry begin(String what) {
@@ -52,7 +52,7 @@ record ResultLog(PrintStream out) {
         }
 
         private void print(String outcome, String key, String value, String message) {
-            String shortened = message.substring(0, Math.min(message.length(), LONGEST_MESSAGE));
+            String shortened = message.substring(0, Math.min(message.length(), MAX_MESSAGE));
             out.println(what + ' ' + start + ' ' + now() + ' ' + outcome + ' ' + key + ' ' + value + ' ' + shortened);
         }
     }

@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
 final class WatchLoad {
     private static final String VALUE = "v".repeat(64);
     private static final Duration TTL = Duration.ofSeconds(60);
-    private static final int MOST_SECONDS = 30;
+    private static final int MAX_SECONDS = 30;
 
     /** The calls that the measurements need. */
     interface Client {
@@ -80,8 +80,8 @@ final class WatchLoad {
     }
 
     private void awaitEvents(int count) throws IOException, InterruptedException {
-        if (!delivered.tryAcquire(count, MOST_SECONDS, TimeUnit.SECONDS)) {
-            throw new IOException("an event has not reached all watches within " + MOST_SECONDS + " s");
+        if (!delivered.tryAcquire(count, MAX_SECONDS, TimeUnit.SECONDS)) {
+            throw new IOException("an event has not reached all watches within " + MAX_SECONDS + " s");
         }
     }
 }

@@ -74,7 +74,7 @@ final class EndRules {
                 .max()
                 .orElse(0);
         if (keys > FIRST_PAGE) {
-            return ScanUsages.MOST_PAGES;
+            return ScanUsages.MAX_PAGES;
         }
         // After a timeout the client asks for a shorter page, because the response may have been too large.
         return keys > 1 && isInTrouble(call) ? 2 : 1;

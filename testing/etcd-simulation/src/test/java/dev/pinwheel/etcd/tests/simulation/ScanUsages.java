@@ -17,13 +17,13 @@ final class ScanUsages {
     private static final int FIRST_PAGE = 250;
     private static final int IN_DIRECTORY = 260; // So the second page of a bounded range is short.
     private static final int KEYS = 800;
-    static final int MOST_PAGES = 16;
+    static final int MAX_PAGES = 16;
 
     private ScanUsages() {}
 
     static List<Usage> all() {
         return List.of(
-                Usage.load("longScan", actor -> KeyUsages.scan(actor, write(actor), MOST_PAGES)),
+                Usage.load("longScan", actor -> KeyUsages.scan(actor, write(actor), MAX_PAGES)),
                 Usage.load("longMirror", actor -> mirror(actor, write(actor))));
     }
 
@@ -36,12 +36,12 @@ final class ScanUsages {
                         prefix + i / IN_DIRECTORY + "/items/" + (1000 + i),
                         actor.run.newValue() + (i < large ? PADDING : "")))
                 .toList();
-        KeyUsages.putAll(actor, puts, MOST_PAGES);
+        KeyUsages.putAll(actor, puts, MAX_PAGES);
         return KeyRange.prefix(prefix);
     }
 
     private static void mirror(Actor actor, KeyRange range) {
-        Call opening = actor.begin("mirror", MOST_PAGES);
+        Call opening = actor.begin("mirror", MAX_PAGES);
         try (Mirror mirror = actor.make(opening, () -> actor.kv().mirror(range))) {
             WatchUsages.newCopy(actor, opening, (past, revision) -> past.at(revision, range))
                     .add(new Sight(

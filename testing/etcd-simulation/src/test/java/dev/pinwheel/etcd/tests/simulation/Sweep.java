@@ -30,7 +30,7 @@ record Sweep(Usage usage, int view, int variant) {
 
     private static final String CLIENT = "a";
     private static final int START = 1000;
-    private static final int MOST_REQUESTS = 16;
+    private static final int MAX_REQUESTS = 16;
 
     /** Requests after this time only keep things alive. */
     private static final Duration LAST_REQUEST = Duration.ofMillis(START + 3000);
@@ -69,7 +69,7 @@ record Sweep(Usage usage, int view, int variant) {
                 .flatMap(run -> run.journal().requests.get(CLIENT).stream())
                 .filter(time -> time.compareTo(LAST_REQUEST) < 0)
                 .count();
-        return KINDS * (int) Math.min(requests, MOST_REQUESTS);
+        return KINDS * (int) Math.min(requests, MAX_REQUESTS);
     }
 
     String name(int... disturbances) {

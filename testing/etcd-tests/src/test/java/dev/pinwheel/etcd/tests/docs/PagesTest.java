@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class PagesTest {
     private static final Path ROOT = Project.ROOT;
     private static final Path DRIVERS = ROOT.resolve("testing/etcd-benchmarks/v3/drivers.md");
-    private static final int LONGEST_LINE = 160;
+    private static final int MAX_LINE = 160;
     /** Matches {@code [text](file#anchor)}, and the definition {@code [label]: file#anchor}. */
     private static final Pattern LOCAL_LINK =
             Pattern.compile("(?m)(?:]\\(|^\\[[^]\\n]+]: )(?![a-z]+:)([^)#\\s]*)#?([^)\\s]*)(?:\\)|$)");
@@ -52,8 +52,8 @@ class PagesTest {
     @ParameterizedTest
     @MethodSource("pages")
     void everyLine_isShortEnoughToReview(Path page) throws IOException {
-        assertThat(Files.readAllLines(page).stream().filter(line -> line.length() > LONGEST_LINE))
-                .as("lines of %s with more than %d characters", page, LONGEST_LINE)
+        assertThat(Files.readAllLines(page).stream().filter(line -> line.length() > MAX_LINE))
+                .as("lines of %s with more than %d characters", page, MAX_LINE)
                 .isEmpty();
     }
 

@@ -11,7 +11,7 @@ final class Timeout {
     private static final Pattern FORMAT = Pattern.compile("([0-9]{1,8})([HMSmun])");
 
     // The server counts in nanoseconds, which are enough for 292 years.
-    private static final Duration LONGEST = Duration.ofDays(36_500);
+    private static final Duration MAX_TIMEOUT = Duration.ofDays(36_500);
 
     private Timeout() {}
 
@@ -34,6 +34,6 @@ final class Timeout {
             default -> ChronoUnit.NANOS;
         };
         Duration time = Duration.of(Long.parseLong(parts.group(1)), unit);
-        return time.compareTo(LONGEST) < 0 ? time : LONGEST;
+        return time.compareTo(MAX_TIMEOUT) < 0 ? time : MAX_TIMEOUT;
     }
 }

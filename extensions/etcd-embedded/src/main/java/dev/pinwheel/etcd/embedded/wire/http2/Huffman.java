@@ -43,10 +43,10 @@ final class Huffman {
                             + "\034\035\036\037\177\334\371"),
             Map.entry(30, "\012\015\026"));
 
-    private static final int LONGEST = 30;
+    private static final int MAX_BITS = 30;
 
     /** {@link #CHARACTERS} as an array, for speed. */
-    private static final String[] BY_LENGTH = new String[LONGEST + 1];
+    private static final String[] BY_LENGTH = new String[MAX_BITS + 1];
 
     static {
         Arrays.setAll(BY_LENGTH, length -> CHARACTERS.getOrDefault(length, ""));
@@ -70,7 +70,7 @@ final class Huffman {
                     text[count++] = (byte) characters.charAt(code);
                     code = 0;
                     length = 0;
-                } else if (length == LONGEST) {
+                } else if (length == MAX_BITS) {
                     throw malformed(); // The code that means the end of the text, which must not occur.
                 } else {
                     code -= characters.length();

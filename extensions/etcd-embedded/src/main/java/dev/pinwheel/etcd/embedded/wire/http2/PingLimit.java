@@ -6,7 +6,7 @@ import java.time.Duration;
 public final class PingLimit {
     private static final long INTERVAL_WITH_STREAMS = Duration.ofSeconds(5).toNanos();
     private static final long INTERVAL_WITHOUT_STREAMS = Duration.ofHours(2).toNanos();
-    private static final int MOST_EARLY_PINGS = 2;
+    private static final int MAX_EARLY_PINGS = 2;
 
     private boolean hasAnswered;
     private boolean hasPing;
@@ -33,6 +33,6 @@ public final class PingLimit {
         } else if (isEarly) {
             early++;
         }
-        return early <= MOST_EARLY_PINGS;
+        return early <= MAX_EARLY_PINGS;
     }
 }

@@ -21,7 +21,7 @@ import java.util.Optional;
 
 /** Plays a scenario on a cluster with one member, and finds the differences. The format is that of the recordings. */
 final class Player implements AutoCloseable {
-    private static final Duration LONGEST = Waits.LIMIT;
+    private static final Duration MAX_WAIT = Waits.LIMIT;
     private static final List<String> CODES = List.of(
             "OK",
             "CANCELLED",
@@ -219,7 +219,7 @@ final class Player implements AutoCloseable {
             if (isComplete && silence.isZero()) {
                 return new Outcome(messages, Optional.empty());
             }
-            Optional<TestCall.Received> next = next(open.call(), isComplete ? silence : LONGEST);
+            Optional<TestCall.Received> next = next(open.call(), isComplete ? silence : MAX_WAIT);
             if (next.isEmpty() || next.get().status().isPresent()) {
                 return new Outcome(messages, next.flatMap(TestCall.Received::status));
             }

@@ -33,7 +33,7 @@ import java.util.Queue;
 public final class TestCall implements AutoCloseable {
     private static final int STREAM = 1;
     private static final int PREFIX = 5;
-    private static final int LONGEST_MILLIS = (int) Waits.LIMIT.toMillis();
+    private static final int MAX_MILLIS = (int) Waits.LIMIT.toMillis();
     private static final int CANCEL = 8;
     private static final GrpcStatus DEADLINE_EXCEEDED = new GrpcStatus(4, "");
 
@@ -123,7 +123,7 @@ public final class TestCall implements AutoCloseable {
             write(new Frame(Frame.SETTINGS, 0, Frame.CONNECTION, new byte[0]));
             unacknowledgedSettings++;
             while (unacknowledgedSettings > 0 && end.isEmpty()) {
-                if (!awaitByte(LONGEST_MILLIS)) {
+                if (!awaitByte(MAX_MILLIS)) {
                     throw new SocketTimeoutException("the server does not acknowledge settings");
                 }
                 if (end.isEmpty()) {
@@ -173,7 +173,7 @@ public final class TestCall implements AutoCloseable {
             end = Optional.of(new GrpcStatus(14, "the connection has been reset"));
             return true;
         } finally {
-            socket.setSoTimeout(LONGEST_MILLIS);
+            socket.setSoTimeout(MAX_MILLIS);
         }
     }
 

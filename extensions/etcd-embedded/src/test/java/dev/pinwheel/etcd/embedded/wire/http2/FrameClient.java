@@ -17,7 +17,7 @@ import java.util.stream.Collectors;
 
 /** A client that sends any frames, and returns those of the server as text. */
 public final class FrameClient implements AutoCloseable {
-    private static final int LONGEST_MILLIS = (int) Waits.LIMIT.toMillis();
+    private static final int MAX_MILLIS = (int) Waits.LIMIT.toMillis();
     private static final byte[] EMPTY = {};
 
     private final Socket socket;
@@ -32,7 +32,7 @@ public final class FrameClient implements AutoCloseable {
     public FrameClient(Socket socket) throws IOException {
         this.socket = socket;
         socket.setTcpNoDelay(true);
-        socket.setSoTimeout(LONGEST_MILLIS);
+        socket.setSoTimeout(MAX_MILLIS);
         this.frames = new FrameReader(new BufferedInputStream(socket.getInputStream()));
     }
 
@@ -172,7 +172,7 @@ public final class FrameClient implements AutoCloseable {
         } catch (SocketTimeoutException silent) {
             return true;
         } finally {
-            socket.setSoTimeout(LONGEST_MILLIS);
+            socket.setSoTimeout(MAX_MILLIS);
         }
     }
 

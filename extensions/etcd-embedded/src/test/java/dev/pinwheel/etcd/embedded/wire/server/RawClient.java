@@ -15,7 +15,7 @@ import java.nio.charset.StandardCharsets;
 /** A client that reads raw bytes as one character per byte. */
 public final class RawClient implements AutoCloseable {
     public static final String GET = "GET / HTTP/1.1\r\nHost: x\r\n\r\n";
-    private static final int LONGEST_MILLIS = (int) Waits.LIMIT.toMillis();
+    private static final int MAX_MILLIS = (int) Waits.LIMIT.toMillis();
     private static final String RESET = "<reset>";
     private static final String END = "<end>";
 
@@ -32,7 +32,7 @@ public final class RawClient implements AutoCloseable {
 
     public RawClient(Socket socket) throws IOException {
         this.socket = socket;
-        socket.setSoTimeout(LONGEST_MILLIS);
+        socket.setSoTimeout(MAX_MILLIS);
         this.in = new BufferedInputStream(socket.getInputStream());
     }
 
@@ -136,7 +136,7 @@ public final class RawClient implements AutoCloseable {
         } catch (IOException reset) {
             return false;
         } finally {
-            socket.setSoTimeout(LONGEST_MILLIS);
+            socket.setSoTimeout(MAX_MILLIS);
         }
     }
 

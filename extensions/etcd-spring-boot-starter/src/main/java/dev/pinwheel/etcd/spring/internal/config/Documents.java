@@ -24,10 +24,10 @@ import org.yaml.snakeyaml.error.MarkedYAMLException;
 
 /** Parses values that are whole files, in YAML or as properties. */
 final class Documents {
-    private static final int MOST_CHARACTERS = 4_000_000;
+    private static final int MAX_CHARACTERS = 4_000_000;
 
     /** Each is a property source, and the time to install them grows with the square of their number. */
-    private static final int MOST_DOCUMENTS = 1_000;
+    private static final int MAX_DOCUMENTS = 1_000;
     /** The start of a line with a name and a value. The padding of Base64 is not a value. */
     private static final Pattern ASSIGNMENT = Pattern.compile("(?m)^\\h*+([^\\s=:]++)\\h*+[=:]\\h*+[^=\\s]");
 
@@ -46,9 +46,9 @@ final class Documents {
 
     /** Returns the properties of each document in the text. */
     static List<Map<String, Object>> parse(KeyOrigin origin, String text) {
-        if (text.length() > MOST_CHARACTERS) {
+        if (text.length() > MAX_CHARACTERS) {
             throw new SetupException(
-                    "The document in " + origin + " has more than " + MOST_CHARACTERS + " characters.", "Split it.");
+                    "The document in " + origin + " has more than " + MAX_CHARACTERS + " characters.", "Split it.");
         }
         try {
             Set<String> assigned = isProperties(origin.key())
@@ -59,9 +59,9 @@ final class Documents {
                             .collect(Collectors.toSet())
                     : null;
             List<PropertySource<?>> documents = load(origin, text);
-            if (documents.size() > MOST_DOCUMENTS) {
+            if (documents.size() > MAX_DOCUMENTS) {
                 throw new SetupException(
-                        "The file in " + origin + " has more than " + MOST_DOCUMENTS + " documents.", "Join them.");
+                        "The file in " + origin + " has more than " + MAX_DOCUMENTS + " documents.", "Join them.");
             }
             return documents.stream()
                     .map(document -> properties((EnumerablePropertySource<?>) document, origin.key(), assigned))

@@ -6,12 +6,12 @@ import java.util.stream.Collectors;
 
 /** Puts names from etcd on one line of the log. */
 public final class Names {
-    private static final int MOST = 20;
+    private static final int MAX_NAMES = 20;
 
     private Names() {}
 
     public static String list(Collection<String> names) {
-        return names.stream().limit(MOST).map(ServerText::printable).collect(Collectors.joining(", "))
-                + (names.size() > MOST ? " and " + (names.size() - MOST) + " more" : "");
+        return names.stream().limit(MAX_NAMES).map(ServerText::printable).collect(Collectors.joining(", "))
+                + (names.size() > MAX_NAMES ? " and " + (names.size() - MAX_NAMES) + " more" : "");
     }
 }

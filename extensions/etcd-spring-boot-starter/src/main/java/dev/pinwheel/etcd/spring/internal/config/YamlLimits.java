@@ -12,9 +12,9 @@ import org.yaml.snakeyaml.nodes.SequenceNode;
 
 /** Measures a YAML text as if its aliases were written out. Boot's loader expands them without any limit. */
 final class YamlLimits {
-    private static final int MOST_LEVELS = 100;
-    private static final int MOST_NODES = 100_000;
-    private static final int MOST_CHARACTERS = 16_000_000;
+    private static final int MAX_LEVELS = 100;
+    private static final int MAX_NODES = 100_000;
+    private static final int MAX_CHARACTERS = 16_000_000;
 
     private final KeyOrigin origin;
     private int nodes;
@@ -34,9 +34,9 @@ final class YamlLimits {
 
     private void visit(Node node, int level, long nameLength) {
         characters += nameLength + length(node);
-        require(level <= MOST_LEVELS, "an alias that contains itself, or more than " + MOST_LEVELS + " levels");
-        require(++nodes <= MOST_NODES, "more than " + MOST_NODES + " values");
-        require(characters <= MOST_CHARACTERS, "more than " + MOST_CHARACTERS + " characters in names and values");
+        require(level <= MAX_LEVELS, "an alias that contains itself, or more than " + MAX_LEVELS + " levels");
+        require(++nodes <= MAX_NODES, "more than " + MAX_NODES + " values");
+        require(characters <= MAX_CHARACTERS, "more than " + MAX_CHARACTERS + " characters in names and values");
         if (node instanceof SequenceNode list) {
             list.getValue().forEach(element -> visit(element, level + 1, nameLength + "[0]".length()));
         } else if (node instanceof MappingNode map) {

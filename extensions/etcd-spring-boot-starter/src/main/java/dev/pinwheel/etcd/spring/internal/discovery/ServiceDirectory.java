@@ -22,7 +22,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 final class ServiceDirectory implements AutoCloseable {
     private static final Log LOG = LogFactory.getLog(ServiceDirectory.class);
     private static final long PAUSE_MILLIS = 1_000;
-    private static final long LONGEST_CLOSE_MILLIS = 5_000;
+    private static final long MAX_CLOSE_MILLIS = 5_000;
 
     private final EtcdClient etcd;
     private final String prefix;
@@ -133,7 +133,7 @@ final class ServiceDirectory implements AutoCloseable {
         isClosed = true;
         thread.interrupt();
         try {
-            thread.join(LONGEST_CLOSE_MILLIS);
+            thread.join(MAX_CLOSE_MILLIS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

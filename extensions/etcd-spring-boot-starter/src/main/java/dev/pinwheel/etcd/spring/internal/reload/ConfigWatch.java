@@ -25,9 +25,9 @@ final class ConfigWatch {
     private static final Log LOG = LogFactory.getLog(ConfigWatch.class);
     private static final long MORE_CHANGES_MILLIS = 100;
     private static final long RETRY_STEP_MILLIS = 250;
-    private static final long LONGEST_WAIT_MILLIS = 5_000;
+    private static final long MAX_WAIT_MILLIS = 5_000;
     private static final long ASK_FOR_RIGHTS_MILLIS = 30_000;
-    private static final long LONGEST_REQUEST_SECONDS = 60;
+    private static final long MAX_REQUEST_SECONDS = 60;
 
     private final Imports imports;
     private final EtcdClient etcd;
@@ -71,8 +71,8 @@ final class ConfigWatch {
         if (isStopped) {
             request.complete(STOPPED);
         }
-        Outcome late = new Outcome.NotRead("the reload has not ended within " + LONGEST_REQUEST_SECONDS + " s");
-        return request.completeOnTimeout(late, LONGEST_REQUEST_SECONDS, TimeUnit.SECONDS)
+        Outcome late = new Outcome.NotRead("the reload has not ended within " + MAX_REQUEST_SECONDS + " s");
+        return request.completeOnTimeout(late, MAX_REQUEST_SECONDS, TimeUnit.SECONDS)
                 .join();
     }
 
@@ -83,7 +83,7 @@ final class ConfigWatch {
         thread.interrupt();
         requests.forEach(request -> request.complete(STOPPED));
         try {
-            thread.join(LONGEST_WAIT_MILLIS);
+            thread.join(MAX_WAIT_MILLIS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
@@ -103,7 +103,7 @@ final class ConfigWatch {
                 } catch (Throwable e) {
                     if (!isStopped) {
                         failed(e);
-                        awaitChange(Math.min(failures * RETRY_STEP_MILLIS, LONGEST_WAIT_MILLIS));
+                        awaitChange(Math.min(failures * RETRY_STEP_MILLIS, MAX_WAIT_MILLIS));
                     }
                 }
             }
@@ -142,7 +142,7 @@ final class ConfigWatch {
             // No watch reports that the user has got a right.
             boolean lacksRights = watches && imports.report(first).state() != ConfigStatus.State.CURRENT;
             while (!isStopped) {
-                boolean hasChanged = awaitChange(failures > 0 ? LONGEST_WAIT_MILLIS : ASK_FOR_RIGHTS_MILLIS);
+                boolean hasChanged = awaitChange(failures > 0 ? MAX_WAIT_MILLIS : ASK_FOR_RIGHTS_MILLIS);
                 if ((hasChanged || lacksRights)
                         && !end.isDone()
                         && !read().readable().equals(first.readable())) {

@@ -32,10 +32,10 @@ import java.util.stream.Stream;
 
 /** Lets a script run on a real cluster. Its keys have a prefix, which keeps them from those of the other runs. */
 final class RealStage implements Stage, AutoCloseable {
-    private static final Duration LEAST_SLACK = Duration.ofMillis(100);
+    private static final Duration MIN_SLACK = Duration.ofMillis(100);
 
     /** More slack than a deadline says nothing about deadlines. */
-    private static final Duration MOST_SLACK = Duration.ofSeconds(5);
+    private static final Duration MAX_SLACK = Duration.ofSeconds(5);
 
     /** Two such stalls use up the time for which a client waits for a response. */
     private static final Duration STARVATION = Duration.ofSeconds(1);
@@ -218,11 +218,11 @@ final class RealStage implements Stage, AutoCloseable {
     @Override
     public List<String> remains() {
         // The end of a call passes through the client's timer, the transport and a callback. Each can stall.
-        slack = turns.longestStall(now()).multipliedBy(3).plus(LEAST_SLACK);
+        slack = turns.longestStall(now()).multipliedBy(3).plus(MIN_SLACK);
         if (turns.longestStall(now().minus(settled)).compareTo(STARVATION) > 0 || cluster.hadLateElection()) {
             unjudged.add(Judge.Promise.EVERYTHING_RETURNS);
         }
-        hasRealTime = slack.compareTo(MOST_SLACK) <= 0;
+        hasRealTime = slack.compareTo(MAX_SLACK) <= 0;
         return Stream.concat(
                         applications.values().stream()
                                 .flatMap(application -> application.tap().open().stream())

@@ -23,7 +23,7 @@ import java.util.concurrent.locks.ReentrantLock;
  */
 final class Turns implements AutoCloseable {
     private static final Duration TICK = Duration.ofMillis(100);
-    private static final Duration SHORTEST_STALL = Duration.ofMillis(10);
+    private static final Duration MIN_STALL = Duration.ofMillis(10);
 
     private final ReentrantLock turn = new ReentrantLock(true);
 
@@ -205,7 +205,7 @@ final class Turns implements AutoCloseable {
 
     private void stalledSince(long due) {
         long now = System.nanoTime();
-        if (now - due > SHORTEST_STALL.toNanos()) {
+        if (now - due > MIN_STALL.toNanos()) {
             stalls.put(now, now - due);
         }
     }

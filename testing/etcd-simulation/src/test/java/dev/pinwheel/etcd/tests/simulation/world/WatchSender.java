@@ -22,7 +22,7 @@ final class WatchSender {
     /**
      * With longer queues, the stalls would add up to many seconds, which is a fault that the judge knows nothing of.
      */
-    private static final int MOST_QUEUED_IN_STALL = 8;
+    private static final int MAX_QUEUED_IN_STALL = 8;
 
     private final ServerCall call;
     private final Dice dice;
@@ -57,7 +57,7 @@ final class WatchSender {
         if (!isScheduled && !(controlQueue.isEmpty() && eventQueue.isEmpty())) {
             isScheduled = true;
             call.after(
-                    isRough && controlQueue.size() + eventQueue.size() <= MOST_QUEUED_IN_STALL && dice.oneIn(4)
+                    isRough && controlQueue.size() + eventQueue.size() <= MAX_QUEUED_IN_STALL && dice.oneIn(4)
                             ? dice.millis(0, 300)
                             : dice.latency().dividedBy(10),
                     () -> {

@@ -30,8 +30,8 @@ class ManyWatchesTest {
     private static final int WATCHES =
             Integer.getInteger("pinwheel.watches", Transports.EVERY_COMBINATION ? 1_000 : 400);
     private static final int EVENTS = 2;
-    private static final int MOST_THREADS = 256; // As in T7.2; a transport may have a pool.
-    private static final long MOST_HEAP = 48 * 1024; // 32 KiB for the exchange (T7.3), and the rest for the watch.
+    private static final int MAX_THREADS = 256; // As in T7.2; a transport may have a pool.
+    private static final long MAX_HEAP = 48 * 1024; // 32 KiB for the exchange (T7.3), and the rest for the watch.
 
     /** OkHttp needs a thread for each exchange. */
     static List<String> transports() {
@@ -73,8 +73,8 @@ class ManyWatchesTest {
             System.out.printf(
                     "%s: %d watches, %d threads of the client, %d bytes of heap for each, one event to all in %s ms%n",
                     transport, WATCHES, threads, heap, took);
-            assertThat(threads).isLessThan(MOST_THREADS);
-            assertThat(heap).isLessThan(MOST_HEAP);
+            assertThat(threads).isLessThan(MAX_THREADS);
+            assertThat(heap).isLessThan(MAX_HEAP);
             assertThat(watches).allMatch(one -> one.failure == null);
         }
     }

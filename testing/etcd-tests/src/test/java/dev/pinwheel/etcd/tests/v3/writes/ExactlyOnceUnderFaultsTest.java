@@ -25,7 +25,7 @@ class ExactlyOnceUnderFaultsTest {
     private static final int WRITES = Integer.getInteger("once.writes", 100_000);
 
     /** How long it may take for that. */
-    private static final Duration LONGEST = Duration.ofMinutes(Integer.getInteger("once.minutes", 10));
+    private static final Duration MAX_TIME = Duration.ofMinutes(Integer.getInteger("once.minutes", 10));
 
     /** The only transport to test; empty for all. */
     private static final String TRANSPORT = System.getProperty("once.transport", "");
@@ -76,7 +76,7 @@ class ExactlyOnceUnderFaultsTest {
             while (faults < all.size() || writers.count() < writes) {
                 assertThat(Duration.ofNanos(System.nanoTime() - begin))
                         .as("the time for %d of %d writes", writers.count(), writes)
-                        .isLessThan(LONGEST);
+                        .isLessThan(MAX_TIME);
                 RealEtcd.Member victim =
                         etcd.member(network.member(client.endpoints().get(0)));
                 all.get(faults++ % all.size()).happen(setup, victim, eachFault);
