@@ -2,7 +2,8 @@ package dev.pinwheel.etcd.internal.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.pinwheel.etcd.internal.runtime.SystemRuntime;
+import dev.pinwheel.etcd.internal.client.VirtualTime;
+import dev.pinwheel.etcd.internal.runtime.ClientRuntime;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
@@ -11,8 +12,9 @@ final class FirstResponseTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
     private static final Duration MIN_TIMEOUT = Duration.ofSeconds(20);
 
-    private final FirstResponse first = new FirstResponse(new SystemRuntime());
-    private final long start = System.nanoTime();
+    private final ClientRuntime clock = VirtualTime.runtime();
+    private final FirstResponse first = new FirstResponse(clock);
+    private final long start = clock.nanoTime();
 
     @Test // F11
     void noResponseYet_atLeastTwentySeconds() {
@@ -24,17 +26,17 @@ final class FirstResponseTest {
     void responseReceivedBefore_usualTimeout() {
         first.received();
 
-        assertThat(first.allowed(TIMEOUT, Duration.ZERO, System.nanoTime())).isEqualTo(TIMEOUT);
+        assertThat(first.allowed(TIMEOUT, Duration.ZERO, clock.nanoTime())).isEqualTo(TIMEOUT);
     }
 
     @Test // F11
     void responseReceivedMeanwhile_usualTimeoutAgain() {
         first.received();
-        long threeSecondsAgo = System.nanoTime() - Duration.ofSeconds(3).toNanos();
-        long nineteenSecondsAgo = System.nanoTime() - Duration.ofSeconds(19).toNanos();
+        long threeSecondsAgo = clock.nanoTime() - Duration.ofSeconds(3).toNanos();
+        long nineteenSecondsAgo = clock.nanoTime() - Duration.ofSeconds(19).toNanos();
 
         assertThat(first.allowed(TIMEOUT, Duration.ZERO, threeSecondsAgo))
-                .isBetween(Duration.ofSeconds(4), Duration.ofSeconds(5));
+                .isCloseTo(Duration.ofSeconds(5), Duration.ofNanos(10));
         assertThat(first.allowed(TIMEOUT, Duration.ZERO, nineteenSecondsAgo)).isEqualTo(MIN_TIMEOUT);
     }
 
@@ -53,6 +55,6 @@ final class FirstResponseTest {
 
         first.received();
 
-        assertThat(first.allowed(TIMEOUT, share, System.nanoTime())).isEqualTo(TIMEOUT);
+        assertThat(first.allowed(TIMEOUT, share, clock.nanoTime())).isEqualTo(TIMEOUT);
     }
 }

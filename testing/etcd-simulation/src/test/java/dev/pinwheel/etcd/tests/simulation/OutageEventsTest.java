@@ -36,8 +36,8 @@ class OutageEventsTest {
     @Test
     void outageWithOneEndpoint_reportsEachChangeOnce() {
         World.run(WorldOptions.of(1).withMembers(1), world -> {
-            EtcdClient etcd =
-                    world.client("client", builder -> builder.listener(into(first)).listener(into(second)));
+            EtcdClient etcd = world.client(
+                    "client", builder -> builder.listener(into(first)).listener(into(second)));
             try (var registration = etcd.leases().register(Put.of("web", "1"), TTL);
                     Lock lock = etcd.locks().withTtl(TTL).acquire("x");
                     Mirror mirror = etcd.kv().mirror(KeyRange.key("web"))) {
@@ -52,7 +52,9 @@ class OutageEventsTest {
                 world.cluster().stop(0);
                 world.sleep(TTL.plus(OUTAGE));
 
-                assertThat(first).containsExactlyInAnyOrder("unavailable", "leaseLost", "leaseLost", "lockLost x", "registrationLost web");
+                assertThat(first)
+                        .containsExactlyInAnyOrder(
+                                "unavailable", "leaseLost", "leaseLost", "lockLost x", "registrationLost web");
                 assertThat(second).containsExactlyInAnyOrderElementsOf(first);
                 first.clear();
                 assertThat(lock.isHeld()).isFalse();
@@ -86,6 +88,7 @@ class OutageEventsTest {
             }
             return null;
         };
-        return (ClientListener) Proxy.newProxyInstance(ClientListener.class.getClassLoader(), new Class<?>[] {ClientListener.class}, handler);
+        return (ClientListener) Proxy.newProxyInstance(
+                ClientListener.class.getClassLoader(), new Class<?>[] {ClientListener.class}, handler);
     }
 }

@@ -67,7 +67,8 @@ final class Search {
                         .findFirst()
                         .map(String::valueOf)
                         .orElse(rule)
-                + "\nreplay: mvn test -pl :etcd-simulation -am -Dsurefire.failIfNoSpecifiedTests=false -Dtest=" + test + " "
+                + "\nreplay: mvn test -pl :etcd-simulation -am -Dsurefire.failIfNoSpecifiedTests=false -Dtest=" + test
+                + " "
                 + replay
                 + " -Dsimulation.trace=true\nshortest script, "
                 + shortest.steps().size() + " of " + script.steps().size()

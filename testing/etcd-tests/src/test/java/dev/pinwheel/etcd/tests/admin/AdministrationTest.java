@@ -4,13 +4,13 @@ import static dev.pinwheel.etcd.tests.support.Timeouts.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.pinwheel.etcd.tests.support.Timeouts;
 import dev.pinwheel.etcd.Bytes;
 import dev.pinwheel.etcd.RefusedException;
 import dev.pinwheel.etcd.RefusedException.Reason;
 import dev.pinwheel.etcd.auth.PermissionType;
 import dev.pinwheel.etcd.testing.Ports;
 import dev.pinwheel.etcd.testing.RealEtcd;
+import dev.pinwheel.etcd.tests.support.Timeouts;
 import dev.pinwheel.etcd.tests.support.V3Clients;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import dev.pinwheel.etcd.v3.admin.Auth;

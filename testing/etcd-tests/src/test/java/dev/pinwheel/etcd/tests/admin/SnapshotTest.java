@@ -3,12 +3,12 @@ package dev.pinwheel.etcd.tests.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.pinwheel.etcd.tests.support.Timeouts;
 import dev.pinwheel.etcd.Bytes;
 import dev.pinwheel.etcd.CallCancelledException;
 import dev.pinwheel.etcd.ClusterException;
 import dev.pinwheel.etcd.examples.AdministrationExample;
 import dev.pinwheel.etcd.testing.RealEtcd;
+import dev.pinwheel.etcd.tests.support.Timeouts;
 import dev.pinwheel.etcd.tests.support.V3Clients;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import dev.pinwheel.etcd.v3.admin.Maintenance.SnapshotProgress;

@@ -166,7 +166,8 @@ class CodeBlocksTest {
     void everyBlockForSpringBoot_isCodeThatRuns(Path page) throws IOException {
         StringBuilder sources = new StringBuilder();
         for (Path folder : List.of(
-                Project.module("etcd-examples").resolve("spring-boot/src"), Project.file("testing/consumers/spring-boot"))) {
+                Project.module("etcd-examples").resolve("spring-boot/src"),
+                Project.file("testing/consumers/spring-boot"))) {
             try (Stream<Path> files = Files.walk(folder)) {
                 for (Path file : files.filter(Files::isRegularFile).toList()) {
                     sources.append(Files.readString(file));

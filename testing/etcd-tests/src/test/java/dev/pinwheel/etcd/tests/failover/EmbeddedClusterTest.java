@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-import dev.pinwheel.etcd.tests.support.Transports;
 import dev.pinwheel.etcd.ClientListener;
 import dev.pinwheel.etcd.ClusterException;
 import dev.pinwheel.etcd.DeadlineExceededException;
@@ -14,6 +13,7 @@ import dev.pinwheel.etcd.EndpointFailure;
 import dev.pinwheel.etcd.Outcome;
 import dev.pinwheel.etcd.embedded.EmbeddedEtcd;
 import dev.pinwheel.etcd.embedded.EmbeddedMember;
+import dev.pinwheel.etcd.tests.support.Transports;
 import dev.pinwheel.etcd.v2.EtcdV2Client;
 import dev.pinwheel.etcd.v2.keys.GetOptions;
 import dev.pinwheel.etcd.v2.keys.Node;

@@ -4,11 +4,11 @@ import static dev.pinwheel.etcd.tests.support.Timeouts.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
-import dev.pinwheel.etcd.tests.support.Transports;
 import dev.pinwheel.etcd.CallCancelledException;
 import dev.pinwheel.etcd.embedded.EmbeddedEtcd;
 import dev.pinwheel.etcd.embedded.fault.Fault;
 import dev.pinwheel.etcd.embedded.request.Requests;
+import dev.pinwheel.etcd.tests.support.Transports;
 import dev.pinwheel.etcd.v2.EtcdV2Client;
 import dev.pinwheel.etcd.v2.keys.KeysResponse;
 import java.time.Duration;

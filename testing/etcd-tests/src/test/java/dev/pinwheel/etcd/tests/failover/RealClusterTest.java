@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.awaitility.Awaitility.await;
 
-import dev.pinwheel.etcd.tests.support.Transports;
 import dev.pinwheel.etcd.ClusterException;
 import dev.pinwheel.etcd.EndpointFailure;
 import dev.pinwheel.etcd.InvalidResponseException;
 import dev.pinwheel.etcd.Outcome;
 import dev.pinwheel.etcd.testing.EtcdVersions;
 import dev.pinwheel.etcd.testing.RealEtcd;
+import dev.pinwheel.etcd.tests.support.Transports;
 import dev.pinwheel.etcd.v2.EtcdV2Client;
 import dev.pinwheel.etcd.v2.keys.GetOptions;
 import dev.pinwheel.etcd.v2.keys.Node;

@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import dev.pinwheel.etcd.tests.support.Timeouts;
-import dev.pinwheel.etcd.tests.support.Transports;
 import dev.pinwheel.etcd.EndpointSelection;
 import dev.pinwheel.etcd.EtcdException;
 import dev.pinwheel.etcd.NoLeaderException;
 import dev.pinwheel.etcd.testing.RealEtcd;
+import dev.pinwheel.etcd.tests.support.Timeouts;
+import dev.pinwheel.etcd.tests.support.Transports;
 import dev.pinwheel.etcd.v2.EtcdV2Client;
 import java.net.URI;
 import java.time.Duration;

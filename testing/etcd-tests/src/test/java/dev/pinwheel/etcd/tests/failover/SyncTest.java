@@ -3,11 +3,11 @@ package dev.pinwheel.etcd.tests.failover;
 import static dev.pinwheel.etcd.tests.support.Timeouts.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.pinwheel.etcd.tests.support.Transports;
 import dev.pinwheel.etcd.AutoSync;
 import dev.pinwheel.etcd.EndpointHealth;
 import dev.pinwheel.etcd.embedded.EmbeddedEtcd;
 import dev.pinwheel.etcd.embedded.EmbeddedMember;
+import dev.pinwheel.etcd.tests.support.Transports;
 import dev.pinwheel.etcd.v2.EtcdV2Client;
 import java.net.URI;
 import java.time.Duration;

@@ -93,6 +93,7 @@ class CommandsTest {
     void readOnlyProject_isNamed(@TempDir Path dir) throws Exception {
         Path project = dir.resolve("project");
         Path command = command(project, "build_once etcd-core");
+        Files.createFile(Files.createDirectory(project.resolve("etcd-core")).resolve("pom.xml"));
         assertThat(project.toFile().setWritable(false)).isTrue();
         assumeFalse(Files.isWritable(project), "root can write everywhere");
 

@@ -3,11 +3,11 @@ package dev.pinwheel.etcd.tests.network;
 import static dev.pinwheel.etcd.tests.network.Application.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.pinwheel.etcd.testing.Relay;
 import dev.pinwheel.etcd.SrvDiscovery;
 import dev.pinwheel.etcd.embedded.EmbeddedEtcd;
 import dev.pinwheel.etcd.testing.Ports;
 import dev.pinwheel.etcd.testing.RealEtcd;
+import dev.pinwheel.etcd.testing.Relay;
 import dev.pinwheel.etcd.tests.support.Timeouts;
 import dev.pinwheel.etcd.tests.support.V3Clients;
 import dev.pinwheel.etcd.v3.EtcdClient;

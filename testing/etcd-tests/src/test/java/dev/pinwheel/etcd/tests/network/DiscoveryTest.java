@@ -3,13 +3,13 @@ package dev.pinwheel.etcd.tests.network;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.pinwheel.etcd.tests.support.Transports;
 import dev.pinwheel.etcd.DiscoveryException;
 import dev.pinwheel.etcd.SrvDiscovery;
 import dev.pinwheel.etcd.Tls;
 import dev.pinwheel.etcd.embedded.EmbeddedEtcd;
 import dev.pinwheel.etcd.embedded.EmbeddedMember;
 import dev.pinwheel.etcd.embedded.tls.CertificateAuthority;
+import dev.pinwheel.etcd.tests.support.Transports;
 import dev.pinwheel.etcd.v2.EtcdV2Client;
 import java.net.DatagramSocket;
 import java.net.InetAddress;

@@ -4,12 +4,12 @@ import static dev.pinwheel.etcd.tests.network.Application.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.pinwheel.etcd.testing.Relay;
 import dev.pinwheel.etcd.Tls;
 import dev.pinwheel.etcd.embedded.EmbeddedEtcd;
 import dev.pinwheel.etcd.embedded.tls.CertificateAuthority;
 import dev.pinwheel.etcd.embedded.tls.CertificateSpec;
 import dev.pinwheel.etcd.embedded.tls.ServerTls;
+import dev.pinwheel.etcd.testing.Relay;
 import dev.pinwheel.etcd.tests.support.V3Clients;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import java.io.IOException;

@@ -3,14 +3,14 @@ package dev.pinwheel.etcd.tests.network;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import dev.pinwheel.etcd.tests.support.Responder;
-import dev.pinwheel.etcd.tests.support.Timeouts;
-import dev.pinwheel.etcd.tests.support.Transports;
 import dev.pinwheel.etcd.EndpointHealth;
 import dev.pinwheel.etcd.EtcdException;
 import dev.pinwheel.etcd.Tls;
 import dev.pinwheel.etcd.embedded.EmbeddedEtcd;
 import dev.pinwheel.etcd.embedded.tls.CertificateAuthority;
+import dev.pinwheel.etcd.tests.support.Responder;
+import dev.pinwheel.etcd.tests.support.Timeouts;
+import dev.pinwheel.etcd.tests.support.Transports;
 import dev.pinwheel.etcd.tests.support.V3Clients;
 import dev.pinwheel.etcd.v2.EtcdV2Client;
 import dev.pinwheel.etcd.v3.EtcdClient;

@@ -1,8 +1,8 @@
 package dev.pinwheel.etcd.tests.network;
 
-import dev.pinwheel.etcd.tests.support.Timeouts;
 import dev.pinwheel.etcd.testing.Ports;
 import dev.pinwheel.etcd.testing.Programs;
+import dev.pinwheel.etcd.tests.support.Timeouts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;

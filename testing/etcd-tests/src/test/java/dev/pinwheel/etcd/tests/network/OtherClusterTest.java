@@ -4,13 +4,13 @@ import static dev.pinwheel.etcd.tests.network.Application.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.pinwheel.etcd.testing.Relay;
 import dev.pinwheel.etcd.GapReason;
 import dev.pinwheel.etcd.WatchGapException;
 import dev.pinwheel.etcd.embedded.EmbeddedEtcd;
-import dev.pinwheel.etcd.testing.RealEtcd;
-import dev.pinwheel.etcd.tests.support.Timeouts;
 import dev.pinwheel.etcd.testing.ClientLog;
+import dev.pinwheel.etcd.testing.RealEtcd;
+import dev.pinwheel.etcd.testing.Relay;
+import dev.pinwheel.etcd.tests.support.Timeouts;
 import dev.pinwheel.etcd.tests.support.V3Clients;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import dev.pinwheel.etcd.v3.kv.Get;

@@ -1,7 +1,7 @@
 package dev.pinwheel.etcd.tests.network;
 
-import dev.pinwheel.etcd.testing.Relay;
 import dev.pinwheel.etcd.embedded.EmbeddedEtcd;
+import dev.pinwheel.etcd.testing.Relay;
 import dev.pinwheel.etcd.tests.support.V3Clients;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import java.net.URI;

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.pinwheel.etcd.testing.ClientLog;
 import dev.pinwheel.etcd.CallCancelledException;
 import dev.pinwheel.etcd.CallObserver;
 import dev.pinwheel.etcd.CallObserver.Result;
@@ -13,6 +12,7 @@ import dev.pinwheel.etcd.DeadlineExceededException;
 import dev.pinwheel.etcd.EtcdException;
 import dev.pinwheel.etcd.embedded.EmbeddedEtcd;
 import dev.pinwheel.etcd.embedded.EmbeddedMember;
+import dev.pinwheel.etcd.testing.ClientLog;
 import dev.pinwheel.etcd.tests.support.Timeouts;
 import dev.pinwheel.etcd.v2.EtcdV2Client;
 import dev.pinwheel.etcd.v2.keys.SetOptions;

@@ -6,8 +6,6 @@ import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.pinwheel.etcd.tests.support.Timeouts;
-import dev.pinwheel.etcd.tests.support.Transports;
 import dev.pinwheel.etcd.RefusedException;
 import dev.pinwheel.etcd.Tls;
 import dev.pinwheel.etcd.auth.PermissionType;
@@ -17,6 +15,8 @@ import dev.pinwheel.etcd.embedded.tls.Identity;
 import dev.pinwheel.etcd.embedded.tls.PemFiles;
 import dev.pinwheel.etcd.embedded.tls.ServerTls.ClientAuth;
 import dev.pinwheel.etcd.examples.transport.ExampleTransportFactory;
+import dev.pinwheel.etcd.tests.support.Timeouts;
+import dev.pinwheel.etcd.tests.support.Transports;
 import dev.pinwheel.etcd.tests.support.V3Clients;
 import dev.pinwheel.etcd.v2.EtcdV2Client;
 import dev.pinwheel.etcd.v3.EtcdClient;

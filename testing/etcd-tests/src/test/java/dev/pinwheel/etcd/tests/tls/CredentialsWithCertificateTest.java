@@ -3,13 +3,13 @@ package dev.pinwheel.etcd.tests.tls;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-import dev.pinwheel.etcd.tests.support.Timeouts;
 import dev.pinwheel.etcd.RefusedException;
 import dev.pinwheel.etcd.RefusedException.Reason;
 import dev.pinwheel.etcd.Tls;
 import dev.pinwheel.etcd.auth.PermissionType;
 import dev.pinwheel.etcd.testing.EtcdVersions;
 import dev.pinwheel.etcd.testing.RealEtcdCommand;
+import dev.pinwheel.etcd.tests.support.Timeouts;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import dev.pinwheel.etcd.v3.kv.KeyRange;
 import dev.pinwheel.etcd.v3.watch.WatchOptions;

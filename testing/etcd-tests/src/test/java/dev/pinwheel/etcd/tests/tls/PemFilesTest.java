@@ -4,9 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.pinwheel.etcd.testing.EtcdVersions;
-import dev.pinwheel.etcd.tests.support.Timeouts;
-import dev.pinwheel.etcd.tests.support.Transports;
 import dev.pinwheel.etcd.ClusterException;
 import dev.pinwheel.etcd.Tls;
 import dev.pinwheel.etcd.embedded.EmbeddedEtcd;
@@ -15,7 +12,10 @@ import dev.pinwheel.etcd.embedded.tls.CertificateSpec;
 import dev.pinwheel.etcd.embedded.tls.Identity;
 import dev.pinwheel.etcd.embedded.tls.PemFiles;
 import dev.pinwheel.etcd.examples.TlsExample;
+import dev.pinwheel.etcd.testing.EtcdVersions;
 import dev.pinwheel.etcd.testing.RealEtcdCommand;
+import dev.pinwheel.etcd.tests.support.Timeouts;
+import dev.pinwheel.etcd.tests.support.Transports;
 import dev.pinwheel.etcd.tests.support.V3Clients;
 import dev.pinwheel.etcd.v2.EtcdV2Client;
 import dev.pinwheel.etcd.v3.EtcdClient;
@@ -69,8 +69,8 @@ class PemFilesTest {
     @Test
     @Tag("real-etcd")
     void exampleOfTheDocumentation_usesFilesOfOpenSsl() {
-        try (RealEtcdCommand cluster = RealEtcdCommand.start(
-                        EtcdVersions.V3, "--tls", dir.toString(), "--client-cert-auth");
+        try (RealEtcdCommand cluster =
+                        RealEtcdCommand.start(EtcdVersions.V3, "--tls", dir.toString(), "--client-cert-auth");
                 EtcdClient etcd = Timeouts.steady(
                                 TlsExample.client(cluster.endpoints().get(0).toString(), dir))
                         .transport(V3Clients.TRANSPORT)

@@ -1,8 +1,8 @@
 package dev.pinwheel.etcd.tests.v2;
 
-import dev.pinwheel.etcd.tests.support.Timeouts;
 import dev.pinwheel.etcd.embedded.EmbeddedEtcd;
 import dev.pinwheel.etcd.testing.RealEtcd;
+import dev.pinwheel.etcd.tests.support.Timeouts;
 import java.net.URI;
 import java.util.List;
 

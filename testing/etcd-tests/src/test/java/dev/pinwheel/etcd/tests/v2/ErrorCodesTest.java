@@ -3,13 +3,13 @@ package dev.pinwheel.etcd.tests.v2;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-import dev.pinwheel.etcd.tests.support.Transports;
 import dev.pinwheel.etcd.ClusterException;
 import dev.pinwheel.etcd.Credentials;
 import dev.pinwheel.etcd.Outcome;
 import dev.pinwheel.etcd.embedded.EmbeddedEtcd;
 import dev.pinwheel.etcd.embedded.EmbeddedMember;
 import dev.pinwheel.etcd.embedded.fault.Fault;
+import dev.pinwheel.etcd.tests.support.Transports;
 import dev.pinwheel.etcd.v2.EtcdV2Client;
 import dev.pinwheel.etcd.v2.RawRequest;
 import dev.pinwheel.etcd.v2.RawResponse;

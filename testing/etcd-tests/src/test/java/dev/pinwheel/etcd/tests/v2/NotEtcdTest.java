@@ -5,13 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-import dev.pinwheel.etcd.tests.support.Transports;
 import dev.pinwheel.etcd.ClusterException;
 import dev.pinwheel.etcd.DeadlineExceededException;
 import dev.pinwheel.etcd.EndpointFailure;
 import dev.pinwheel.etcd.InvalidResponseException;
 import dev.pinwheel.etcd.tck.server.RawServer;
 import dev.pinwheel.etcd.tck.server.Scripts;
+import dev.pinwheel.etcd.tests.support.Transports;
 import dev.pinwheel.etcd.v2.EtcdV2Client;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;

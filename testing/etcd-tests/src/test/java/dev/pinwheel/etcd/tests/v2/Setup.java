@@ -1,8 +1,8 @@
 package dev.pinwheel.etcd.tests.v2;
 
+import dev.pinwheel.etcd.Credentials;
 import dev.pinwheel.etcd.tests.support.Face;
 import dev.pinwheel.etcd.tests.support.Transports;
-import dev.pinwheel.etcd.Credentials;
 import dev.pinwheel.etcd.v2.EtcdV2Client;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,10 +2,10 @@ package dev.pinwheel.etcd.tests.v2.watch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.pinwheel.etcd.tests.support.Transports;
 import dev.pinwheel.etcd.tck.server.RawServer;
 import dev.pinwheel.etcd.tck.server.ReceivedRequest;
 import dev.pinwheel.etcd.tck.server.ServerConnection;
+import dev.pinwheel.etcd.tests.support.Transports;
 import dev.pinwheel.etcd.v2.EtcdV2Client;
 import dev.pinwheel.etcd.v2.keys.WatchEvent;
 import dev.pinwheel.etcd.v2.keys.WatchOptions;

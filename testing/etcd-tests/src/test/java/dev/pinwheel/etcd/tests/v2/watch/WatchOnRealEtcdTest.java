@@ -3,8 +3,8 @@ package dev.pinwheel.etcd.tests.v2.watch;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.pinwheel.etcd.tests.support.Transports;
 import dev.pinwheel.etcd.testing.RealEtcd;
+import dev.pinwheel.etcd.tests.support.Transports;
 import dev.pinwheel.etcd.v2.EtcdV2Client;
 import dev.pinwheel.etcd.v2.keys.OnGap;
 import dev.pinwheel.etcd.v2.keys.WatchEvent;

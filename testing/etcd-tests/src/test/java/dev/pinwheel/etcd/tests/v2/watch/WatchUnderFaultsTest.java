@@ -3,11 +3,11 @@ package dev.pinwheel.etcd.tests.v2.watch;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.pinwheel.etcd.tests.support.Transports;
 import dev.pinwheel.etcd.ClientListener;
 import dev.pinwheel.etcd.EndpointEvent;
 import dev.pinwheel.etcd.embedded.EmbeddedEtcd;
 import dev.pinwheel.etcd.embedded.EmbeddedMember;
+import dev.pinwheel.etcd.tests.support.Transports;
 import dev.pinwheel.etcd.v2.EtcdV2Client;
 import dev.pinwheel.etcd.v2.keys.WatchOptions;
 import dev.pinwheel.etcd.v2.keys.Watcher;

@@ -2,12 +2,12 @@ package dev.pinwheel.etcd.tests.v2.watch;
 
 import static dev.pinwheel.etcd.tests.support.Timeouts.await;
 
-import dev.pinwheel.etcd.tests.support.Transports;
 import dev.pinwheel.etcd.CallCancelledException;
 import dev.pinwheel.etcd.WatchPosition;
 import dev.pinwheel.etcd.WatchPosition.ApiVersion;
 import dev.pinwheel.etcd.embedded.EmbeddedEtcd;
 import dev.pinwheel.etcd.examples.WatchesExample;
+import dev.pinwheel.etcd.tests.support.Transports;
 import dev.pinwheel.etcd.v2.EtcdV2Client;
 import dev.pinwheel.etcd.v2.keys.KeysResponse;
 import java.io.IOException;

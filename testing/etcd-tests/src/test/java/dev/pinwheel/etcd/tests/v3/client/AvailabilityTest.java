@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import dev.pinwheel.etcd.tests.support.V3Clients;
 import dev.pinwheel.etcd.CallCancelledException;
 import dev.pinwheel.etcd.ClientListener;
 import dev.pinwheel.etcd.ClusterClient;
@@ -14,6 +13,7 @@ import dev.pinwheel.etcd.RefusedException;
 import dev.pinwheel.etcd.embedded.EmbeddedEtcd;
 import dev.pinwheel.etcd.embedded.EmbeddedMember;
 import dev.pinwheel.etcd.testing.RealEtcdCommand;
+import dev.pinwheel.etcd.tests.support.V3Clients;
 import dev.pinwheel.etcd.v2.EtcdV2Client;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import java.net.URI;

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import dev.pinwheel.etcd.tests.support.V3Clients;
-import dev.pinwheel.etcd.tests.support.SharedEtcd;
 import dev.pinwheel.etcd.ClientListener;
 import dev.pinwheel.etcd.LockLostException;
+import dev.pinwheel.etcd.tests.support.SharedEtcd;
+import dev.pinwheel.etcd.tests.support.V3Clients;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import dev.pinwheel.etcd.v3.kv.Get;
 import dev.pinwheel.etcd.v3.kv.KeyRange;

@@ -3,9 +3,9 @@ package dev.pinwheel.etcd.tests.v3.client;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.pinwheel.etcd.tests.support.V3Clients;
 import dev.pinwheel.etcd.testing.Programs;
 import dev.pinwheel.etcd.testing.RealEtcdCommand;
+import dev.pinwheel.etcd.tests.support.V3Clients;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import java.io.IOException;
 import java.nio.file.Path;

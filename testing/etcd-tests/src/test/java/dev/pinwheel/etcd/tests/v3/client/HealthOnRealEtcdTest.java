@@ -2,9 +2,9 @@ package dev.pinwheel.etcd.tests.v3.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.pinwheel.etcd.tests.support.SharedEtcd;
 import dev.pinwheel.etcd.EndpointHealth;
 import dev.pinwheel.etcd.EndpointHealth.Status;
+import dev.pinwheel.etcd.tests.support.SharedEtcd;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import java.net.URI;
 import java.net.http.HttpClient;

@@ -3,9 +3,9 @@ package dev.pinwheel.etcd.tests.v3.kv;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.pinwheel.etcd.tests.support.V3Clients;
 import dev.pinwheel.etcd.testing.EtcdVersions;
 import dev.pinwheel.etcd.testing.RealEtcd;
+import dev.pinwheel.etcd.tests.support.V3Clients;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import dev.pinwheel.etcd.v3.kv.Get;
 import dev.pinwheel.etcd.v3.kv.KeyRange;

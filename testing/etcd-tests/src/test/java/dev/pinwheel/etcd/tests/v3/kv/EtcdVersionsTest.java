@@ -2,10 +2,10 @@ package dev.pinwheel.etcd.tests.v3.kv;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.pinwheel.etcd.tests.support.V3Clients;
 import dev.pinwheel.etcd.Tls;
 import dev.pinwheel.etcd.testing.EtcdVersions;
 import dev.pinwheel.etcd.testing.RealEtcdCommand;
+import dev.pinwheel.etcd.tests.support.V3Clients;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import dev.pinwheel.etcd.v3.kv.KeyValue;
 import dev.pinwheel.etcd.v3.kv.Kv;

@@ -2,7 +2,6 @@ package dev.pinwheel.etcd.tests.v3.kv;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.pinwheel.etcd.tests.support.V3Clients;
 import dev.pinwheel.etcd.LockLostException;
 import dev.pinwheel.etcd.Outcome;
 import dev.pinwheel.etcd.RefusedException;
@@ -10,6 +9,7 @@ import dev.pinwheel.etcd.RefusedException.Reason;
 import dev.pinwheel.etcd.auth.PermissionType;
 import dev.pinwheel.etcd.examples.JoinedCallsExample;
 import dev.pinwheel.etcd.testing.RealEtcd;
+import dev.pinwheel.etcd.tests.support.V3Clients;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import dev.pinwheel.etcd.v3.kv.AsyncKv;
 import dev.pinwheel.etcd.v3.kv.Delete;

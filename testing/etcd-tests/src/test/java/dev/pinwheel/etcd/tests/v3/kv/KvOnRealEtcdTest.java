@@ -3,13 +3,13 @@ package dev.pinwheel.etcd.tests.v3.kv;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.pinwheel.etcd.tests.support.V3Clients;
 import dev.pinwheel.etcd.Bytes;
 import dev.pinwheel.etcd.RefusedException;
 import dev.pinwheel.etcd.RefusedException.Reason;
 import dev.pinwheel.etcd.spi.Capability;
 import dev.pinwheel.etcd.spi.TransportFactory;
 import dev.pinwheel.etcd.testing.RealEtcdCommand;
+import dev.pinwheel.etcd.tests.support.V3Clients;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import dev.pinwheel.etcd.v3.kv.AsyncKv;
 import dev.pinwheel.etcd.v3.kv.Condition;

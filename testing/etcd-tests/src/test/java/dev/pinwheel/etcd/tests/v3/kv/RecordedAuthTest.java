@@ -2,9 +2,9 @@ package dev.pinwheel.etcd.tests.v3.kv;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.pinwheel.etcd.tests.support.V3Clients;
 import dev.pinwheel.etcd.RefusedException;
 import dev.pinwheel.etcd.testing.RealEtcdCommand;
+import dev.pinwheel.etcd.tests.support.V3Clients;
 import dev.pinwheel.etcd.tests.v3.kv.RecordedMessages.NotOfferedException;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import dev.pinwheel.etcd.v3.kv.Get;

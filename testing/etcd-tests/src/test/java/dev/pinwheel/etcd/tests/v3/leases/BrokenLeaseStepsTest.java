@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import dev.pinwheel.etcd.tests.support.V3Clients;
 import dev.pinwheel.etcd.CallCancelledException;
 import dev.pinwheel.etcd.ClientListener;
 import dev.pinwheel.etcd.EtcdException;
@@ -12,6 +11,7 @@ import dev.pinwheel.etcd.Outcome;
 import dev.pinwheel.etcd.embedded.EmbeddedEtcd;
 import dev.pinwheel.etcd.embedded.fault.Fault;
 import dev.pinwheel.etcd.embedded.request.Requests;
+import dev.pinwheel.etcd.tests.support.V3Clients;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import dev.pinwheel.etcd.v3.kv.Delete;
 import dev.pinwheel.etcd.v3.kv.Get;

@@ -7,8 +7,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
-import dev.pinwheel.etcd.tests.support.LossyTransport;
-import dev.pinwheel.etcd.tests.support.V3Clients;
 import dev.pinwheel.etcd.ClientListener;
 import dev.pinwheel.etcd.EtcdException;
 import dev.pinwheel.etcd.Outcome;
@@ -16,6 +14,8 @@ import dev.pinwheel.etcd.embedded.EmbeddedEtcd;
 import dev.pinwheel.etcd.embedded.fault.Fault;
 import dev.pinwheel.etcd.embedded.request.Headers;
 import dev.pinwheel.etcd.embedded.request.Requests;
+import dev.pinwheel.etcd.tests.support.LossyTransport;
+import dev.pinwheel.etcd.tests.support.V3Clients;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import dev.pinwheel.etcd.v3.kv.Delete;
 import dev.pinwheel.etcd.v3.kv.Get;

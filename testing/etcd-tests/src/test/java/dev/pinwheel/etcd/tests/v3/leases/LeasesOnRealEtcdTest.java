@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import dev.pinwheel.etcd.tests.support.V3Clients;
-import dev.pinwheel.etcd.tests.support.SharedEtcd;
 import dev.pinwheel.etcd.Bytes;
 import dev.pinwheel.etcd.RefusedException;
 import dev.pinwheel.etcd.RefusedException.Reason;
+import dev.pinwheel.etcd.tests.support.SharedEtcd;
+import dev.pinwheel.etcd.tests.support.V3Clients;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import dev.pinwheel.etcd.v3.kv.Condition;
 import dev.pinwheel.etcd.v3.kv.KeyRange;

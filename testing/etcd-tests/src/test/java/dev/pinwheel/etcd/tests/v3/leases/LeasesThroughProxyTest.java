@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.pinwheel.etcd.tests.support.GrpcProxy;
-import dev.pinwheel.etcd.tests.support.V3Clients;
 import dev.pinwheel.etcd.tests.support.SharedEtcd;
+import dev.pinwheel.etcd.tests.support.V3Clients;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import dev.pinwheel.etcd.v3.lease.Lease;
 import java.time.Duration;

@@ -6,12 +6,12 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import dev.pinwheel.etcd.tests.support.V3Clients;
-import dev.pinwheel.etcd.tests.support.SharedEtcd;
 import dev.pinwheel.etcd.Bytes;
 import dev.pinwheel.etcd.RefusedException;
 import dev.pinwheel.etcd.auth.PermissionType;
 import dev.pinwheel.etcd.testing.RealEtcdCommand;
+import dev.pinwheel.etcd.tests.support.SharedEtcd;
+import dev.pinwheel.etcd.tests.support.V3Clients;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import dev.pinwheel.etcd.v3.kv.Get;
 import dev.pinwheel.etcd.v3.kv.KeyRange;

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import dev.pinwheel.etcd.tests.support.SharedEtcd;
 import dev.pinwheel.etcd.CallCancelledException;
 import dev.pinwheel.etcd.LockLostException;
+import dev.pinwheel.etcd.tests.support.SharedEtcd;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import dev.pinwheel.etcd.v3.kv.Get;
 import dev.pinwheel.etcd.v3.lock.Elections;

@@ -1,9 +1,9 @@
 package dev.pinwheel.etcd.tests.v3.locks;
 
-import dev.pinwheel.etcd.tests.support.V3Clients;
 import dev.pinwheel.etcd.RefusedException;
 import dev.pinwheel.etcd.testing.Programs;
 import dev.pinwheel.etcd.testing.RealEtcdCommand;
+import dev.pinwheel.etcd.tests.support.V3Clients;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import java.io.IOException;
 import java.util.ArrayList;

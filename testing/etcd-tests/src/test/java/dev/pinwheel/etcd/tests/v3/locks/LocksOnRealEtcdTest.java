@@ -5,13 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import dev.pinwheel.etcd.tests.support.V3Clients;
-import dev.pinwheel.etcd.tests.support.SharedEtcd;
 import dev.pinwheel.etcd.CallCancelledException;
 import dev.pinwheel.etcd.LockLostException;
 import dev.pinwheel.etcd.Outcome;
 import dev.pinwheel.etcd.RefusedException;
 import dev.pinwheel.etcd.examples.LocksExample;
+import dev.pinwheel.etcd.tests.support.SharedEtcd;
+import dev.pinwheel.etcd.tests.support.V3Clients;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import dev.pinwheel.etcd.v3.kv.Condition;
 import dev.pinwheel.etcd.v3.kv.Get;

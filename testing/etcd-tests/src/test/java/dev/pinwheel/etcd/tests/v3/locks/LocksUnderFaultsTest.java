@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.awaitility.Awaitility.await;
 
+import dev.pinwheel.etcd.testing.RealEtcd;
 import dev.pinwheel.etcd.tests.support.MemberFailure;
 import dev.pinwheel.etcd.tests.support.V3Clients;
-import dev.pinwheel.etcd.testing.RealEtcd;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import dev.pinwheel.etcd.v3.kv.KeyValue;
 import dev.pinwheel.etcd.v3.kv.Put;

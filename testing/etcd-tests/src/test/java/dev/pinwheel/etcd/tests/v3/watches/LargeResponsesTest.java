@@ -3,8 +3,8 @@ package dev.pinwheel.etcd.tests.v3.watches;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.pinwheel.etcd.tests.support.SharedEtcd;
 import dev.pinwheel.etcd.Bytes;
+import dev.pinwheel.etcd.tests.support.SharedEtcd;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import dev.pinwheel.etcd.v3.kv.Delete;
 import dev.pinwheel.etcd.v3.kv.KeyRange;

@@ -5,8 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.InstanceOfAssertFactories.LIST;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
-import dev.pinwheel.etcd.tests.support.History;
-import dev.pinwheel.etcd.tests.support.V3Clients;
 import dev.pinwheel.etcd.CallCancelledException;
 import dev.pinwheel.etcd.GapReason;
 import dev.pinwheel.etcd.RefusedException;
@@ -17,6 +15,8 @@ import dev.pinwheel.etcd.examples.WatchesV3Example;
 import dev.pinwheel.etcd.spi.Capability;
 import dev.pinwheel.etcd.spi.TransportFactory;
 import dev.pinwheel.etcd.testing.RealEtcdCommand;
+import dev.pinwheel.etcd.tests.support.History;
+import dev.pinwheel.etcd.tests.support.V3Clients;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import dev.pinwheel.etcd.v3.kv.Delete;
 import dev.pinwheel.etcd.v3.kv.KeyRange;

@@ -3,10 +3,10 @@ package dev.pinwheel.etcd.tests.v3.watches;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.pinwheel.etcd.tests.support.GrpcProxy;
-import dev.pinwheel.etcd.tests.support.V3Clients;
-import dev.pinwheel.etcd.tests.support.SharedEtcd;
 import dev.pinwheel.etcd.InvalidResponseException;
+import dev.pinwheel.etcd.tests.support.GrpcProxy;
+import dev.pinwheel.etcd.tests.support.SharedEtcd;
+import dev.pinwheel.etcd.tests.support.V3Clients;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import dev.pinwheel.etcd.v3.kv.Delete;
 import dev.pinwheel.etcd.v3.kv.KeyRange;

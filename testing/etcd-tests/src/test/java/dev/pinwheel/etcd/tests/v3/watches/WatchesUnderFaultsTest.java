@@ -2,11 +2,11 @@ package dev.pinwheel.etcd.tests.v3.watches;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pinwheel.etcd.EtcdException;
+import dev.pinwheel.etcd.testing.RealEtcd;
 import dev.pinwheel.etcd.tests.support.History;
 import dev.pinwheel.etcd.tests.support.MemberFailure;
 import dev.pinwheel.etcd.tests.support.V3Clients;
-import dev.pinwheel.etcd.EtcdException;
-import dev.pinwheel.etcd.testing.RealEtcd;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import dev.pinwheel.etcd.v3.kv.Delete;
 import dev.pinwheel.etcd.v3.kv.Get;

@@ -2,9 +2,9 @@ package dev.pinwheel.etcd.tests.v3.writes;
 
 import static org.awaitility.Awaitility.await;
 
+import dev.pinwheel.etcd.testing.RealEtcd;
 import dev.pinwheel.etcd.tests.support.LossyTransport;
 import dev.pinwheel.etcd.tests.support.V3Clients;
-import dev.pinwheel.etcd.testing.RealEtcd;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import java.time.Duration;
 import java.util.List;

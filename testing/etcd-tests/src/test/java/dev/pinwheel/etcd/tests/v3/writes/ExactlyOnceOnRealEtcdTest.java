@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-import dev.pinwheel.etcd.tests.support.LossyTransport;
-import dev.pinwheel.etcd.tests.support.V3Clients;
-import dev.pinwheel.etcd.tests.support.SharedEtcd;
 import dev.pinwheel.etcd.ClusterException;
 import dev.pinwheel.etcd.LockLostException;
 import dev.pinwheel.etcd.Outcome;
 import dev.pinwheel.etcd.RefusedException;
+import dev.pinwheel.etcd.tests.support.LossyTransport;
+import dev.pinwheel.etcd.tests.support.SharedEtcd;
+import dev.pinwheel.etcd.tests.support.V3Clients;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import dev.pinwheel.etcd.v3.kv.AsyncKv;
 import dev.pinwheel.etcd.v3.kv.Condition;

@@ -2,11 +2,11 @@ package dev.pinwheel.etcd.tests.v3.writes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.pinwheel.etcd.tests.support.V3Clients;
 import dev.pinwheel.etcd.embedded.EmbeddedEtcd;
 import dev.pinwheel.etcd.embedded.fault.Fault;
 import dev.pinwheel.etcd.embedded.request.Requests;
 import dev.pinwheel.etcd.examples.ExactlyOnceExample;
+import dev.pinwheel.etcd.tests.support.V3Clients;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import dev.pinwheel.etcd.v3.kv.KeyValue;
 import dev.pinwheel.etcd.v3.kv.Kv;

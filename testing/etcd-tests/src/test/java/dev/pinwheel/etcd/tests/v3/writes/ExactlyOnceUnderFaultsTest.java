@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.pinwheel.etcd.testing.RealEtcd;
 import dev.pinwheel.etcd.tests.support.LossyTransport;
 import dev.pinwheel.etcd.tests.support.V3Clients;
-import dev.pinwheel.etcd.testing.RealEtcd;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import java.time.Duration;
 import java.util.List;

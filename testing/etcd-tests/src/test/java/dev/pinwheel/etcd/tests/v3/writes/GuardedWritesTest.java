@@ -3,9 +3,9 @@ package dev.pinwheel.etcd.tests.v3.writes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.pinwheel.etcd.tests.support.SharedEtcd;
 import dev.pinwheel.etcd.LockLostException;
 import dev.pinwheel.etcd.Outcome;
+import dev.pinwheel.etcd.tests.support.SharedEtcd;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import dev.pinwheel.etcd.v3.kv.Condition;
 import dev.pinwheel.etcd.v3.kv.Delete;

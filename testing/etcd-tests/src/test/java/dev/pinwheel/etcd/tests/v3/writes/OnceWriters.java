@@ -2,8 +2,8 @@ package dev.pinwheel.etcd.tests.v3.writes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.pinwheel.etcd.tests.support.History;
 import dev.pinwheel.etcd.EtcdException;
+import dev.pinwheel.etcd.tests.support.History;
 import dev.pinwheel.etcd.tests.v3.writes.ToldWrites.Step;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import dev.pinwheel.etcd.v3.kv.AsyncKv;

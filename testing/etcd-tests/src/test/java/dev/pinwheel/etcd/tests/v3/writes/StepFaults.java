@@ -2,8 +2,6 @@ package dev.pinwheel.etcd.tests.v3.writes;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.pinwheel.etcd.tests.support.LossyTransport;
-import dev.pinwheel.etcd.tests.support.V3Clients;
 import dev.pinwheel.etcd.spi.Capability;
 import dev.pinwheel.etcd.spi.Exchange;
 import dev.pinwheel.etcd.spi.HttpRequest;
@@ -14,6 +12,8 @@ import dev.pinwheel.etcd.spi.TransportConfig;
 import dev.pinwheel.etcd.spi.TransportException;
 import dev.pinwheel.etcd.spi.TransportFactory;
 import dev.pinwheel.etcd.testing.RealEtcdCommand;
+import dev.pinwheel.etcd.tests.support.LossyTransport;
+import dev.pinwheel.etcd.tests.support.V3Clients;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import java.nio.ByteBuffer;
 import java.time.Duration;
