@@ -1,7 +1,7 @@
 package dev.pinwheel.etcd.internal.client;
 
 import dev.pinwheel.etcd.internal.runtime.ClientRuntime;
-import dev.pinwheel.etcd.internal.runtime.Sleepers;
+import dev.pinwheel.etcd.internal.runtime.WaitingThreads;
 import java.time.Duration;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -11,10 +11,10 @@ final class Inbox<T> {
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
     private final Queue<T> items = new ConcurrentLinkedQueue<>();
-    private final Sleepers consumer;
+    private final WaitingThreads consumer;
 
     Inbox(ClientRuntime runtime) {
-        consumer = new Sleepers(runtime);
+        consumer = new WaitingThreads(runtime);
     }
 
     void add(T item) {

@@ -95,7 +95,7 @@ class EndingJobsTest extends WithCluster {
     void wait_whoseTimeIsOver_leavesNothingAtItsFuture() throws Exception {
         CompletableFuture<Void> stopping = new CompletableFuture<>();
 
-        assertThat(RecipeSupport.of(etcd).await(stopping, 1)).isFalse();
+        assertThat(RecipeSupport.forClient(etcd).await(stopping, 1)).isFalse();
 
         assertThat(stopping.getNumberOfDependents()).isZero();
     }

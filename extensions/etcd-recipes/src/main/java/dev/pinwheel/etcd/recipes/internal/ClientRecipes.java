@@ -29,7 +29,7 @@ public final class ClientRecipes implements Recipes {
     /** Returns the recipes with the usual time to live. */
     public static Recipes of(EtcdClient etcd) {
         VersionCheck.requireMatchingClient();
-        return new ClientRecipes(new Context(etcd, RecipeSupport.of(etcd), DEFAULT_TTL));
+        return new ClientRecipes(new Context(etcd, RecipeSupport.forClient(etcd), DEFAULT_TTL));
     }
 
     @Override

@@ -2,10 +2,14 @@ package dev.pinwheel.etcd.tests.released;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import dev.pinwheel.etcd.embedded.EmbeddedEtcd;
 import dev.pinwheel.etcd.recipes.Recipes;
 import dev.pinwheel.etcd.v3.EtcdClient;
+import dev.pinwheel.etcd.provider.RecipeSupport;
+import dev.pinwheel.etcd.tests.support.V3Clients;
+import org.junit.jupiter.api.Test;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.FileSystem;
@@ -74,6 +78,16 @@ class MixedVersionsTest {
     })
     void sameOrUnknownVersion_isAccepted(Packaging packaging, String client, String recipes) throws Exception {
         assertThat(run(packaging, client, client, recipes)).isEqualTo("accepted");
+    }
+
+    @Test
+    void entryOfReleasedRecipes_refusesWithTheNameOfTheBom() {
+        try (EmbeddedEtcd cluster = EmbeddedEtcd.start(1);
+                EtcdClient etcd = V3Clients.builder().endpoints(cluster.endpoints()).build()) {
+            assertThatIllegalStateException()
+                    .isThrownBy(() -> RecipeSupport.of(etcd))
+                    .withMessageContaining("import the BOM dev.pinwheel.etcd:etcd-bom");
+        }
     }
 
     private String run(Packaging packaging, String api, String core, String recipes) throws Exception {

@@ -38,7 +38,7 @@ public final class RawClient implements AutoCloseable {
 
     /** Connects, and returns the {@link #rest()}. A reset can arrive before the call that connects has returned. */
     public static String connectAndRead(int port) throws IOException {
-        try (RawClient client = new RawClient(new Socket("127.0.0.1", port))) {
+        try (RawClient client = new RawClient(new Socket(InetAddress.getLoopbackAddress(), port))) {
             return client.rest();
         } catch (ConnectException refused) {
             throw refused;

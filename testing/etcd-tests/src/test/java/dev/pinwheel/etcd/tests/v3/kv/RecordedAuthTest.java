@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 @Tag("real-etcd")
 class RecordedAuthTest {
-    private static final int MAX_COMPARED = 130;
+    private static final int MIN_PLAYED = 130;
 
     /** Holds for all versions: the client itself refuses the invalid permissions that only etcd 3.4 accepts. */
     private static final String RECORDING = "3.6";
@@ -48,7 +48,7 @@ class RecordedAuthTest {
             }
         }
         assertThat(differences).isEmpty();
-        assertThat(played).isGreaterThan(MAX_COMPARED);
+        assertThat(played).isGreaterThan(MIN_PLAYED);
     }
 
     /** Plays a scenario on a new server. */

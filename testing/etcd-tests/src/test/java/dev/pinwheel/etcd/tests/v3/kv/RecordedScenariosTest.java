@@ -31,7 +31,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("real-etcd")
 @Tag("slow")
 class RecordedScenariosTest {
-    private static final int MAX_COMPARED = 360;
+    private static final int MIN_PLAYED = 360;
     private static final List<String> NAMES = List.of(
             "kv-binary-keys",
             "kv-delete",
@@ -68,7 +68,7 @@ class RecordedScenariosTest {
             }
         }
         assertThat(differences).isEmpty();
-        assertThat(played).isGreaterThan(MAX_COMPARED);
+        assertThat(played).isGreaterThan(MIN_PLAYED);
     }
 
     /** Ends at the first write that the API does not offer. Returns how many steps were played. */
