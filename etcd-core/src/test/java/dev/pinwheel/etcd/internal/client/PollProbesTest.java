@@ -161,7 +161,7 @@ class PollProbesTest {
     }
 
     /** A long poll, and how it has ended. */
-    private final class Poll implements MessageStream.Listener {
+    private static final class Poll implements MessageStream.Listener {
         private final CompletableFuture<AttemptResult> end = new CompletableFuture<>();
         private volatile @Nullable MessageStream stream;
 

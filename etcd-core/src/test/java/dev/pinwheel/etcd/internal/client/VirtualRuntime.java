@@ -76,7 +76,10 @@ final class VirtualRuntime implements ClientRuntime {
     /** Fails the test if the running thread waits for a future, latch or queue, which no other thread can reach. */
     synchronized void checkRunningThread() {
         Thread thread = running;
-        Object blocker = thread == null ? null : LockSupport.getBlocker(thread);
+        if (thread == null) {
+            return;
+        }
+        Object blocker = LockSupport.getBlocker(thread);
         if (blocker == null
                 || blocker instanceof VirtualRuntime
                 || blocker.getClass().getName().contains("Reentrant")

@@ -181,9 +181,12 @@ public final class VirtualTime implements AfterEachCallback {
         for (int i = 0; i < 2; i++) {
             ReferenceQueue<Object> queue = new ReferenceQueue<>();
             Reference<Object> marker = new WeakReference<>(new Object(), queue);
-            System.gc();
-            awaitInRealTime(() -> queue.poll() != null);
-            Reference.reachabilityFence(marker);
+            try {
+                System.gc();
+                awaitInRealTime(() -> queue.poll() != null);
+            } finally {
+                Reference.reachabilityFence(marker);
+            }
         }
     }
 

@@ -221,7 +221,8 @@ class ArchitectureTest {
         assertThat(reaches)
                 .isNotEmpty()
                 .allSatisfy((name, used) -> assertThat(used)
-                        .filteredOn(other -> reaches.get(other).contains(name))
+                        .filteredOn(
+                                other -> reaches.getOrDefault(other, Set.of()).contains(name))
                         .as("the cycle of " + name)
                         .hasSizeLessThanOrEqualTo(3));
     }

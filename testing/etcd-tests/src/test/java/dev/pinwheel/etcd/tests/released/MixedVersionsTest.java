@@ -5,11 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import dev.pinwheel.etcd.embedded.EmbeddedEtcd;
-import dev.pinwheel.etcd.recipes.Recipes;
-import dev.pinwheel.etcd.v3.EtcdClient;
 import dev.pinwheel.etcd.provider.RecipeSupport;
+import dev.pinwheel.etcd.recipes.Recipes;
 import dev.pinwheel.etcd.tests.support.V3Clients;
-import org.junit.jupiter.api.Test;
+import dev.pinwheel.etcd.v3.EtcdClient;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.FileSystem;
@@ -22,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -83,7 +83,8 @@ class MixedVersionsTest {
     @Test
     void entryOfReleasedRecipes_refusesWithTheNameOfTheBom() {
         try (EmbeddedEtcd cluster = EmbeddedEtcd.start(1);
-                EtcdClient etcd = V3Clients.builder().endpoints(cluster.endpoints()).build()) {
+                EtcdClient etcd =
+                        V3Clients.builder().endpoints(cluster.endpoints()).build()) {
             assertThatIllegalStateException()
                     .isThrownBy(() -> RecipeSupport.of(etcd))
                     .withMessageContaining("import the BOM dev.pinwheel.etcd:etcd-bom");

@@ -13,6 +13,7 @@ import dev.pinwheel.etcd.v2.members.Member;
 import dev.pinwheel.etcd.v2.stats.LeaderStats;
 import dev.pinwheel.etcd.v2.stats.SelfStats;
 import dev.pinwheel.etcd.v2.stats.StatsApi;
+import java.lang.management.ManagementFactory;
 import java.net.URI;
 import java.time.Duration;
 import java.time.Instant;
@@ -30,7 +31,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 @MethodSource("dev.pinwheel.etcd.tests.v2.Setup#ofThree")
 @Timeout(120)
 class StatsMatrixTest {
-    private static final Instant BEFORE_START = Instant.now().minusSeconds(1);
+    private static final Instant BEFORE_START =
+            Instant.ofEpochMilli(ManagementFactory.getRuntimeMXBean().getStartTime());
 
     private final Setup.Running running;
     private final EtcdV2Client etcd;
