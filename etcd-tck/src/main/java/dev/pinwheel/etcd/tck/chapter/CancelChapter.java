@@ -199,6 +199,7 @@ public abstract class CancelChapter {
 
     @Test
     @Certifies(Rule.T4_1)
+    @RealTime
     void cancelDuringCallback_returnsAtOnce(Fixture fixture) throws Exception {
         RawServer server = fixture.plain(warmThen(ServerConnection::stall));
         Semaphore entered = new Semaphore(0);
