@@ -8,13 +8,20 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
 import net.jqwik.api.lifecycle.AddLifecycleHook;
 import net.jqwik.api.lifecycle.AroundPropertyHook;
+import net.jqwik.api.lifecycle.AroundTryHook;
 import net.jqwik.api.lifecycle.LifecycleContext;
 import net.jqwik.api.lifecycle.PropertyExecutionResult;
 import net.jqwik.api.lifecycle.PropertyExecutor;
 import net.jqwik.api.lifecycle.PropertyLifecycleContext;
 import net.jqwik.api.lifecycle.SkipExecutionHook;
+import net.jqwik.api.lifecycle.TryExecutionResult;
+import net.jqwik.api.lifecycle.TryExecutor;
+import net.jqwik.api.lifecycle.TryLifecycleContext;
+import org.opentest4j.TestAbortedException;
 
 /** Skips a random test that does not apply to the transport, and adds the result of any other to the report. */
 @Retention(RetentionPolicy.RUNTIME)
@@ -23,7 +30,7 @@ import net.jqwik.api.lifecycle.SkipExecutionHook;
 @interface Reported {
     RandomTest value();
 
-    final class Hook implements SkipExecutionHook, AroundPropertyHook {
+    final class Hook implements SkipExecutionHook, AroundPropertyHook, AroundTryHook {
         @Override
         public SkipResult shouldBeSkipped(LifecycleContext context) {
             Object suite = ((PropertyLifecycleContext) context).testInstance();
@@ -32,16 +39,17 @@ import net.jqwik.api.lifecycle.SkipExecutionHook;
                 report(suite).publishSkipped(test(context), reason);
                 return SkipResult.skip(reason);
             }
-            return test(context)
-                    .whyNotApplicable(factory(suite))
-                    .map(SkipResult::skip)
-                    .orElseGet(SkipResult::doNotSkip);
+            return SkipResult.doNotSkip();
         }
 
         @Override
         public PropertyExecutionResult aroundProperty(PropertyLifecycleContext context, PropertyExecutor property)
                 throws Throwable {
             PropertyExecutionResult result = property.execute();
+            Optional<String> reason = whyNotApplicable(context, context.testInstance());
+            if (reason.isPresent()) {
+                return result.mapTo(PropertyExecutionResult.Status.ABORTED, new TestAbortedException(reason.get()));
+            }
             ReportFile report = report(context.testInstance());
             switch (result.status()) {
                 case SUCCESSFUL -> report.publishPassed(test(context), result.countChecks());
@@ -52,6 +60,21 @@ import net.jqwik.api.lifecycle.SkipExecutionHook;
                             result.throwable().map(Throwable::getMessage).orElse("aborted"));
             }
             return result;
+        }
+
+        /**
+         * Ends a test that does not apply. It cannot be skipped earlier: {@code BeforeProperty} may make the factory.
+         */
+        @Override
+        public TryExecutionResult aroundTry(TryLifecycleContext context, TryExecutor sample, List<Object> parameters) {
+            return context.testInstance() instanceof FailoverTck suite
+                            && whyNotApplicable(context, suite).isPresent()
+                    ? TryExecutionResult.satisfied(true)
+                    : sample.execute(parameters);
+        }
+
+        private static Optional<String> whyNotApplicable(LifecycleContext context, Object suite) {
+            return test(context).whyNotApplicable(factory(suite));
         }
 
         private static RandomTest test(LifecycleContext context) {
