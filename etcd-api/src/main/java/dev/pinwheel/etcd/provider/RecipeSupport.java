@@ -31,7 +31,7 @@ public interface RecipeSupport {
     /** Returns the support of a client or of a view. A wrapper of the client has to pass {@code locks()} on. */
     static RecipeSupport forClient(EtcdClient etcd) {
         if (etcd.locks() instanceof OfLocks locks) {
-            return locks.recipeSupport();
+            return locks.forRecipes();
         }
         throw new IllegalArgumentException(etcd.getClass().getName() + " is not a client of Pinwheel; pass one from"
                 + " EtcdClient.builder(), and in tests connect it to etcd-embedded");
@@ -97,7 +97,7 @@ public interface RecipeSupport {
     interface OfLocks {
 
         /** Returns the support with the same namespace and deadline. */
-        RecipeSupport recipeSupport();
+        RecipeSupport forRecipes();
     }
 
     /** A lock of a recipe that guards writes as the client's lock inside it does. */

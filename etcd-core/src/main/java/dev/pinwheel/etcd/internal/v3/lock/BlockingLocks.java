@@ -21,8 +21,15 @@ public record BlockingLocks(Queues queues, Duration ttl) implements Locks, Recip
     }
 
     @Override
-    public RecipeSupport recipeSupport() {
+    public RecipeSupport forRecipes() {
         return new RecipeServices(queues);
+    }
+
+    /** Refuses the recipes of version 0.3 if they have brought their own {@code etcd-api}, which calls this. */
+    @SuppressWarnings("DoNotCallSuggester") // Only its class files call it.
+    public RecipeSupport recipeSupport() {
+        throw new IllegalStateException("etcd-recipes 0.3 needs a client of the same version, but found a later one;"
+                + " import the BOM dev.pinwheel.etcd:etcd-bom, and declare Pinwheel's artifacts without versions");
     }
 
     @Override

@@ -2,6 +2,7 @@ package dev.pinwheel.etcd.tests.released;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatException;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import dev.pinwheel.etcd.embedded.EmbeddedEtcd;
@@ -87,6 +88,21 @@ class MixedVersionsTest {
                         V3Clients.builder().endpoints(cluster.endpoints()).build()) {
             assertThatIllegalStateException()
                     .isThrownBy(() -> RecipeSupport.of(etcd))
+                    .withMessageContaining("import the BOM dev.pinwheel.etcd:etcd-bom");
+        }
+    }
+
+    /** If the released recipes come first in a pom, Maven takes their API, too, and the core of the transport. */
+    @Test
+    void entryOfReleasedApi_refusesWithTheNameOfTheBom() {
+        try (EmbeddedEtcd cluster = EmbeddedEtcd.start(1);
+                EtcdClient etcd =
+                        V3Clients.builder().endpoints(cluster.endpoints()).build()) {
+            assertThatException()
+                    .isThrownBy(() ->
+                            etcd.locks().getClass().getMethod("recipeSupport").invoke(etcd.locks()))
+                    .havingCause()
+                    .isInstanceOf(IllegalStateException.class)
                     .withMessageContaining("import the BOM dev.pinwheel.etcd:etcd-bom");
         }
     }
