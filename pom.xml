@@ -91,8 +91,8 @@
     <!-- With only that compiler, the code cache has 48 MB by default, and a JVM can fail when it is full. Also see .mvn/jvm.config. -->
     <test.jit>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=256m</test.jit>
 
-    <!-- Test classes at a time in a module, each in a JVM of its own: many of them wait more than they compute. -->
-    <forkCount>3</forkCount>
+    <!-- JVMs for the tests of a module. Each costs seconds of CPU time to warm up, so only modules whose tests wait a lot have more. -->
+    <forkCount>1</forkCount>
 
     <!-- What javac may not warn about, beside nothing: a module adds its own with the reason. -->
     <lint>all,-processing</lint>

@@ -15,7 +15,6 @@
 
   <properties>
     <!-- Lincheck rewrites the classes of its JVM, and needs a newer Kotlin than etcd-tests has. So these tests have a module of their own. -->
-    <forkCount>1</forkCount>
     <skipTests>false</skipTests>
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>

@@ -13,6 +13,10 @@
   <name>Pinwheel: integration tests</name>
   <description>The tests of the project as a whole. Never published.</description>
 
+  <properties>
+    <forkCount>2</forkCount>
+  </properties>
+
   <dependencies>
     <!-- Brings the client, the embedded cluster and the transports. -->
     <dependency>
