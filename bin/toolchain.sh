@@ -54,6 +54,7 @@ look_for() {
     maven) test='command -v mvn' package=maven purpose='Maven, 3.8.6 or later, which builds Pinwheel' ;;
     etcd) test='find_etcd_program etcd "$any_version"' package=etcd-server purpose='etcd, 3.4 or later' ;;
     etcdctl) test='find_etcd_program etcdctl "$any_version"' package=etcd-client purpose='etcdctl, 3.4 or later' ;;
+    etcd-v2) test='etcd --version | grep "Version: 3\.[45]\."' package=etcd-server purpose='etcd 3.4 or 3.5, first on the PATH: later ones have no v2 API' ;;
     etcd-3.4) test='find_etcd_program etcd 3.4' package=etcd-server purpose='etcd 3.4' ;;
     etcdctl-3.4) test='find_etcd_program etcdctl 3.4' package=etcd-client purpose='etcdctl 3.4' ;;
     dnsmasq) test='PATH=$PATH:/usr/sbin command -v dnsmasq' package=dnsmasq-base purpose='a name server, for the tests of discovery' ;;
@@ -61,6 +62,7 @@ look_for() {
     curl) test='command -v curl' package=curl purpose='asks etcd whether it is ready' ;;
     git) test='command -v git' package=git purpose='gets the source of released versions' ;;
     openssl) test='command -v openssl' package=openssl purpose='creates certificates' ;;
+    python3) test='command -v python3' package=python3 purpose='runs some of the commands in bin' ;;
     pandoc) test='command -v pandoc' package=pandoc purpose='converts the guides to HTML' ;;
     esac
 }
@@ -100,9 +102,10 @@ want() {
 # need_all_test_programs : gets each program that a test uses. Sets Maven's options with which tests use them, and fail without them.
 need_all_test_programs() {
     local version
-    need jdk maven etcd-3.4 etcdctl-3.4 dnsmasq haproxy nginx curl openssl git
+    need jdk maven etcd-3.4 etcdctl-3.4 dnsmasq haproxy nginx curl openssl git python3
     for version in 3.5 3.6 3.7; do
-        etcd_program etcd $version >/dev/null && etcd_program etcdctl $version >/dev/null && etcd_program etcdutl $version >/dev/null || exit 1
+        # The lock of a build ends with the subshell.
+        (etcd_program etcd $version && etcd_program etcdctl $version && etcd_program etcdutl $version) >/dev/null || exit 1
     done
     with_all_test_programs=(-Detcd.versions=3.4,3.5,3.6,3.7 -Detcd.v3.version=3.6 -Dprograms.required=true)
 }
