@@ -88,7 +88,7 @@ class AdministrationTest {
     private static void removeUsers(Auth auth) {
         assertThat(auth.roles().get("root").permissions())
                 .extracting(Auth.Permission::keys)
-                .isEqualTo(VERSION.equals("3.4") ? List.of() : List.of(KeyRange.all()));
+                .isEqualTo(List.of("3.4", "3.5").contains(VERSION) ? List.of() : List.of(KeyRange.all()));
         auth.roles().revoke("reader", KeyRange.key("mine"));
         assertThat(auth.roles().get("reader").permissions()).hasSize(1);
         auth.users().revoke("ann", "reader");
