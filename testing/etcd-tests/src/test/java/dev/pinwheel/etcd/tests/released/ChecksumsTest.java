@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
  */
 class ChecksumsTest {
     private static final String RELEASED = "src/test/resources/released";
-    private static final String SUMS = "testing/etcd-tests/" + RELEASED + "/SHA256SUMS";
+    private static final String SUMS = "etcd-tests/" + RELEASED + "/SHA256SUMS";
 
     @Test
     void releasedFiles_areUnchanged() throws IOException, NoSuchAlgorithmException {
