@@ -91,7 +91,7 @@
     <!-- With only that compiler, the code cache has 48 MB by default, and a JVM can fail when it is full. Also see .mvn/jvm.config. -->
     <test.jit>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=256m</test.jit>
 
-    <!-- JVMs for the tests of a module. Each costs seconds of CPU time to warm up, so only modules whose tests wait a lot have more. -->
+    <!-- JVMs for the tests of a module. Each costs seconds of CPU time to warm up, so only the large modules that others wait for have more. -->
     <forkCount>1</forkCount>
 
     <!-- What javac may not warn about, beside nothing: a module adds its own with the reason. -->

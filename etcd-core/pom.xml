@@ -12,6 +12,10 @@
   <name>Pinwheel: engine</name>
   <description>The failover state machine, what drives it over the transport SPI, and the codecs. Users never see it.</description>
 
+  <properties>
+    <forkCount>2</forkCount>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>dev.pinwheel.etcd</groupId>

@@ -14,7 +14,7 @@
   <description>The tests of the project as a whole. Never published.</description>
 
   <properties>
-    <forkCount>2</forkCount>
+    <forkCount>3</forkCount>
   </properties>
 
   <dependencies>
