@@ -20,10 +20,19 @@ public final class EtcdVersions {
     public static final List<String> ALL =
             List.of(System.getProperty("etcd.versions", INSTALLED).split(",", -1));
 
+    /** The version that a migration from v2 starts on: 3.5 if that is among {@link #ALL}, or else {@link #V2}. */
+    public static final String BEFORE_UPGRADE = ALL.contains("3.5") ? "3.5" : V2;
+
     /** The name of {@link #ALL} for a {@code FieldSource}. */
     public static final String EACH_VERSION = "dev.pinwheel.etcd.testing.EtcdVersions#ALL";
 
     private EtcdVersions() {}
+
+    /** Returns the whole number of the release that tests use for a version, such as 3.4.23 for 3.4. */
+    public static String releaseOf(String version) {
+        String output = Programs.outputOf(Programs.require("etcd", version), "--version").orElseThrow();
+        return output.lines().findFirst().orElseThrow().replace("etcd Version: ", "");
+    }
 
     private static Optional<String> installed() {
         Pattern supported = Pattern.compile("(?<=etcd Version: )3\\.([4-9]|\\d\\d)(?=\\.)");

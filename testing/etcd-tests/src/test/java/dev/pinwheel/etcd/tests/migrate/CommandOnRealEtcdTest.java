@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pinwheel.etcd.migrate.command.MigrateCommand;
+import dev.pinwheel.etcd.testing.EtcdVersions;
 import dev.pinwheel.etcd.testing.RealEtcd;
 import dev.pinwheel.etcd.v2.EtcdV2Client;
 import dev.pinwheel.etcd.v2.keys.DeleteOptions;
@@ -53,7 +54,7 @@ class CommandOnRealEtcdTest {
 
     @Test
     void fullV3_endsTheCopyWithAdvice() {
-        try (RealEtcd etcd = RealEtcd.startWithV2(1, "--quota-backend-bytes=500000");
+        try (RealEtcd etcd = RealEtcd.startVersion(EtcdVersions.BEFORE_UPGRADE, 1, "--enable-v2", "--quota-backend-bytes=500000");
                 EtcdV2Client v2 = Clients.v2(etcd)) {
             v2.keys().set("/app/a", "v".repeat(600_000));
 

@@ -84,7 +84,7 @@ class MigrationOnRealEtcdTest {
         Path a = dir.resolve("a");
         Path b = dir.resolve("b");
         try (RealEtcdCommand source =
-                        RealEtcdCommand.start(EtcdVersions.V2, "--tls", a.toString(), "--client-cert-auth");
+                        RealEtcdCommand.start(EtcdVersions.BEFORE_UPGRADE, "--tls", a.toString(), "--client-cert-auth");
                 RealEtcdCommand target = RealEtcdCommand.start(EtcdVersions.V3, "--tls", b.toString(), "--auth");
                 EtcdV2Client v2 = Clients.patient(EtcdV2Client.builder())
                         .endpoints(source.endpoints())

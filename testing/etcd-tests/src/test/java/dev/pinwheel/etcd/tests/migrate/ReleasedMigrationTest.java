@@ -7,6 +7,7 @@ import dev.pinwheel.etcd.migrate.Deletion;
 import dev.pinwheel.etcd.migrate.MigrationException;
 import dev.pinwheel.etcd.migrate.MigrationPlan;
 import dev.pinwheel.etcd.migrate.V2Migration;
+import dev.pinwheel.etcd.testing.EtcdVersions;
 import dev.pinwheel.etcd.testing.RealEtcd;
 import dev.pinwheel.etcd.v2.EtcdV2Client;
 import dev.pinwheel.etcd.v3.EtcdClient;
@@ -25,7 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ReleasedMigrationTest {
     private static final String PREFIX = "new app/";
 
-    private final RealEtcd etcd = RealEtcd.startWithV2(1);
+    private final RealEtcd etcd = RealEtcd.startVersion(EtcdVersions.BEFORE_UPGRADE, 1, "--enable-v2");
     private final EtcdV2Client v2 = Clients.v2(etcd);
     private final EtcdClient v3 = Clients.v3(etcd);
     private final MigrationPlan plan = V2Migration.from(v2, "/app").to(v3).toPrefix(PREFIX);

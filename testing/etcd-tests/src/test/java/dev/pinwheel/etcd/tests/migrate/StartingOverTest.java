@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 class StartingOverTest {
     private static final String STATE = "pinwheel/migrate-v2/state:/app/";
 
-    private final RealEtcd etcd = RealEtcd.startVersion(EtcdVersions.V2, 1);
+    private final RealEtcd etcd = RealEtcd.startVersion(EtcdVersions.BEFORE_UPGRADE, 1);
     private final EtcdClient v3 = Clients.v3(etcd);
 
     @TempDir
@@ -77,7 +77,7 @@ class StartingOverTest {
 
     private void run(List<String> commands) throws Exception {
         String script = "export ETCDCTL_ENDPOINTS=$1; etcdctl() { \"$0\" \"$@\"; }\n" + String.join("\n", commands);
-        String etcdctl = Programs.require("etcdctl", EtcdVersions.V2);
+        String etcdctl = Programs.require("etcdctl", EtcdVersions.BEFORE_UPGRADE);
         try (Program shell =
                 Program.start(dir, List.of(Programs.require("bash"), "-c", script, etcdctl, etcd.endpoints()[0]))) {
             shell.process().waitFor();
