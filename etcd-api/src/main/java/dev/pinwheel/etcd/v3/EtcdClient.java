@@ -94,8 +94,13 @@ public interface EtcdClient extends ClusterClient {
     EtcdClient withNamespace(String prefix);
 
     /**
-     * Releases all locks and revokes all leases, which takes at most the deadline for calls. Then cancels calls and
-     * watches, and releases every connection and thread. Closing twice, or closing a view, does nothing.
+     * Releases this client's locks, and revokes the leases that it keeps alive, including those of registrations and
+     * sessions. That takes at most the deadline for calls. Then cancels calls and watches, and releases every
+     * connection and thread. Closing twice, or closing a view, does nothing.
+     *
+     * <p>Leases that the client does not keep alive stay until they expire, with their keys. Examples are the leases of
+     * {@link Leases#grantOnce} and {@link dev.pinwheel.etcd.v3.kv.Put#withTtl}, and detached leases. If no member
+     * answers in time, the other leases and the locks also stay until they expire.
      */
     @Override
     void close();

@@ -92,7 +92,8 @@ public interface AsyncKv {
     }
 
     /**
-     * Passes each event of a watch to {@code consumer}, one at a time, without a thread for each watch.
+     * Passes each event of a watch to {@code consumer}, one at a time, without a thread for each watch. The watch can
+     * have gaps; see {@link Kv#watch(KeyRange)}.
      *
      * <p>A slow consumer delays only its own watch, as long as {@link dev.pinwheel.etcd.ClientBuilder#callbackExecutor}
      * has threads for the others. If it throws, the exception goes to
@@ -106,7 +107,7 @@ public interface AsyncKv {
 
     /**
      * Returns the events of a watch for reactive libraries. Each subscriber has its own watch, and gets only as many
-     * events as it requests.
+     * events as it requests. The watch can have gaps; see {@link Kv#watch(KeyRange)}.
      *
      * @throws IllegalArgumentException if the range has no keys
      */

@@ -191,16 +191,25 @@ public interface Kv {
     Kv guardedBy(Lock lock);
 
     /**
-     * Returns a view whose writes take effect once or not at all, whatever fails. The client repeats them by itself.
+     * Returns a view whose writes take effect once or not at all. The client repeats them by itself.
      *
      * <pre>{@code
      * etcd.kv().exactlyOnce().put("stock/42", "17");
      * }</pre>
      *
-     * <p>A write that returns was applied once. After an exception, {@code outcome()} is almost always
-     * {@code NOT_APPLIED}. It is {@code UNKNOWN} only if no majority of the members has answered within the deadline.
-     * Then {@link dev.pinwheel.etcd.EtcdException#wasApplied} tells it later, and new writes of this client wait until
-     * it is known. Reads are as usual.
+     * <p>A write that returns was applied once, unless its own condition was false. After an exception,
+     * {@code outcome()} is almost always {@code NOT_APPLIED}. It is {@code UNKNOWN} if no majority of the members has
+     * answered within the deadline, or if the thread was interrupted. Then
+     * {@link dev.pinwheel.etcd.EtcdException#wasApplied} gives the answer later, and this client's new exactly-once
+     * writes wait for that answer. Reads are as usual.
+     *
+     * <p>The outcome is also {@code UNKNOWN} in rare cases after a lost response. If etcd's history cannot show the
+     * result of an applied write, {@code wasApplied()} gives true. If the client's keys below {@code pinwheel/} were
+     * deleted and the history was compacted, or if they were copied to another cluster, {@code wasApplied()} fails.
+     *
+     * <p>The promise does not hold behind a proxy that repeats requests, or in a process that was cloned with its
+     * memory. After a crash of this process, its last write may still arrive. After a move to a restored or another
+     * cluster, the outcome refers to that cluster.
      *
      * <p>Each write also changes a small key below {@code pinwheel/}, so the user needs a role with read and write
      * access to that prefix; see {@code exactlyOncePrefix} of the builder. A transaction can have one operation less
@@ -257,7 +266,12 @@ public interface Kv {
     }
 
     /**
-     * Receives every change of the range from now on, in order and without gaps. See {@link Watcher}.
+     * Receives every change of the range from now on, once and in order. See {@link Watcher}.
+     *
+     * <p>If changes may be missing, for example after a compaction, the watch ends with a
+     * {@link dev.pinwheel.etcd.WatchGapException}. In three cases a change can be lost without that exception: behind
+     * {@code etcd grpc-proxy}, after a restore from a backup that did not bump the revision, and with etcd before
+     * 3.4.36 or 3.5.18.
      *
      * <pre>{@code
      * try (Watcher watcher = etcd.kv().watch(KeyRange.prefix("services/"))) {
