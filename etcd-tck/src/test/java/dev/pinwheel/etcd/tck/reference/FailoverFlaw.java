@@ -3,17 +3,20 @@ package dev.pinwheel.etcd.tck.reference;
 /** A flaw of a transport for gRPC that lets the client tell its user something wrong. */
 enum FailoverFlaw {
     /** Sends a request again if the connection ends before the response. */
-    REPEATS_LOST_REQUESTS("applied"),
+    REPEATS_LOST_REQUESTS(FailoverFlaw.WRONG_EFFECT),
     /** Claims that a request was not sent if the connection ends before the response. */
-    CALLS_LOST_REQUESTS_UNSENT("applied"),
+    CALLS_LOST_REQUESTS_UNSENT(FailoverFlaw.WRONG_EFFECT),
     /** Claims that a cancelled request was not sent. */
-    CALLS_CANCELLED_REQUESTS_UNSENT("applied"),
+    CALLS_CANCELLED_REQUESTS_UNSENT(FailoverFlaw.WRONG_EFFECT),
     /** Loses the third chunk of each watch stream. */
     LOSES_A_CHUNK_OF_A_STREAM("a watch has"),
     /** Does nothing in close. */
     STAYS_OPEN("still open");
 
-    /** A part of the property's message. */
+    /** Which check first sees the effect of such a write depends on the sample. */
+    private static final String WRONG_EFFECT = "applied|that no other call|a read misses the put";
+
+    /** A regular expression for a part of the property's message. */
     final String symptom;
 
     FailoverFlaw(String symptom) {

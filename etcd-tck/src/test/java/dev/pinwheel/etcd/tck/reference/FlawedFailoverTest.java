@@ -55,7 +55,7 @@ class FlawedFailoverTest {
         }
 
         assertThat(failures).hasSize(1);
-        assertThat(failures.get(0)).isInstanceOf(AssertionError.class).hasMessageContaining(flaw.symptom);
+        assertThat(failures.get(0)).isInstanceOf(AssertionError.class).hasMessageFindingMatch(flaw.symptom);
         assertThat(Files.readString(REPORTS.resolve(flaw + ".md")))
                 .contains("not certified; fails failover with the v3 API");
     }
