@@ -11,7 +11,8 @@ import java.util.Iterator;
 import java.util.Optional;
 
 /**
- * Delivers every change of a range, once and in order. {@link dev.pinwheel.etcd.v3.kv.Kv#watch(dev.pinwheel.etcd.v3.kv.KeyRange)} names the limits.
+ * Delivers every change of a range, once and in order.
+ * {@link dev.pinwheel.etcd.v3.kv.Kv#watch(dev.pinwheel.etcd.v3.kv.KeyRange)} names the limits.
  *
  * <pre>{@code
  * try (Watcher watcher = etcd.kv().watch(KeyRange.prefix("services/"))) {

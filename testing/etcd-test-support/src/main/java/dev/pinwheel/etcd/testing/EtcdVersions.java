@@ -30,7 +30,8 @@ public final class EtcdVersions {
 
     /** Returns the whole number of the release that tests use for a version, such as 3.4.23 for 3.4. */
     public static String releaseOf(String version) {
-        String output = Programs.outputOf(Programs.require("etcd", version), "--version").orElseThrow();
+        String output = Programs.outputOf(Programs.require("etcd", version), "--version")
+                .orElseThrow();
         return output.lines().findFirst().orElseThrow().replace("etcd Version: ", "");
     }
 

@@ -54,7 +54,8 @@ class CommandOnRealEtcdTest {
 
     @Test
     void fullV3_endsTheCopyWithAdvice() {
-        try (RealEtcd etcd = RealEtcd.startVersion(EtcdVersions.BEFORE_UPGRADE, 1, "--enable-v2", "--quota-backend-bytes=500000");
+        try (RealEtcd etcd = RealEtcd.startVersion(
+                        EtcdVersions.BEFORE_UPGRADE, 1, "--enable-v2", "--quota-backend-bytes=500000");
                 EtcdV2Client v2 = Clients.v2(etcd)) {
             v2.keys().set("/app/a", "v".repeat(600_000));
 

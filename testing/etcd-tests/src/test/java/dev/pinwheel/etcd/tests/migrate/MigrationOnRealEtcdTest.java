@@ -83,8 +83,8 @@ class MigrationOnRealEtcdTest {
     void eachSide_hasItsOwnCertificatesAndUser(@TempDir Path dir) throws Exception {
         Path a = dir.resolve("a");
         Path b = dir.resolve("b");
-        try (RealEtcdCommand source =
-                        RealEtcdCommand.start(EtcdVersions.BEFORE_UPGRADE, "--tls", a.toString(), "--client-cert-auth");
+        try (RealEtcdCommand source = RealEtcdCommand.start(
+                        EtcdVersions.BEFORE_UPGRADE, "--tls", a.toString(), "--client-cert-auth");
                 RealEtcdCommand target = RealEtcdCommand.start(EtcdVersions.V3, "--tls", b.toString(), "--auth");
                 EtcdV2Client v2 = Clients.patient(EtcdV2Client.builder())
                         .endpoints(source.endpoints())

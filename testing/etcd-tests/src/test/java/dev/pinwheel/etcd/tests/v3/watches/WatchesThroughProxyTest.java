@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
-import dev.pinwheel.etcd.testing.EtcdVersions;
 import dev.pinwheel.etcd.InvalidResponseException;
+import dev.pinwheel.etcd.testing.EtcdVersions;
 import dev.pinwheel.etcd.tests.support.GrpcProxy;
 import dev.pinwheel.etcd.tests.support.SharedEtcd;
 import dev.pinwheel.etcd.tests.support.V3Clients;
@@ -49,7 +49,9 @@ class WatchesThroughProxyTest {
 
     @BeforeAll
     static void start() {
-        assumeFalse(EtcdVersions.releaseOf(EtcdVersions.V3).matches("3\\.4\\.(\\d|1[0-8])"), "a progress request crashes the proxy of etcd 3.4.18 and earlier");
+        assumeFalse(
+                EtcdVersions.releaseOf(EtcdVersions.V3).matches("3\\.4\\.(\\d|1[0-8])"),
+                "a progress request crashes the proxy of etcd 3.4.18 and earlier");
         proxy = GrpcProxy.start(SERVER.command().endpoints());
     }
 
