@@ -34,6 +34,8 @@ final class Journal {
 
     final List<String> remains = new ArrayList<>();
 
+    final List<Disturbance> disturbances = new ArrayList<>();
+
     /** Whether the cluster or the network has failed in any way. */
     boolean hadTrouble;
 
@@ -72,6 +74,10 @@ final class Journal {
     /** Returns the notes of one type, in their order. */
     <T> List<T> notes(Class<T> type) {
         return notes.stream().filter(type::isInstance).map(type::cast).toList();
+    }
+
+    void disturb(Disturbance.Kind kind, String client, Duration from, Duration to) {
+        disturbances.add(new Disturbance(kind, kind.name(), client, from, to));
     }
 
     void excuseFailuresFrom(Moment moment) {

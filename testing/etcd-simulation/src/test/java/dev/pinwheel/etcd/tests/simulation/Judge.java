@@ -2,6 +2,8 @@ package dev.pinwheel.etcd.tests.simulation;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -30,11 +32,15 @@ public final class Judge {
         }
     }
 
+    /** What the judge says about a run. The counts tell how often it has used each allowance, among other things. */
+    record Judgement(List<Violation> violations, SortedMap<String, Long> counts) {}
+
     private static final List<Class<?>> RULES = Parts.named("Rules");
 
     final Journal journal;
     final Past past;
     private final List<Violation> violations = new ArrayList<>();
+    private final SortedMap<String, Long> counts = new TreeMap<>();
 
     private Judge(Journal journal, Past past) {
         this.journal = journal;
@@ -42,14 +48,24 @@ public final class Judge {
     }
 
     static List<Violation> violations(Journal journal, Past past) {
+        return judgement(journal, past).violations();
+    }
+
+    static Judgement judgement(Journal journal, Past past) {
         Judge judge = new Judge(journal, past);
         RULES.forEach(rules -> Parts.call(rules, "check", judge));
-        return List.copyOf(judge.violations);
+        return new Judgement(List.copyOf(judge.violations), judge.counts);
+    }
+
+    void count(String what) {
+        counts.merge(what, 1L, Long::sum);
     }
 
     /** Records a violation unless the rule holds, and returns whether it does. */
     boolean require(boolean holds, Promise promise, String rule, Object... evidence) {
-        if (!holds) {
+        if (!holds && SwitchedOff.has(rule)) {
+            count("switched off: " + rule);
+        } else if (!holds) {
             violations.add(new Violation(
                     promise, rule, Stream.of(evidence).map(String::valueOf).collect(Collectors.joining("\n    "))));
         }

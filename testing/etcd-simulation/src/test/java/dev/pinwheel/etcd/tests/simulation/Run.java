@@ -36,7 +36,11 @@ public final class Run {
     record Result(Journal journal, Past past, Trace trace) {
 
         List<Judge.Violation> violations() {
-            return Judge.violations(journal, past);
+            return judgement().violations();
+        }
+
+        Judge.Judgement judgement() {
+            return Judge.judgement(journal, past);
         }
     }
 

@@ -69,6 +69,20 @@ public interface Stage {
     /** Returns what has happened in the store. It is called once, at the end. */
     Past past();
 
+    /**
+     * How the cluster is at one time.
+     *
+     * @param faultyMembers how many are stopped, frozen, cut off, learners, lagging, or replaced by a stranger
+     */
+    record Condition(boolean hasLeader, int faultyMembers) {
+        static final Condition UNKNOWN = new Condition(false, -1);
+    }
+
+    /** Returns how the cluster is now. */
+    default Condition condition() {
+        return Condition.UNKNOWN;
+    }
+
     /** Returns whether the cluster may have failed in ways that the script has not asked for. */
     default boolean hadOtherTrouble() {
         return false;
