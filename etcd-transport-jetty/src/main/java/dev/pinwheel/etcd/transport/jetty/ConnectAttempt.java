@@ -198,7 +198,7 @@ final class ConnectAttempt extends Transport.TCPIP implements Promise<Connection
 
         private boolean expire() {
             Connection connection = result;
-            return connection != null && isInPool && !hasOpenStreams() && destination.expire(connection);
+            return connection != null && isInPool && !isInUse() && destination.expire(connection);
         }
 
         @Override
@@ -210,7 +210,15 @@ final class ConnectAttempt extends Transport.TCPIP implements Promise<Connection
             }
         }
 
-        /** After GOAWAY, the pool no longer knows the exchanges of a connection. */
+        /**
+         * After GOAWAY, the pool no longer knows the exchanges of a connection. The session forgets a stream when its
+         * last bytes are read, although its exchange has not ended then.
+         */
+        private boolean isInUse() {
+            Http2Streams http2 = streams;
+            return hasOpenStreams() || (http2 != null && http2.hasOpenExchanges());
+        }
+
         private boolean hasOpenStreams() {
             EndPoint decrypted = getConnection() instanceof SslConnection tls ? tls.getSslEndPoint() : this;
             return decrypted.getConnection() instanceof HTTP2Connection http2

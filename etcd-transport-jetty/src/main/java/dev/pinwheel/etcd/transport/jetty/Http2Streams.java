@@ -78,6 +78,10 @@ final class Http2Streams implements HTTP2Session.FrameListener {
         closeIfDelivered();
     }
 
+    boolean hasOpenExchanges() {
+        return !isAnswered.isEmpty();
+    }
+
     /** Returns whether the whole response of an open exchange has arrived. */
     boolean isAnswered(Http2Stream stream) {
         return isAnswered.getOrDefault(stream.id(), false);

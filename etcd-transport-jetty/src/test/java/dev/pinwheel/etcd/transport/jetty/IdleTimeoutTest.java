@@ -9,6 +9,7 @@ import dev.pinwheel.etcd.spi.Http2;
 import dev.pinwheel.etcd.spi.Transport;
 import dev.pinwheel.etcd.tck.fixture.Fixture;
 import dev.pinwheel.etcd.tck.fixture.RecordingListener;
+import dev.pinwheel.etcd.tck.fixture.Signal;
 import dev.pinwheel.etcd.tck.server.Http2Peer;
 import dev.pinwheel.etcd.tck.server.RawServer;
 import dev.pinwheel.etcd.tck.server.Script;
@@ -97,6 +98,33 @@ class IdleTimeoutTest {
         assertThat(listener.endsWithin(Duration.ofMillis(300)))
                 .as("the exchange is cut")
                 .isFalse();
+        mayAnswer.release();
+
+        listener.awaitBody("x");
+    }
+
+    /** Jetty forgets a stream when its last bytes are read, which is before the listener has learned of the end. */
+    @Test
+    void timerDuringLastBytesAfterGoAway_sparesResponse() throws Exception {
+        RawServer server = fixture.plain(Http2Peer.speaking(peer -> {
+            int stream = peer.awaitRequest();
+            peer.head(stream, 0);
+            peer.goAway(Integer.MAX_VALUE);
+            awaitPermission();
+            peer.data(stream, Http2Peer.END_STREAM, "x");
+            peer.stall();
+        }));
+        Transport transport = fixture.transport(options -> options.http2(Http2.PRIOR_KNOWLEDGE));
+        RecordingListener listener = RecordingListener.unlimited().on(Signal.DATA, () -> {
+            sockets.get(0).setIdleTimeout(1);
+            await().pollInSameThread()
+                    .until(() ->
+                            sockets.get(0).getIdleFor() > 0 || !sockets.get(0).isOpen());
+            endIdleTimeout();
+        });
+        fixture.execute(transport, get(server.uri("/")), listener).awaitHead();
+        await().until(() -> pool().getConnectionCount() == 0);
+
         mayAnswer.release();
 
         listener.awaitBody("x");
