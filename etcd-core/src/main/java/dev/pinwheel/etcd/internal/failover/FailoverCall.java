@@ -126,10 +126,12 @@ public record FailoverCall(
         return isHarmless || !kind.isWrite() ? Outcome.NOT_APPLIED : Outcome.UNKNOWN;
     }
 
-    /** Whether an endpoint has said that it has not processed the request, and no other one can have done so. */
+    /**
+     * Whether an endpoint has said that it has not processed the request, as members do during an election. Another
+     * endpoint may have processed it only if it is repeatable, because any other call has given up by then.
+     */
     public boolean isUnprocessed() {
-        return failures.stream().anyMatch(EndpointFailure.NotProcessed.class::isInstance)
-                && failures.stream().allMatch(failure -> failure.outcome() == Outcome.NOT_APPLIED);
+        return failures.stream().anyMatch(EndpointFailure.NotProcessed.class::isInstance);
     }
 
     /** Whether a server or a load balancer has refused the request. Another stream or connection may serve it. */

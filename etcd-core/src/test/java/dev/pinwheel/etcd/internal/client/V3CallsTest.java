@@ -77,6 +77,18 @@ class V3CallsTest {
         assertThat(etcd.store().entries()).containsEntry("a", "1");
     }
 
+    @Test // F3.2
+    void readThatTheDyingLeaderHad_waitsForTheNextLeader() {
+        try (EtcdClient client = etcd.client()) {
+            client.kv().put("a", "1");
+            etcd.thenLoseResponse();
+            for (int i = 0; i < 5; i++) {
+                etcd.then(request -> grpcError(14, "etcdserver: no leader"));
+            }
+            assertTakes(200, () -> assertThat(client.kv().get("a")).isPresent());
+        }
+    }
+
     @Test // K4
     void refusedToken_leadsToOneLoginForAllCalls() {
         etcd.transport().onAny(this::withAuthentication);
