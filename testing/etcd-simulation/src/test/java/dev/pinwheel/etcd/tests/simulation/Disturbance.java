@@ -24,6 +24,8 @@ record Disturbance(Kind kind, String name, String client, Duration from, Duratio
         PAUSE,
         NO_SPACE,
         NO_RIGHTS,
+        /** The client has more to do than fits into a deadline. */
+        OVERLOAD,
         /** Everything works, but slowly. */
         SLOW,
         /** The judge does not know what calls can expect. */

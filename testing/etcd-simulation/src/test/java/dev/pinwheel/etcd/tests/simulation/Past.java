@@ -13,6 +13,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -66,6 +67,13 @@ public final class Past {
     /** The deletion of a key below {@link #GUARDS}, such as the fence of a session's key. */
     public record GuardDeletion(long lease, long revision) {}
 
+    /**
+     * A lease that a client has asked for.
+     *
+     * @param renewals when its grants and renewals were sent
+     */
+    record Granted(String client, Duration ttl, NavigableSet<Duration> renewals) {}
+
     public final List<GuardDeletion> guardDeletions = new ArrayList<>();
 
     /** The leases that a repeated or late grant has brought back after their end, or on real etcd may have. */
@@ -80,6 +88,18 @@ public final class Past {
 
     /** When the requests of each client were sent that a member has refused for lack of a leader, if that is known. */
     final Map<String, List<Duration>> withoutLeader = new HashMap<>();
+
+    // Only the simulated stage knows the following.
+    /** When each client has sent a probe. */
+    final Map<String, List<Duration>> probes = new HashMap<>();
+
+    final Map<Long, Granted> leases = new HashMap<>();
+
+    /** When etcd has last renewed each lease that has then expired. */
+    final Map<Long, Duration> lastRenewals = new HashMap<>();
+
+    /** The keys below {@link #GUARDS} that exist after all clients were closed. */
+    final List<KeyValue> remainingGuards = new ArrayList<>();
 
     /** Creates a past of which only the revision of the last compaction is known, and not its time. */
     public Past(List<Entry> entries, Map<Long, Entry> leaseEnds, long compacted) {
@@ -192,6 +212,10 @@ public final class Past {
     boolean hasLostLease(Moment from, Moment to) {
         return leaseEnds.values().stream()
                 .anyMatch(end -> end.origin == Origin.OTHERS && !from.isAfter(end.time) && !to.isBefore(end.time));
+    }
+
+    Optional<Granted> lease(long id) {
+        return Optional.ofNullable(leases.get(id));
     }
 
     Optional<Entry> endOfLease(long id) {

@@ -7,7 +7,9 @@ import dev.pinwheel.etcd.embedded.state.v3.LeaseRevocation;
 import dev.pinwheel.etcd.tests.simulation.Past.Change;
 import dev.pinwheel.etcd.tests.simulation.Past.Entry;
 import dev.pinwheel.etcd.tests.simulation.Past.Origin;
+import dev.pinwheel.etcd.tests.simulation.world.Access;
 import dev.pinwheel.etcd.tests.simulation.world.Cause;
+import dev.pinwheel.etcd.tests.simulation.world.Cluster;
 import dev.pinwheel.etcd.tests.simulation.world.Commit;
 import dev.pinwheel.etcd.tests.simulation.world.History;
 import dev.pinwheel.etcd.tests.simulation.world.Mishap;
@@ -24,6 +26,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.function.Consumer;
@@ -103,6 +106,17 @@ final class SimulatedStage implements Stage {
     }
 
     @Override
+    public void onCondition(Consumer<Condition> listener) {
+        Cluster cluster = world.cluster();
+        cluster.onChange(() -> listener.accept(new Condition(cluster.leader().isPresent(), cluster.faultyMembers())));
+    }
+
+    @Override
+    public int targets() {
+        return world.options().access() == Access.BALANCER ? 1 : world.options().members();
+    }
+
+    @Override
     public void settle() {
         world.settle();
     }
@@ -142,6 +156,10 @@ final class SimulatedStage implements Stage {
         }
         Past past = new Past(entries, leaseEnds, compactions);
         history.commits().forEach(commit -> addHidden(past, commit));
+        world.requests().forEach(request -> addSent(past, request));
+        history.current().values().stream()
+                .filter(key -> key.key().toString().startsWith(Past.GUARDS))
+                .forEach(key -> past.remainingGuards.add(convert(key)));
         past.withoutLeader.putAll(world.network().refusedWithoutLeader().stream()
                 .filter(request -> !request.isProbe())
                 .collect(Collectors.groupingBy(
@@ -149,8 +167,29 @@ final class SimulatedStage implements Stage {
         return past;
     }
 
+    private static void addSent(Past past, Request request) {
+        if (request.isProbe()) {
+            past.probes
+                    .computeIfAbsent(request.client(), client -> new ArrayList<>())
+                    .add(request.sentAt());
+        } else if (request.operation().orElse(null) instanceof LeaseGrant grant) {
+            past.leases
+                    .computeIfAbsent(
+                            grant.id(),
+                            id -> new Past.Granted(request.client(), Duration.ofSeconds(grant.ttl()), new TreeSet<>()))
+                    .renewals()
+                    .add(request.sentAt());
+        } else if (request.method().equals("Lease/LeaseKeepAlive")) {
+            past.lease(request.message().number(1))
+                    .ifPresent(lease -> lease.renewals().add(request.sentAt()));
+        }
+    }
+
     /** Adds what the entries of the past do not show. */
     private static void addHidden(Past past, Commit commit) {
+        if (commit.cause() instanceof Cause.Expiry expiry) {
+            past.lastRenewals.putIfAbsent(expiry.lease(), expiry.lastRenewal());
+        }
         if (commit.operation() instanceof LeaseGrant grant
                 && commit.result().isPresent()
                 && past.endOfLease(grant.id())

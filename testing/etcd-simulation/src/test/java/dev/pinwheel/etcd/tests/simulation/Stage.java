@@ -4,6 +4,7 @@ import dev.pinwheel.etcd.tests.simulation.world.Mishap;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -72,15 +73,16 @@ public interface Stage {
     /**
      * How the cluster is at one time.
      *
-     * @param faultyMembers how many are stopped, frozen, cut off, learners, lagging, or replaced by a stranger
+     * @param faultyMembers those that are stopped, frozen, cut off, learners, lagging or given up
      */
-    record Condition(boolean hasLeader, int faultyMembers) {
-        static final Condition UNKNOWN = new Condition(false, -1);
-    }
+    record Condition(boolean hasLeader, Set<Integer> faultyMembers) {}
 
-    /** Returns how the cluster is now. */
-    default Condition condition() {
-        return Condition.UNKNOWN;
+    /** Sets what is told when the condition of the cluster may have changed. A stage need not know that. */
+    default void onCondition(Consumer<Condition> listener) {}
+
+    /** Returns to how many members a client can choose to send a request. Behind a balancer it cannot choose. */
+    default int targets() {
+        return 1;
     }
 
     /** Returns whether the cluster may have failed in ways that the script has not asked for. */

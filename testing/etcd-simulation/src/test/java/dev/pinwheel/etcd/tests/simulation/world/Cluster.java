@@ -13,7 +13,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalInt;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /** The members, what can happen to them, and the writes of other programs. Members are numbered from 0. */
@@ -53,6 +56,19 @@ public final class Cluster {
     /** Returns the leader that has a quorum. */
     public OptionalInt leader() {
         return raft.leader().stream().mapToInt(Member::index).findFirst();
+    }
+
+    /** Returns the members that cannot serve calls as usual. */
+    public Set<Integer> faultyMembers() {
+        return members.stream()
+                .filter(member -> !member.canVote() || member.isGivenUp || !member.lag.isZero())
+                .map(Member::index)
+                .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    /** Sets what runs when the leader or the faulty members may have changed. */
+    public void onChange(Runnable listener) {
+        raft.afterUpdate(listener);
     }
 
     /** Kills a member. It keeps its data, and its connections are reset. */

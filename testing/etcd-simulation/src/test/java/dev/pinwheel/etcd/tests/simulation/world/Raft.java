@@ -20,6 +20,7 @@ final class Raft {
     private final Set<Member> missingLeader = new HashSet<>();
     private Optional<Member> leader = Optional.empty();
     private Runnable afterChange = () -> {};
+    private Runnable afterUpdate = () -> {};
     private long term = 1;
     private int restores;
     private boolean isElectionDue;
@@ -95,9 +96,15 @@ final class Raft {
         afterChange = action;
     }
 
+    /** Sets what runs when the leader or the condition of a member may have changed. */
+    void afterUpdate(Runnable action) {
+        afterUpdate = action;
+    }
+
     /** Ends the term. The next one begins after a short election. */
     void depose() {
         leader = Optional.empty();
+        afterUpdate.run();
         scheduler.after(dice.millis(1, 300), this::elect);
     }
 
@@ -112,6 +119,7 @@ final class Raft {
     /** Acts on a change in the condition of a member. */
     void update() {
         leader = leader.filter(Member::isRunning);
+        afterUpdate.run();
         boolean keepsLead = members.size() == 1 && leader.isPresent(); // No other member misses it.
         if (leader().isEmpty() && !isElectionDue && !keepsLead) {
             isElectionDue = true;
