@@ -102,7 +102,8 @@ public final class KvOperations {
                 .map(result -> type.cast(result.results().get(0)));
     }
 
-    ApiCall<Txn.Result> commit(Txn txn) {
+    /** Returns a transaction that is sent again only if it is known not to be applied, or only reads. */
+    public ApiCall<Txn.Result> commit(Txn txn) {
         if (txn.thenBranch().isEmpty()
                 && txn.otherwiseBranch().isEmpty()
                 && !txn.conditions().isEmpty()) {

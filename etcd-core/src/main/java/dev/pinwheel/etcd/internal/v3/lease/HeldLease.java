@@ -9,7 +9,7 @@ import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /** A lease as the application has it. Thread-safe. */
-final class HeldLease implements Lease {
+public final class HeldLease implements Lease {
     private final LeaseServices services;
     private final Calls calls;
     private final KeptLease lease;
@@ -18,7 +18,7 @@ final class HeldLease implements Lease {
     private final AtomicBoolean isClosed = new AtomicBoolean();
 
     /** Returns the step that grants a lease for the application. */
-    static Steps<Lease> grant(LeaseServices services, Calls calls, Duration ttl) {
+    public static Steps<Lease> grant(LeaseServices services, Calls calls, Duration ttl) {
         Throwable here = new Throwable("granted here");
         return BackgroundWork.acquiring(
                 "the grant of a lease",
@@ -31,7 +31,7 @@ final class HeldLease implements Lease {
     }
 
     /** The stack trace of {@code openedHere} shows where the application has asked for the lease. */
-    HeldLease(LeaseServices services, Calls calls, KeptLease lease, Throwable openedHere) {
+    public HeldLease(LeaseServices services, Calls calls, KeptLease lease, Throwable openedHere) {
         this.services = services;
         this.calls = calls;
         this.lease = lease;

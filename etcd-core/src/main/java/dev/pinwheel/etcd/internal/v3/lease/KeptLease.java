@@ -194,7 +194,7 @@ public final class KeptLease {
         failed(sentAt);
     }
 
-    void endedByEtcd() {
+    public void endedByEtcd() {
         lose("etcd has ended it");
     }
 
@@ -208,7 +208,7 @@ public final class KeptLease {
         lose(reason);
     }
 
-    void lose(String reason) {
+    public void lose(String reason) {
         String message = LeaseOperations.name(id) + " was lost: " + reason;
         synchronized (this) {
             if (!endAsLost(message)) {

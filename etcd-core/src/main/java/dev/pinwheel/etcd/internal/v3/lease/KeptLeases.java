@@ -7,6 +7,7 @@ import dev.pinwheel.etcd.internal.runtime.OrderedSet;
 import dev.pinwheel.etcd.internal.runtime.Pauses;
 import dev.pinwheel.etcd.internal.runtime.Timer;
 import dev.pinwheel.etcd.internal.v3.GrpcStreams;
+import dev.pinwheel.etcd.internal.v3.Retries;
 import dev.pinwheel.etcd.internal.v3.kv.KeyLeases;
 import java.time.Duration;
 import java.util.List;
@@ -74,12 +75,12 @@ public final class KeptLeases implements KeyLeases {
     }
 
     /** Grants a lease as {@link #grant} does. In an outage, asks again until the deadline of the calls. */
-    CompletableFuture<KeptLease> grantInTime(Calls calls, Duration ttl) {
+    public CompletableFuture<KeptLease> grantInTime(Calls calls, Duration ttl) {
         return new Retries("the grant of a lease", calls).run(pauses, within -> grant(within, ttl), this::discard);
     }
 
     /** Grants a lease in the same way, but does not keep it alive. Returns its id. */
-    CompletableFuture<Long> grantOnce(Calls calls, Duration ttl) {
+    public CompletableFuture<Long> grantOnce(Calls calls, Duration ttl) {
         Function<Calls, CompletableFuture<Long>> grant =
                 within -> unlessClosed(() -> grants.start(within, ttl, (id, timing) -> id, revocations::later));
         return new Retries("the grant of a lease", calls).run(pauses, grant, revocations::later);
@@ -91,7 +92,7 @@ public final class KeptLeases implements KeyLeases {
     }
 
     /** Renews a lease once. In an outage, tries again until the deadline of the calls. */
-    CompletableFuture<LeaseTiming> renewOnce(Calls calls, long id) {
+    public CompletableFuture<LeaseTiming> renewOnce(Calls calls, long id) {
         Function<Calls, CompletableFuture<LeaseTiming>> renewal =
                 within -> unlessClosed(() -> SingleRenewal.start(streams, id));
         return new Retries("the renewal of " + LeaseOperations.name(id), calls).run(pauses, renewal, renewed -> {});
@@ -102,7 +103,7 @@ public final class KeptLeases implements KeyLeases {
     }
 
     /** Keeps a lease alive that the application has named. A closing client leaves it alone, for a successor. */
-    KeptLease takeOver(long id, LeaseTiming timing) {
+    public KeptLease takeOver(long id, LeaseTiming timing) {
         if (isClosed) {
             throw ClientClosed.exception();
         }
@@ -194,7 +195,7 @@ public final class KeptLeases implements KeyLeases {
     /**
      * Stops the renewals of a lease that may have keys which must not be deleted early. Returns false if it had ended.
      */
-    boolean letExpire(KeptLease lease) {
+    public boolean letExpire(KeptLease lease) {
         boolean isFirst = lease.letExpire();
         if (isFirst) {
             kept.remove(lease); // Otherwise its loss has to find it there, to revoke it.

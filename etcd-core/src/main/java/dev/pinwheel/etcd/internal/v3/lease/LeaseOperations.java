@@ -10,6 +10,7 @@ import dev.pinwheel.etcd.internal.runtime.Timer;
 import dev.pinwheel.etcd.internal.v3.GrpcCalls;
 import dev.pinwheel.etcd.internal.v3.Refusals;
 import dev.pinwheel.etcd.internal.v3.V3Names;
+import dev.pinwheel.etcd.internal.v3.WorkFailures;
 import dev.pinwheel.etcd.internal.v3.wire.LeaseMessages;
 import dev.pinwheel.etcd.internal.v3.wire.LeaseMessages.Renewal;
 import dev.pinwheel.etcd.internal.v3.wire.Namespace;
@@ -20,7 +21,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** The calls of etcd's service {@code Lease}. Each is a value. */
-final class LeaseOperations {
+public final class LeaseOperations {
     private LeaseOperations() {}
 
     /** Returns an id that no other client chooses. With an id, a grant can be repeated. */
@@ -70,7 +71,7 @@ final class LeaseOperations {
      * Revokes a lease. Returns whether it existed, as far as that is known. A refusal does not name its cluster, so
      * "not found" can come from another one (C10). A read, whose response names the cluster, has to confirm it.
      */
-    static Steps<Boolean> revoke(long id) {
+    public static Steps<Boolean> revoke(long id) {
         return requestEnd(id)
                 .then(first -> first == End.REVOKED
                         ? Steps.done(true)
@@ -112,11 +113,11 @@ final class LeaseOperations {
         });
     }
 
-    static ApiCall<TimeToLive> timeToLive(long id, Namespace namespace) {
+    public static ApiCall<TimeToLive> timeToLive(long id, Namespace namespace) {
         return state(id, namespace, true);
     }
 
-    static ApiCall<Times> times(long id) {
+    public static ApiCall<Times> times(long id) {
         return state(id, Namespace.NONE, false).map(state -> new Times(state.granted(), state.remaining()));
     }
 
@@ -133,7 +134,7 @@ final class LeaseOperations {
                 message -> LeaseMessages.timeToLive(namespace, message));
     }
 
-    static ApiCall<List<Long>> list() {
+    public static ApiCall<List<Long>> list() {
         return GrpcCalls.of(
                 V3Names.LEASE_RPC_LEASES,
                 LeaseMessages.list(),
@@ -142,12 +143,12 @@ final class LeaseOperations {
                 LeaseMessages::ids);
     }
 
-    static RefusedException missing(long id) {
+    public static RefusedException missing(long id) {
         return new RefusedException(Reason.LEASE_NOT_FOUND, name(id) + " does not exist; it has ended, or never began");
     }
 
     /** Returns the name of a lease for messages, with its id as etcdctl shows it. */
-    static String name(long id) {
+    public static String name(long id) {
         return "lease " + Long.toHexString(id);
     }
 }

@@ -21,7 +21,7 @@ import java.time.Duration;
  * @param failures how many attempts have failed since the last answer
  * @param isLost whether the lease is lost, for good
  */
-record LeaseTiming(
+public record LeaseTiming(
         Duration granted,
         long renewedAt,
         long answeredAt,

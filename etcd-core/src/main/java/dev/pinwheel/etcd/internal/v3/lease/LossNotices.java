@@ -22,7 +22,7 @@ public final class LossNotices implements AutoCloseable {
         this.threads = new ThreadPool(MAX_THREADS, runtime.threads("etcd-loss-notice"), runtime);
     }
 
-    void run(Runnable notice) {
+    public void run(Runnable notice) {
         if (isClosed) {
             return; // Nothing is lost by the closing of the client.
         }

@@ -1,13 +1,9 @@
 /**
- * Leases of the v3 API.
+ * Grants, renews and revokes the leases of the v3 API.
  *
  * <p>{@link dev.pinwheel.etcd.internal.v3.lease.LeaseTiming} decides when a lease is renewed and when it is lost. Each
  * {@link dev.pinwheel.etcd.internal.v3.lease.KeptLease} follows it with a timer.
  * {@link dev.pinwheel.etcd.internal.v3.lease.Renewals} sends the renewals of many leases together.
- *
- * <p>{@link dev.pinwheel.etcd.internal.v3.lease.KeyState} decides when a registration writes its key, and
- * {@link dev.pinwheel.etcd.internal.v3.lease.KeptKey} does it. In a
- * {@link dev.pinwheel.etcd.internal.v3.lease.KeptSession}, many of them share one lease.
  */
 @NullMarked
 package dev.pinwheel.etcd.internal.v3.lease;

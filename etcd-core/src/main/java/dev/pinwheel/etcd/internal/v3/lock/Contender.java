@@ -2,7 +2,7 @@ package dev.pinwheel.etcd.internal.v3.lock;
 
 import dev.pinwheel.etcd.DeadlineExceededException;
 import dev.pinwheel.etcd.Outcome;
-import dev.pinwheel.etcd.internal.v3.lease.WorkFailures;
+import dev.pinwheel.etcd.internal.v3.WorkFailures;
 
 /**
  * Decides what a contender for a lock or a leadership does next. Immutable, without I/O or clock.

@@ -1,4 +1,4 @@
-package dev.pinwheel.etcd.internal.v3.lease;
+package dev.pinwheel.etcd.internal.v3.session;
 
 import dev.pinwheel.etcd.Outcome;
 import dev.pinwheel.etcd.RefusedException;
@@ -6,6 +6,8 @@ import dev.pinwheel.etcd.RefusedException.Reason;
 import dev.pinwheel.etcd.internal.runtime.Futures;
 import dev.pinwheel.etcd.internal.runtime.Mailbox;
 import dev.pinwheel.etcd.internal.runtime.Timer;
+import dev.pinwheel.etcd.internal.v3.Retries;
+import dev.pinwheel.etcd.internal.v3.WorkFailures;
 import dev.pinwheel.etcd.v3.kv.Put;
 import java.time.Duration;
 import java.util.Optional;

@@ -1,7 +1,7 @@
-package dev.pinwheel.etcd.internal.v3.lease;
+package dev.pinwheel.etcd.internal.v3.session;
 
 import dev.pinwheel.etcd.Bytes;
-import dev.pinwheel.etcd.internal.v3.lease.KeyState.Finding;
+import dev.pinwheel.etcd.internal.v3.session.KeyState.Finding;
 import java.lang.System.Logger.Level;
 import org.jspecify.annotations.Nullable;
 

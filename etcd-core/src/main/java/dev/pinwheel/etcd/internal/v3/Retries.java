@@ -1,4 +1,4 @@
-package dev.pinwheel.etcd.internal.v3.lease;
+package dev.pinwheel.etcd.internal.v3;
 
 import dev.pinwheel.etcd.EtcdException;
 import dev.pinwheel.etcd.Outcome;
@@ -50,7 +50,7 @@ public final class Retries {
     }
 
     /** Returns how long to wait after a number of failures in a row. */
-    static Duration pause(int failures, RandomGenerator random) {
+    public static Duration pause(int failures, RandomGenerator random) {
         return BackOff.before(failures + 1, random);
     }
 
@@ -60,7 +60,7 @@ public final class Retries {
     }
 
     /** Returns the calls that share the deadline. */
-    Calls calls() {
+    public Calls calls() {
         return calls;
     }
 
@@ -92,7 +92,7 @@ public final class Retries {
     }
 
     /** An attempt of work with a deadline has failed. Returns how long to wait; empty if the work has failed. */
-    Optional<Duration> pauseWithinDeadline(Throwable failure) {
+    public Optional<Duration> pauseWithinDeadline(Throwable failure) {
         if (inDoubt == null && failure instanceof EtcdException known && known.outcome() == Outcome.UNKNOWN) {
             inDoubt = known;
         }
@@ -104,7 +104,7 @@ public final class Retries {
     }
 
     /** Returns the exception for the caller. If any attempt may have been applied, it says so. */
-    Throwable result(Throwable last) {
+    public Throwable result(Throwable last) {
         EtcdException earlier = inDoubt;
         if (earlier == null || (last instanceof EtcdException known && known.outcome() == Outcome.UNKNOWN)) {
             return last;
@@ -118,7 +118,8 @@ public final class Retries {
      *
      * @param discard gets what an attempt acquires after the cancellation
      */
-    <T> CompletableFuture<T> run(Pauses pauses, Function<Calls, CompletableFuture<T>> start, Consumer<T> discard) {
+    public <T> CompletableFuture<T> run(
+            Pauses pauses, Function<Calls, CompletableFuture<T>> start, Consumer<T> discard) {
         CompletableFuture<T> result = new CompletableFuture<>();
         attempt(result, pauses, start, discard);
         return result;

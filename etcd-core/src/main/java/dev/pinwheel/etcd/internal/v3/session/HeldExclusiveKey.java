@@ -1,4 +1,4 @@
-package dev.pinwheel.etcd.internal.v3.lease;
+package dev.pinwheel.etcd.internal.v3.session;
 
 import dev.pinwheel.etcd.Bytes;
 import dev.pinwheel.etcd.LockLostException;
@@ -6,6 +6,7 @@ import dev.pinwheel.etcd.Outcome;
 import dev.pinwheel.etcd.internal.observe.UnclosedResources;
 import dev.pinwheel.etcd.internal.runtime.Futures;
 import dev.pinwheel.etcd.internal.v3.kv.LeasedGuard;
+import dev.pinwheel.etcd.internal.v3.lease.LossActions;
 import dev.pinwheel.etcd.v3.lease.ExclusiveKey;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.CompletableFuture;

@@ -1,8 +1,10 @@
-package dev.pinwheel.etcd.internal.v3.lease;
+package dev.pinwheel.etcd.internal.v3.session;
 
 import dev.pinwheel.etcd.Bytes;
 import dev.pinwheel.etcd.Outcome;
 import dev.pinwheel.etcd.internal.engine.Calls;
+import dev.pinwheel.etcd.internal.v3.Retries;
+import dev.pinwheel.etcd.internal.v3.WorkFailures;
 import java.util.concurrent.CompletableFuture;
 
 /**

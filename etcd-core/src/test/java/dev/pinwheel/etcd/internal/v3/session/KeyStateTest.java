@@ -1,9 +1,9 @@
-package dev.pinwheel.etcd.internal.v3.lease;
+package dev.pinwheel.etcd.internal.v3.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pinwheel.etcd.Bytes;
-import dev.pinwheel.etcd.internal.v3.lease.KeyState.Finding;
+import dev.pinwheel.etcd.internal.v3.session.KeyState.Finding;
 import dev.pinwheel.etcd.v3.kv.KeyValue;
 import dev.pinwheel.etcd.v3.kv.Put;
 import java.util.Optional;

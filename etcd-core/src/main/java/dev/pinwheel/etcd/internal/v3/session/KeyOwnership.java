@@ -1,4 +1,4 @@
-package dev.pinwheel.etcd.internal.v3.lease;
+package dev.pinwheel.etcd.internal.v3.session;
 
 import static java.util.Objects.requireNonNull;
 
@@ -6,7 +6,8 @@ import dev.pinwheel.etcd.Bytes;
 import dev.pinwheel.etcd.LockLostException;
 import dev.pinwheel.etcd.Outcome;
 import dev.pinwheel.etcd.WatchPosition;
-import dev.pinwheel.etcd.internal.v3.lease.KeyState.Finding;
+import dev.pinwheel.etcd.internal.v3.lease.KeptLease;
+import dev.pinwheel.etcd.internal.v3.session.KeyState.Finding;
 import dev.pinwheel.etcd.v3.kv.KeyValue;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

@@ -1,4 +1,4 @@
-package dev.pinwheel.etcd.internal.v3.lease;
+package dev.pinwheel.etcd.internal.v3.session;
 
 import dev.pinwheel.etcd.Bytes;
 import dev.pinwheel.etcd.v3.kv.Condition;
