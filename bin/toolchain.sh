@@ -63,8 +63,18 @@ look_for() {
     git) test='command -v git' package=git purpose='gets the source of released versions' ;;
     openssl) test='command -v openssl' package=openssl purpose='creates certificates' ;;
     python3) test='command -v python3' package=python3 purpose='runs some of the commands in bin' ;;
-    pandoc) test='command -v pandoc' package=pandoc purpose='converts the guides to HTML' ;;
+    myst) test='python_with myst_parser' package=python3-myst-parser purpose='Sphinx for Markdown; with pip, myst-parser' ;;
+    furo) test='python_with furo' package=furo purpose='the theme of the site; with pip, furo' ;;
     esac
+}
+
+# python_with MODULES : prints a Python that has these modules. Debian installs them for its own Python, which need not be the first on the PATH.
+python_with() {
+    local python
+    for python in python3 /usr/bin/python3; do
+        ! "$python" -c "import $1" 2>/dev/null || { echo "$python" && return; }
+    done
+    return 1
 }
 
 # provide TOOL… : installs the tools that are missing if this is root on Debian. Lists those that are still missing, and then fails.

@@ -1,0 +1,57 @@
+"""The settings with which bin/site has Sphinx turn the guides into a site. Menu and search work without a web server."""
+import os.path
+import re
+
+project = "Pinwheel"
+root_doc = "README"
+include_patterns = ["*.md", "docs/*/*.md", "testing/etcd-benchmarks/v3/*.md"]
+extensions = ["myst_parser"]
+myst_heading_anchors = 4  # Links name a heading as they do on GitHub.
+highlight_language = "text"
+smartquotes = False  # They would turn the two hyphens of an option into a dash.
+
+templates_path = ["."]
+html_theme = "furo"
+pygments_style = pygments_dark_style = "tango"  # Debian's Furo has no dark colours for the rest of the page.
+html_title = project
+html_copy_source = html_show_copyright = html_use_index = False
+html_static_path = ["guides.css"]
+html_css_files = ["guides.css"]
+html_sidebars = {"**": ["sidebar/brand.html", "sidebar/search.html", "sidebar/scroll-start.html", "javadoc-link.html",
+                        "sidebar/navigation.html", "sidebar/scroll-end.html"]}
+
+# The menu's groups, with their folder and the pages that come first. A folder's other pages follow in the order of their names.
+MENU = [
+    ("Start", "docs/start", ["installation", "spring-boot", "spring-cloud", "spring-locks"]),
+    ("Program", "docs/programming", ["keys-and-values", "watches", "leases-and-locks", "recipes", "exactly-once", "errors"]),
+    ("Run in production", "docs/production", ["operations", "tls", "proxies", "administration"]),
+    ("Migrate", "docs/migration", ["from-jetcd", "from-v3-clients", "updating", "v2"]),
+    ("HTTP libraries", "docs/transports", ["http-stacks", "writing-a-transport"]),
+    ("Work on Pinwheel", "docs/internals", ["/CONTRIBUTING", "/SECURITY", "architecture", "/testing/etcd-benchmarks/v3/drivers"]),
+    ("Protocols", "docs/protocol", []),
+]
+
+
+def add_menu(app, page, source):
+    """Adds the menu to the README here, because GitHub would show these directives as text."""
+    if page == root_doc:
+        for caption, folder, first in MENU:
+            pages = [name if name.startswith("/") else f"{folder}/{name}" for name in first]
+            pages += sorted(name for name in app.env.found_docs if name.startswith(folder + "/") and name not in pages)
+            source[0] += "\n".join(["", "```{toctree}", ":hidden:", f":caption: {caption}", *pages, "```", ""])
+
+
+def name_sources(app, page, source):
+    """Replaces each link to the project's sources by their path, because the site does not have them."""
+    def replace(link):
+        path = os.path.normpath(os.path.join(os.path.dirname(page), link["target"]))
+        if os.path.splitext(path)[0] in app.env.found_docs or path.startswith("docs/"):
+            return link[0]
+        return link["text"] if path in link["text"] else f"{link['text']} (`{path}`)"
+
+    source[0] = re.sub(r"\[(?P<text>[^][]+)]\((?P<target>\.\./[^)#]+)\)", replace, source[0])
+
+
+def setup(app):
+    app.connect("source-read", name_sources)
+    app.connect("source-read", add_menu)
