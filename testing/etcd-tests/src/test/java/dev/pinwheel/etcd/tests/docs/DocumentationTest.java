@@ -53,11 +53,4 @@ class DocumentationTest {
 
         assertThat(document).content().contains("```java\n" + code.stripIndent().strip() + "\n```");
     }
-
-    @Test
-    void readme_beginsWithAProgramThatRuns() throws IOException {
-        String program = Files.readString(Path.of("src/test/resources/v3-programs/Hello.java"));
-
-        assertThat(Project.file("README.md")).content().contains("```java\n" + program + "```");
-    }
 }

@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pinwheel.etcd.embedded.EmbeddedEtcd;
 import dev.pinwheel.etcd.testing.Project;
+import dev.pinwheel.etcd.tests.support.V3Clients;
+import dev.pinwheel.etcd.v3.EtcdClient;
+import dev.pinwheel.etcd.v3.kv.KeyValue;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -18,7 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Compiles and runs the programs for Reactor and Kotlin, as they stand in their guides. */
+/** Compiles and runs the programs of the README, for Reactor and for Kotlin, as they stand in their pages. */
 @Tag("programs")
 class GuideProgramsTest {
     /** Has only the transport of the README, because the programs name none. */
@@ -31,14 +34,30 @@ class GuideProgramsTest {
     private Path dir;
 
     @Test
+    void readmeProgram_writesWatchesRegistersAndLocks() throws Exception {
+        try (EmbeddedEtcd cluster = EmbeddedEtcd.start(1)) {
+            String endpoint = cluster.endpoints().get(0).toString();
+            Path program = Path.of(save("README.md", "Tour.java"));
+            Files.writeString(program, Files.readString(program).replace("http://localhost:2379", endpoint));
+
+            assertThat(java(program.toString())).contains("a worker has arrived: Put[", "workers/7");
+
+            try (EtcdClient etcd = V3Clients.builder().endpoints(endpoint).build()) {
+                assertThat(etcd.kv().get("greeting")).map(KeyValue::value).contains("hello");
+                assertThat(etcd.kv().get("report-state")).map(KeyValue::value).contains("done");
+            }
+        }
+    }
+
+    @Test
     void reactorProgram_writesAndWatches() throws Exception {
-        assertSeesChange(save("start/reactive.md", "Colors.java"));
+        assertSeesChange(save("docs/start/reactive.md", "Colors.java"));
     }
 
     @Test
     @Tag("slow")
     void kotlinProgram_writesAndWatches() throws Exception {
-        String source = save("start/kotlin.md", "Colors.kt");
+        String source = save("docs/start/kotlin.md", "Colors.kt");
         java(
                 "org.jetbrains.kotlin.cli.jvm.K2JVMCompiler",
                 "-no-stdlib",
@@ -58,8 +77,7 @@ class GuideProgramsTest {
     }
 
     private String save(String page, String file) throws IOException {
-        Matcher block =
-                Pattern.compile("(?s)```\\w+\n(.*?)```").matcher(Files.readString(Project.file("docs/" + page)));
+        Matcher block = Pattern.compile("(?s)```\\w+\n(.*?)```").matcher(Files.readString(Project.file(page)));
         assertThat(block.find()).as("%s has a program", page).isTrue();
         return Files.writeString(dir.resolve(file), block.group(1)).toString();
     }
