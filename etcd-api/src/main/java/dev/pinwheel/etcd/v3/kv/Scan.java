@@ -7,8 +7,11 @@ import java.util.stream.Stream;
  * The entries of a range at one revision, in key order. The client reads them page by page while they are consumed, so
  * a range can be larger than the memory. Need not be closed.
  *
- * <p>A page usually has one to three megabytes, and nothing stays open between two pages. etcd's work grows about as
- * the number of keys does. It is least on etcd 3.7, which streams the pages of a long scan without revision filters.
+ * <p>A page usually has about a megabyte, and never more than 3 MiB unless it has a single entry. Nothing stays open
+ * between two pages. etcd's work grows about as the number of keys does.
+ *
+ * <p>If a later page of a serializable scan reaches a member that lags behind the scan's revision, the client reads
+ * that page again with a quorum.
  *
  * <p>Each iterator and stream reads the range again, at the same revision. Reading can throw an
  * {@link dev.pinwheel.etcd.EtcdException}, as {@link Kv#get(Get)} does. If the client has followed another cluster

@@ -1,7 +1,5 @@
 package dev.pinwheel.etcd.internal.engine;
 
-import dev.pinwheel.etcd.internal.protocol.Cutoff;
-
 /** Why the client ends an attempt early. */
 enum Abort {
     RESPONSE_TIMEOUT,
@@ -13,6 +11,6 @@ enum Abort {
     DEAD_CONNECTION,
     /** The cluster has elected a leader that has not applied the write (F20). */
     NEW_TERM,
-    /** The caller, its deadline, the closing of the client, or a {@link Cutoff}. */
+    /** The caller, its deadline, the closing of the client, or the request's own limit for its response. */
     CALL_ENDED
 }

@@ -5,7 +5,6 @@ import static java.util.Objects.requireNonNull;
 import dev.pinwheel.etcd.EndpointFailure;
 import dev.pinwheel.etcd.Outcome;
 import dev.pinwheel.etcd.internal.protocol.AttemptResult;
-import dev.pinwheel.etcd.internal.protocol.Cutoff;
 import dev.pinwheel.etcd.internal.protocol.FailedAttempt;
 import dev.pinwheel.etcd.internal.protocol.InternalFailure;
 import dev.pinwheel.etcd.internal.protocol.Origin;
@@ -29,7 +28,6 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -63,7 +61,6 @@ abstract class Attempt implements ResponseListener {
     private int followUps;
     private BodyBuffer body;
     private Headers trailers = Headers.none();
-    private @Nullable Predicate<ByteBuffer> isEnough;
 
     /**
      * An attempt that has not started.
@@ -83,7 +80,8 @@ abstract class Attempt implements ResponseListener {
                 new AttemptTimeout(options, engine.shared().first(), connection, request, alternatives, this::abort);
         this.sent =
                 connection.carry(request, token, options.deadline(), options.purpose() == CallOptions.Purpose.IDENTITY);
-        this.body = new BodyBuffer(engine.settings().bodyLimit());
+        int bodyLimit = engine.settings().bodyLimit();
+        this.body = new BodyBuffer(request.cutOffAt() == 0 ? bodyLimit : Math.min(bodyLimit, request.cutOffAt()));
     }
 
     /** Gets the result. Must not block. */
@@ -112,8 +110,6 @@ abstract class Attempt implements ResponseListener {
     @Override
     public void onHeaders(ResponseHead arrived) {
         head = arrived;
-        Cutoff cutoff = request.cutoff();
-        isEnough = cutoff != null && arrived.status() == 200 ? cutoff.newTest() : null;
         engine.shared().first().received();
         timeout.headArrived(arrived.status());
         progressed();
@@ -122,19 +118,16 @@ abstract class Attempt implements ResponseListener {
     @Override
     public void onData(ByteBuffer part) {
         progressed();
-        if (isEnough != null) {
-            appendUntil(isEnough, part);
-        } else if (!body.append(part)) {
-            abort(Abort.BODY_TOO_LONG);
+        if (body.append(part)) {
+            return;
         }
-    }
-
-    private void appendUntil(Predicate<ByteBuffer> isLast, ByteBuffer part) {
-        ByteBuffer seen = part.duplicate();
-        if (cutOff == null && (!body.append(part) || isLast.test(seen))) {
-            cutOff = response(requireNonNull(head, "set by onHeaders"));
+        ResponseHead arrived = requireNonNull(head, "set by onHeaders");
+        if (request.cutOffAt() > 0 && arrived.status() == 200) {
             body = new BodyBuffer(0);
+            cutOff = response(arrived);
             abort(Abort.CALL_ENDED);
+        } else {
+            abort(Abort.BODY_TOO_LONG);
         }
     }
 

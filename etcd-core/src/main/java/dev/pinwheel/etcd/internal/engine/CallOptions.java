@@ -127,11 +127,6 @@ public record CallOptions(
         return engine.streamTargets();
     }
 
-    /** Returns the optional requests that the client does without. */
-    public UnservedPaths unserved() {
-        return engine.shared().unserved();
-    }
-
     /** Whether the client has received any response. Until then, it may still be loading classes (F11). */
     public boolean hasResponse() {
         return engine.shared().first().isReceived();

@@ -48,7 +48,6 @@ public final class Engine implements AutoCloseable {
 
             Lookups lookups,
             EndpointPreparation preparation,
-            UnservedPaths unserved,
             AtomicBoolean isClosed) {}
 
     /** The health checks of one engine. */
@@ -93,7 +92,6 @@ public final class Engine implements AutoCloseable {
                 lookups,
                 new EndpointPreparation(
                         lookups, environment.pauses(), () -> membership().askTargets()),
-                new UnservedPaths(settings.runtime()),
                 new AtomicBoolean());
         this.connections = new Connections(transport, protocol, settings, rings, timer, shared.first());
         this.health = checks.apply(this);

@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
  * @param body what to send as the body, or null
  * @param kind whether it may be repeated
  * @param subject what messages call the request, by its {@code toString}; null for the method and the path
- * @param cutoff ends the response early; null to read all of it
+ * @param cutOffAt the client stops reading a body with more bytes, and gives a {@link Response} without body and
+ *     trailers; 0 to read all of it
  */
 public record Request(
         String method,
@@ -20,7 +21,7 @@ public record Request(
         @Nullable RequestBody body,
         CallKind kind,
         @Nullable Object subject,
-        @Nullable Cutoff cutoff) {
+        int cutOffAt) {
 
     /** What a request is about, with advice for those that no endpoint can answer in time. */
     public interface Subject {
@@ -49,7 +50,7 @@ public record Request(
             @Nullable RequestBody body,
             CallKind kind,
             @Nullable Object subject) {
-        this(method, path, query, body, kind, subject, null);
+        this(method, path, query, body, kind, subject, 0);
     }
 
     /** A request that messages call by its method and path. */
@@ -67,9 +68,9 @@ public record Request(
         return new Request(method, path, "", body, CallKind.WRITE);
     }
 
-    /** Returns the same request, for only the beginning of its response. */
-    public Request cutOff(Cutoff where) {
-        return new Request(method, path, query, body, kind, subject, where);
+    /** Returns the same request, whose response is dropped if it is longer than this or than the body limit. */
+    public Request cutOff(int maxBytes) {
+        return new Request(method, path, query, body, kind, subject, maxBytes);
     }
 
     /** Returns the path and the query. */

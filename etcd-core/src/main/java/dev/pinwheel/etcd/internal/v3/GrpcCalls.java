@@ -11,6 +11,7 @@ import dev.pinwheel.etcd.internal.v3.wire.GrpcMessageReader;
 import dev.pinwheel.etcd.internal.v3.wire.MalformedMessageException;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Optional;
 
 /** Makes the calls of the v3 API: one gRPC message is sent, and one comes back. */
 public final class GrpcCalls {
@@ -38,6 +39,15 @@ public final class GrpcCalls {
         RequestBody body = new RequestBody("application/grpc", message);
         Request request = new Request("POST", PACKAGE + method, "", body, kind, subject);
         return new ApiCall<>(request, (sent, response) -> read(sent, response, reader));
+    }
+
+    /** Returns the same read, which gives an empty result instead of a response with more bytes. */
+    public static <T> ApiCall<Optional<T>> upTo(int maxBytes, ApiCall<T> read) {
+        return new ApiCall<>(
+                read.request().cutOff(maxBytes),
+                (sent, response) -> GrpcStatus.of(response).isEmpty()
+                        ? Optional.empty()
+                        : Optional.of(read.reader().read(sent, response)));
     }
 
     /** Waits for a call of the application, which observers see under the name of its gRPC method. */

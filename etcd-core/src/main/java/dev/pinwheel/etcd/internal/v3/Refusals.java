@@ -55,6 +55,11 @@ public final class Refusals {
         return failure instanceof RefusedException refused && refused.reason() == reason;
     }
 
+    /** Whether a member has refused a read, because it has not reached the revision. */
+    public static boolean isFutureRevision(Throwable failure) {
+        return is(failure, Reason.OTHER) && String.valueOf(failure.getMessage()).contains("is a future revision");
+    }
+
     /** Explains why a call was refused, and whether etcd may have applied the write all the same. */
     static RefusedException of(Request request, Response response, GrpcStatus status) {
         Reason reason = reason(status);

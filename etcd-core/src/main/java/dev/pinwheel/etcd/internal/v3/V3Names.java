@@ -26,7 +26,6 @@ public final class V3Names {
     public static final String KV_PUT = "KV/Put";
     public static final String KV_PUT_ALL = "KV/PutAll";
     public static final String KV_RANGE = "KV/Range";
-    public static final String KV_RANGE_STREAM = "KV/RangeStream";
     // Observers see each page: the application may read slowly, or never reach the end of a scan.
     public static final String KV_SCAN = "KV/Scan";
     public static final String KV_SCAN_PAGE = "KV/ScanPage";

@@ -3,9 +3,12 @@ package dev.pinwheel.etcd.internal.v3.kv;
 import dev.pinwheel.etcd.Bytes;
 import dev.pinwheel.etcd.ClusterException;
 import dev.pinwheel.etcd.EndpointFailure;
+import dev.pinwheel.etcd.RefusedException.Reason;
 import dev.pinwheel.etcd.WatchPosition;
-import dev.pinwheel.etcd.internal.engine.Calls;
+import dev.pinwheel.etcd.internal.engine.ApiCall;
 import dev.pinwheel.etcd.internal.engine.Steps;
+import dev.pinwheel.etcd.internal.v3.GrpcCalls;
+import dev.pinwheel.etcd.internal.v3.Refusals;
 import dev.pinwheel.etcd.spi.TransportException.Kind;
 import dev.pinwheel.etcd.v3.kv.Get;
 import dev.pinwheel.etcd.v3.kv.KeyRange;
@@ -24,10 +27,10 @@ record Page(List<KeyValue> entries, WatchPosition position, Optional<Request> ne
 
     /**
      * Reads a page. The first one decides the revision, and tells how many keys follow. If these are many, the next
-     * pages are each a {@link StreamedPage}, or else have a {@link PageWidth}.
+     * pages have a {@link PageWidth}.
      *
      * @param rest everything that the scan has not read yet. Its limit is that of the scan.
-     * @param size how many entries to read at once with {@code Range}
+     * @param size how many entries to read at once
      * @param keysLeft at most so many keys are in the rest; 0 before the first page
      * @param hidden entries to leave out
      * @param cluster the id of the cluster that the earlier pages come from
@@ -36,6 +39,7 @@ record Page(List<KeyValue> entries, WatchPosition position, Optional<Request> ne
         private static final int FIRST_SIZE = 250;
         private static final int MAX_SIZE = 10_000;
         private static final int TARGET_BYTES = 1024 * 1024;
+        private static final int MAX_BYTES = 3 * TARGET_BYTES; // Unless the page has a single entry.
         private static final int BYTES_BESIDE_TEXT = 32; // Revisions, version and lease.
 
         /** For so few pages, counting the rest each time costs less than avoiding it. */
@@ -49,45 +53,49 @@ record Page(List<KeyValue> entries, WatchPosition position, Optional<Request> ne
             return new Request(get, FIRST_SIZE, 0, PageWidth.UNKNOWN, hidden, SameClusterCheck.UNKNOWN);
         }
 
-        /** Returns how to read the page. {@code Range} gets a new deadline after a stream has failed (F11.3). */
-        Steps<Page> steps(KvOperations operations, Calls calls) {
-            Steps<Page> ranged = ranged(operations, size);
-            Steps<Page> substitute = options -> ranged.start(options.until(calls.newDeadline()));
-            return isMany(withinLimit(keysLeft)) && size >= StreamedPage.FIRST_ENTRIES && !ScanGets.hasFilters(rest)
-                    ? new StreamedPage(operations, rest, keysLeft)
-                            .steps(result -> page(result, Optional.empty()), substitute)
-                    : ranged;
+        /** Returns how to read the page. If the response is too large, it asks for fewer entries. */
+        Steps<Page> steps(KvOperations operations) {
+            Optional<Bytes> end = keysLeft > FEW_PAGES * size ? width.end(rest.range()) : Optional.empty();
+            KeyRange range =
+                    end.map(key -> new KeyRange(rest.range().start(), key)).orElse(rest.range());
+            return read(operations, ScanGets.withRange(rest, range), end);
         }
 
-        /** If the response is too large, it asks for fewer entries. */
-        private Steps<Page> ranged(KvOperations operations, long entries) {
-            long asked = withinLimit(entries);
-            Optional<Bytes> end = isMany(keysLeft) ? width.end(rest.range()) : Optional.empty();
-            Get get = end.map(key ->
-                            ScanGets.withRange(rest, new KeyRange(rest.range().start(), key)))
-                    .orElse(rest);
-            return operations.get(get.limit(asked)).then(result -> Steps.done(page(result, end)), failure -> {
-                if (asked == 1 || !isTooLarge(failure)) {
-                    throw failure;
-                }
-                return ranged(operations, Math.max(1, asked / 8));
-            });
+        private Steps<Page> read(KvOperations operations, Get get, Optional<Bytes> end) {
+            ApiCall<Get.Result> whole = operations.get(get.limit(asked()));
+            Steps<Optional<Get.Result>> bounded =
+                    asked() == 1 ? whole.map(Optional::of) : GrpcCalls.upTo(MAX_BYTES, whole);
+            return bounded.then(
+                    read -> read.isPresent()
+                            ? Steps.done(page(read.get(), end))
+                            : smaller().steps(operations),
+                    failure -> {
+                        if (asked() > 1 && isTooLarge(failure)) {
+                            return smaller().steps(operations);
+                        }
+                        if (get.isSerializable() && keysLeft > 0 && Refusals.isFutureRevision(failure)) {
+                            // This member lags behind the one of the first page. A quorum read waits for it.
+                            return read(operations, ScanGets.withQuorum(get, get.range()), end);
+                        }
+                        throw failure;
+                    });
         }
 
-        private boolean isMany(long keys) {
-            return keys > FEW_PAGES * size;
+        private long asked() {
+            return rest.limit() == 0 ? size : Math.min(size, rest.limit());
         }
 
-        private long withinLimit(long entries) {
-            return rest.limit() == 0 ? entries : Math.min(entries, rest.limit());
+        private Request smaller() {
+            return new Request(rest, Math.max(1, asked() / 8), keysLeft, width, hidden, cluster);
         }
 
-        /** Says whether the client stopped reading, because the response was above the body limit or took too long. */
+        /** Says whether a proxy has not taken the response, or the client has stopped waiting for it. */
         private static boolean isTooLarge(RuntimeException failure) {
-            return failure instanceof ClusterException cluster
-                    && cluster.failures().stream()
-                            .anyMatch(one -> one instanceof EndpointFailure.Interrupted interrupted
-                                    && interrupted.error().kind() == Kind.CANCELLED);
+            return Refusals.is(failure, Reason.TOO_LARGE)
+                    || (failure instanceof ClusterException cluster
+                            && cluster.failures().stream()
+                                    .anyMatch(one -> one instanceof EndpointFailure.Interrupted interrupted
+                                            && interrupted.error().kind() == Kind.CANCELLED));
         }
 
         /** Returns the page of a read that has reached to {@code end}, or without one to the end of the scan. */
@@ -105,7 +113,9 @@ record Page(List<KeyValue> entries, WatchPosition position, Optional<Request> ne
                     ? rest.after(all.get(all.size() - 1).keyBytes()).atRevision(result.revision())
                     : ScanGets.withRange(
                             rest, new KeyRange(end.orElseThrow(), rest.range().end()));
-            long fitting = all.isEmpty() ? size : fitting(all);
+            // Small values may be followed by the large ones that have made the page shrink, so it grows only slowly.
+            long maxSize = size == FIRST_SIZE ? MAX_SIZE : Math.min(MAX_SIZE, 2 * size);
+            long fitting = all.isEmpty() ? size : Math.min(maxSize, fitting(all));
             Request request = new Request(
                     rest.limit() == 0 ? next : next.limit(rest.limit() - entries.size()),
                     fitting,
@@ -127,7 +137,7 @@ record Page(List<KeyValue> entries, WatchPosition position, Optional<Request> ne
                             + entry.keyBytes().length()
                             + entry.valueBytes().length())
                     .sum();
-            return Math.max(1, Math.min(MAX_SIZE, TARGET_BYTES * (long) entries.size() / bytes));
+            return Math.max(1, TARGET_BYTES * (long) entries.size() / bytes);
         }
     }
 }

@@ -29,7 +29,7 @@ final class PagedScan implements Scan {
     }
 
     private Page read(String name, Page.Request request) {
-        return calls.observe(name, request.rest(), on -> on.await(request.steps(operations, calls)));
+        return calls.observe(name, request.rest(), on -> on.await(request.steps(operations)));
     }
 
     @Override

@@ -80,7 +80,7 @@ record RangeReads(Calls calls, KvOperations operations, KeyRange range, Optional
     }
 
     private Steps<RangeRead> pages(Page.Request next, List<KeyValue> entries) {
-        Steps<Page> read = options -> next.steps(operations, calls).start(options.until(calls.newDeadline()));
+        Steps<Page> read = options -> next.steps(operations).start(options.until(calls.newDeadline()));
         return read.then(page -> {
             entries.addAll(page.entries());
             return page.next()

@@ -10,18 +10,18 @@ final class ScanGets {
 
     /** Returns a read of another range with the same options. */
     static Get withRange(Get get, KeyRange range) {
+        Get other = withQuorum(get, range);
+        return get.isSerializable() ? other.serializable() : other;
+    }
+
+    /** Returns a read of another range that needs a quorum, and otherwise has the same options. */
+    static Get withQuorum(Get get, KeyRange range) {
         Get other = Get.range(range);
         other = get.limit() == 0 ? other : other.limit(get.limit());
         other = get.revision() == 0 ? other : other.atRevision(get.revision());
-        other = get.isSerializable() ? other.serializable() : other;
         other = get.isKeysOnly() ? other.keysOnly() : other;
         other = filtersModified(get) ? other.modifiedBetween(get.minModRevision(), get.maxModRevision()) : other;
         return filtersCreated(get) ? other.createdBetween(get.minCreateRevision(), get.maxCreateRevision()) : other;
-    }
-
-    /** Says whether a read leaves out entries because of their revisions. */
-    static boolean hasFilters(Get get) {
-        return filtersModified(get) || filtersCreated(get);
     }
 
     private static boolean filtersModified(Get get) {

@@ -80,7 +80,7 @@ final class ScanSource implements Source {
         isBegun = true;
         page = Collections.emptyIterator(); // Frees its memory for the next one.
         CompletableFuture<Page> started =
-                calls.observeFuture(name, request.rest(), on -> on.start(request.steps(operations, calls)));
+                calls.observeFuture(name, request.rest(), on -> on.start(request.steps(operations)));
         reading = Optional.of(started);
         Futures.whenDone(started, (read, failure) -> steps.execute(() -> pageEnded(read, failure)));
     }

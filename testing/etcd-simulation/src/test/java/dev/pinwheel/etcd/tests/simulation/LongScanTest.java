@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.pinwheel.etcd.CallObserver;
 import dev.pinwheel.etcd.RefusedException;
 import dev.pinwheel.etcd.embedded.state.v3.Range;
-import dev.pinwheel.etcd.embedded.version.EtcdVersion;
 import dev.pinwheel.etcd.tests.simulation.world.Mishap;
 import dev.pinwheel.etcd.tests.simulation.world.Request;
 import dev.pinwheel.etcd.tests.simulation.world.World;
@@ -25,85 +24,45 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Scans that read streams keep the promises of pages (K5.2). */
+/** Scans of many pages, while the cluster changes (K5). */
 class LongScanTest {
-    private static final String STREAM = "KV/RangeStream";
-    private static final WorldOptions OPTIONS = WorldOptions.of(1).withVersion(EtcdVersion.V3_7);
+    private static final WorldOptions OPTIONS = WorldOptions.of(1);
     private static final Get ALL = Get.prefix("key");
     private static final String LARGE = "v".repeat(10_000);
     private static final List<String> KEYS =
             IntStream.range(1000, 1800).mapToObj(i -> "key" + i).toList();
 
-    @ParameterizedTest
-    @ValueSource(ints = {0, 15, 30}) // F13
-    void memberStopsInTheStream_scanMovesWithinASecond(int millis) {
+    @Test // F13
+    void memberStopsBetweenPages_scanMovesWithinASecond() {
         World.run(OPTIONS, world -> {
             Scan scan = filled(world, 250).kv().scan(ALL);
             world.cluster().delete("key1799");
-            makeFollower(world);
-            atFirstStream(world, millis, request -> world.cluster().freeze(request.member()));
+            int member = makeFollower(world);
+            world.cluster().freeze(member);
             Duration start = world.now();
 
             assertThat(keys(scan)).isEqualTo(KEYS);
 
-            assertThat(streams(world)).hasSize(2);
-            assertThat(streams(world).get(1).sentAt().minus(start))
-                    .isBetween(Duration.ofMillis(500), Duration.ofSeconds(1));
+            Request moved = laterPages(world).stream()
+                    .filter(request -> request.member() != member)
+                    .findFirst()
+                    .orElseThrow();
+            assertThat(moved.sentAt().minus(start)).isBetween(Duration.ofMillis(500), Duration.ofSeconds(1));
         });
     }
 
-    @Test
-    void olderCluster_isAskedOnceInFiveMinutes() {
-        World.run(OPTIONS.withVersion(EtcdVersion.V3_6), world -> {
-            EtcdClient client = filled(world, 250);
-
-            assertThat(keys(client.kv().scan(ALL))).isEqualTo(KEYS);
-            assertThat(keys(client.withNamespace("k").kv().scan(Get.prefix("ey"))))
-                    .hasSameSizeAs(KEYS);
-            assertThat(streams(world)).hasSize(1);
-
-            world.sleep(Duration.ofMinutes(5));
-            assertThat(keys(client.kv().scan(ALL))).isEqualTo(KEYS);
-            assertThat(streams(world)).hasSize(2);
-        });
-    }
-
-    @Test
-    void proxySwallowsStreams_scanKeepsItsDeadline() {
+    @Test // F11.3
+    void requestsNeedMostOfTheDeadline_scanSucceeds() {
         World.run(OPTIONS.withMembers(1), world -> {
-            EtcdClient client = filled(world, 250).withDeadline(Duration.ofMillis(500));
-            world.mishaps(request -> request.method().equals(STREAM) ? Mishap.REQUEST_SWALLOWED : Mishap.NONE);
-
-            assertThat(keys(client.kv().scan(ALL))).isEqualTo(KEYS);
-            assertThat(streams(world)).hasSize(1);
-        });
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"V3_6", "V3_7"}) // F11.3
-    void requestsNeedMostOfTheDeadline_scanSucceeds(EtcdVersion version) {
-        World.run(OPTIONS.withMembers(1).withVersion(version), world -> {
             EtcdClient client = filled(world, 250).withDeadline(Duration.ofMillis(500));
             world.network().slowDown(Duration.ofMillis(300));
 
             assertThat(keys(client.kv().scan(ALL))).isEqualTo(KEYS);
-            assertThat(streams(world)).hasSize(1);
-        });
-    }
-
-    @Test
-    void deadlineShorterThanTheStream_givesShorterPages() {
-        World.run(OPTIONS, world -> {
-            EtcdClient client = filled(world, KEYS.size()).withDeadline(Duration.ofMillis(100));
-
-            assertThat(keys(client.kv().scan(ALL))).isEqualTo(KEYS);
-            assertThat(streams(world)).hasSizeGreaterThan(1);
         });
     }
 
@@ -115,7 +74,6 @@ class LongScanTest {
             Iterator<KeyValue> entries = scan.iterator();
             List<String> keys = new ArrayList<>();
             IntStream.range(0, 251).forEach(i -> keys.add(entries.next().key()));
-            assertThat(streams(world)).hasSize(2); // The first one had the old token.
             assertThat(world.remains("client").exchanges()).isEmpty();
 
             world.sleep(Duration.ofMinutes(1));
@@ -128,24 +86,22 @@ class LongScanTest {
     }
 
     @Test
-    void compactionInTheStream_isReported_andStreamsStayInUse() {
+    void compactionBetweenPages_isReported() {
         World.run(OPTIONS, world -> {
             EtcdClient client = filled(world, 250);
             Scan scan = client.kv().scan(ALL);
-            world.cluster().put("other", "1");
-            atFirstStream(world, 10, request -> world.cluster().compact());
+            compact(world);
 
             assertThatThrownBy(() -> keys(scan))
                     .isInstanceOfSatisfying(
                             RefusedException.class,
                             refused -> assertThat(refused.reason()).isEqualTo(RefusedException.Reason.COMPACTED));
             assertThat(keys(client.kv().scan(ALL))).isEqualTo(KEYS);
-            assertThat(streams(world)).hasSize(2);
         });
     }
 
     @Test // C10
-    void streamOfAnotherCluster_isNotUsed() {
+    void pageOfAnotherCluster_isNotUsed() {
         World.run(OPTIONS, world -> {
             EtcdClient etcd = filled(world, KEYS.size());
             Scan scan = etcd.kv().scan(ALL);
@@ -167,14 +123,13 @@ class LongScanTest {
                             .filter(entry -> entry.value().equals(LARGE))
                             .count())
                     .isEqualTo(KEYS.size());
-            assertThat(streams(world).get(0).member()).isEqualTo(member);
+            assertThat(laterPages(world).get(0).member()).isEqualTo(member);
         });
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"V3_6", "V3_7"}) // K5.4
-    void clientFollowsAnotherCluster_scanDoesNotMixThem(EtcdVersion version) {
-        World.run(OPTIONS.withMembers(1).withVersion(version), world -> {
+    @Test // K5.4
+    void clientFollowsAnotherCluster_scanDoesNotMixThem() {
+        World.run(OPTIONS.withMembers(1), world -> {
             EtcdClient client = filled(world, 250);
             Scan scan = client.kv().scan(ALL);
             world.network().replaceByStranger(0);
@@ -220,10 +175,9 @@ class LongScanTest {
         });
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"V3_6", "V3_7"})
-    void restoreBetweenPages_failsTheScanWhileItsRevisionIsMissing(EtcdVersion version) {
-        World.run(OPTIONS.withVersion(version), world -> {
+    @Test
+    void restoreBetweenPages_failsTheScanWhileItsRevisionIsMissing() {
+        World.run(OPTIONS, world -> {
             Scan scan = filled(world, 250).kv().scan(ALL);
             world.cluster().restore(scan.position().revision() - 1);
             world.settle();
@@ -266,13 +220,12 @@ class LongScanTest {
     }
 
     @Test
-    void closeInTheStream_endsTheSubscription() {
+    void closeDuringAPage_endsTheSubscription() {
         World.run(OPTIONS, world -> {
             EtcdClient client = filled(world, 250);
             CompletableFuture<?> end = Subscriptions.consume(client.async().kv().scan(ALL), entry -> {});
-            assertThat(world.awaitUntil(() -> !streams(world).isEmpty(), Duration.ofSeconds(1)))
+            assertThat(world.awaitUntil(() -> !laterPages(world).isEmpty(), Duration.ofSeconds(1)))
                     .isTrue();
-            world.sleep(Duration.ofMillis(10));
 
             client.close();
 
@@ -282,10 +235,9 @@ class LongScanTest {
         });
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"V3_6", "V3_7"}) // O1
-    void observer_seesPagesWithoutFailures(EtcdVersion version) {
-        World.run(OPTIONS.withVersion(version), world -> {
+    @Test // O1
+    void observer_seesPagesWithoutFailures() {
+        World.run(OPTIONS, world -> {
             filled(world, KEYS.size());
             List<String> names = new ArrayList<>();
             List<CallObserver.Result> results = new ArrayList<>();
@@ -324,27 +276,19 @@ class LongScanTest {
         world.cluster().compact();
     }
 
-    /** A stopped leader would add the time of an election. */
-    private static void makeFollower(World world) {
+    /** Returns the member in use, which is no leader afterwards. A stopped leader would add the time of an election. */
+    private static int makeFollower(World world) {
         int member = world.requests().get(world.requests().size() - 1).member();
         while (world.cluster().leader().orElseThrow() == member) {
             world.cluster().newTerm();
             world.settle();
         }
+        return member;
     }
 
-    private static void atFirstStream(World world, int millis, Consumer<Request> action) {
-        world.mishaps(request -> {
-            if (request.method().equals(STREAM) && streams(world).stream().allMatch(request::equals)) {
-                world.after(Duration.ofMillis(millis), () -> action.accept(request));
-            }
-            return Mishap.NONE;
-        });
-    }
-
-    private static List<Request> streams(World world) {
+    private static List<Request> laterPages(World world) {
         return world.requests().stream()
-                .filter(request -> request.method().equals(STREAM))
+                .filter(request -> request.operation().orElse(null) instanceof Range range && range.revision() > 0)
                 .toList();
     }
 

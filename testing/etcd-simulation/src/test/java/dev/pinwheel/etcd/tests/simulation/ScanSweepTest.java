@@ -19,7 +19,7 @@ class ScanSweepTest {
 
     @ParameterizedTest
     @Timeout(300)
-    @CsvSource({"longScan, V3_7, 4", "longMirror, V3_7, 2", "longScan, V3_6, 1", "longMirror, V3_6, 1"})
+    @CsvSource({"longScan, V3_7, 1", "longMirror, V3_7, 1", "longScan, V3_6, 1", "longMirror, V3_6, 1"})
     void reads_keepAllPromises(String name, EtcdVersion version, int worlds) {
         Search search = new Search("SweepTest");
         Usage usage = Usage.named(name);

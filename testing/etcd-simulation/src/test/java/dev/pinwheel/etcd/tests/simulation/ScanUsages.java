@@ -7,7 +7,7 @@ import dev.pinwheel.etcd.v3.watch.Mirror;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/** Reads a range that is so long that the client asks for streams, or bounds the ranges of its pages (K5.2, K5.3). */
+/** Reads a range that is so long that the client bounds the ranges of its pages (K5.3). */
 final class ScanUsages {
     private static final String LONG = Keys.BULK + "long/";
 
@@ -27,7 +27,7 @@ final class ScanUsages {
                 Usage.load("longMirror", actor -> mirror(actor, write(actor))));
     }
 
-    /** If all values are large, the client cancels its first stream. Otherwise it reads that to its end. */
+    /** Either all values are large, or only those of the first page. */
     private static KeyRange write(Actor actor) {
         int large = actor.random.nextBoolean() ? KEYS : FIRST_PAGE;
         String prefix = actor.view.key(LONG);

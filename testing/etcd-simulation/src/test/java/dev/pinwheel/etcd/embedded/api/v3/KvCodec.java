@@ -1,14 +1,11 @@
 package dev.pinwheel.etcd.embedded.api.v3;
 
 import dev.pinwheel.etcd.embedded.state.v3.KeyValue;
-import dev.pinwheel.etcd.embedded.state.v3.Range;
-import dev.pinwheel.etcd.embedded.state.v3.RangeResult;
 import dev.pinwheel.etcd.embedded.state.v3.RequestException;
 import dev.pinwheel.etcd.embedded.state.v3.StoreRequest;
 import dev.pinwheel.etcd.embedded.state.v3.TxnOperationResult;
 import dev.pinwheel.etcd.embedded.wire.proto.ProtoMessage;
 import dev.pinwheel.etcd.embedded.wire.proto.ProtoWriter.Content;
-import java.util.Iterator;
 import java.util.Optional;
 
 /**
@@ -21,7 +18,7 @@ public final class KvCodec {
     /** Decodes the request of a method such as {@code KV/Put}; empty for other services. */
     public static Optional<StoreRequest<?>> request(String method, ProtoMessage message) throws RequestException {
         return switch (method) {
-            case "KV/Range", "KV/RangeStream" -> Optional.of(KvRequests.range(message));
+            case "KV/Range" -> Optional.of(KvRequests.range(message));
             case "KV/Put" -> Optional.of(KvRequests.put(message));
             case "KV/DeleteRange" -> Optional.of(KvRequests.deleteRange(message));
             case "KV/Txn" -> Optional.of(KvRequests.transaction(message));
@@ -32,12 +29,6 @@ public final class KvCodec {
 
     public static Content response(Content header, TxnOperationResult result) {
         return KvResponses.of(header, result);
-    }
-
-    /** Returns the messages of {@code RangeStream}. Throws if a stream does not have the options of the request. */
-    public static Iterator<Content> pieces(Range request, Content header, RangeResult result) {
-        RangePieces.check(request);
-        return new RangePieces(header, result);
     }
 
     public static Content keyValue(KeyValue keyValue) {

@@ -23,7 +23,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The embedded cluster divides a stream as etcd does. The simulated world uses the same code for that. */
+/** The embedded cluster divides a stream as etcd does. */
 @Tag("real-etcd")
 @Tag("slow")
 class RangeStreamPiecesTest {

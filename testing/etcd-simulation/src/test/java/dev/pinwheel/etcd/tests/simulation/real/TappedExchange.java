@@ -156,8 +156,7 @@ final class TappedExchange implements SerialExchange.Stack {
 
     /** Runs on a thread of the transport. */
     private void arrive(byte[] bytes) {
-        ProtoMessage whole = new ProtoMessage(bytes);
-        ProtoMessage message = method.equals("KV/RangeStream") ? whole.message(1) : whole;
+        ProtoMessage message = new ProtoMessage(bytes);
         traffic.cluster.witness.see(message);
         Optional.ofNullable(unanswered.poll()).ifPresent(sent -> sent.answer(message));
         traffic.turns.post(() -> {

@@ -5,8 +5,6 @@ import dev.pinwheel.etcd.embedded.api.v3.status.EtcdError;
 import dev.pinwheel.etcd.embedded.state.v3.Lease;
 import dev.pinwheel.etcd.embedded.state.v3.LeaseGrant;
 import dev.pinwheel.etcd.embedded.state.v3.Put;
-import dev.pinwheel.etcd.embedded.state.v3.Range;
-import dev.pinwheel.etcd.embedded.state.v3.RangeResult;
 import dev.pinwheel.etcd.embedded.state.v3.RequestError;
 import dev.pinwheel.etcd.embedded.state.v3.RequestException;
 import dev.pinwheel.etcd.embedded.state.v3.StoreRequest;
@@ -18,11 +16,10 @@ import dev.pinwheel.etcd.embedded.wire.proto.ProtoMessage;
 import dev.pinwheel.etcd.embedded.wire.proto.ProtoWriter;
 import dev.pinwheel.etcd.embedded.wire.proto.ProtoWriter.Content;
 import dev.pinwheel.etcd.spi.Headers;
-import java.util.Iterator;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Answers a call with one request, and one response or the pieces of a range. */
+/** Answers a call with one request and one response. */
 final class UnaryCall extends ServerCall {
 
     UnaryCall(Cluster cluster, Member member, Headers headers, Output output) {
@@ -48,9 +45,7 @@ final class UnaryCall extends ServerCall {
         boolean servesLearner = isStatus
                 || (request.method().equals("KV/Range")
                         && request.operation().orElseThrow().isSerializable());
-        if (isStream(request) && !isAtLeast(EtcdVersion.V3_7)) {
-            end(new GrpcStatus(GrpcStatus.UNIMPLEMENTED, "unknown method RangeStream for service etcdserverpb.KV"));
-        } else if (member.isLearner && !servesLearner) {
+        if (member.isLearner && !servesLearner) {
             refuseAsLearner();
         } else if (refusal.isPresent()) {
             end(refusal.get());
@@ -71,9 +66,9 @@ final class UnaryCall extends ServerCall {
         if (operation.isWrite()) {
             write(request, cluster.withChosenValues(operation));
         } else if (operation.isSerializable()) {
-            read(request, operation);
+            read(operation);
         } else {
-            whenCurrent(() -> read(request, operation));
+            whenCurrent(() -> read(operation));
         }
     }
 
@@ -108,38 +103,11 @@ final class UnaryCall extends ServerCall {
         }
     }
 
-    private void read(Request request, StoreRequest<?> operation) {
+    private void read(StoreRequest<?> operation) {
         try {
-            TxnOperationResult result = (TxnOperationResult) operation.applyTo(member.store());
-            if (isStream(request)) {
-                Range range = (Range) operation;
-                Content header = cluster.header(member, result.revision());
-                stream(
-                        KvCodec.pieces(range, header, (RangeResult) result),
-                        range.revision() > 0 ? range.revision() : result.revision());
-            } else {
-                respond(result);
-            }
+            respond((TxnOperationResult) operation.applyTo(member.store()));
         } catch (RequestException refused) {
             fail(refused.error());
-        }
-    }
-
-    private static boolean isStream(Request request) {
-        return request.method().equals("KV/RangeStream");
-    }
-
-    /** Each piece is a read of its own, which takes time, and which a compaction can refuse. */
-    private void stream(Iterator<Content> pieces, long revision) {
-        if (revision < member.compacted()) {
-            fail(RequestError.COMPACTED);
-            return;
-        }
-        send("a piece at " + revision, pieces.next());
-        if (pieces.hasNext()) {
-            after(cluster.dice().millis(1, 20), () -> stream(pieces, revision));
-        } else {
-            end(GrpcStatus.OK);
         }
     }
 

@@ -10,7 +10,7 @@ import dev.pinwheel.etcd.v3.kv.Put;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/** A range of 12 MB, whose scan needs several streams or pages. Its keys are in directories, and not in order. */
+/** A range of 12 MB, whose scan needs many pages. Its keys are in directories, and not in order. */
 final class LongRange {
     static final KeyRange KEYS = KeyRange.prefix("long/");
     static final Get ALL = Get.range(KEYS);

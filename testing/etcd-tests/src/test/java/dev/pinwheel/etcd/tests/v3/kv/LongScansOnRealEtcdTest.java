@@ -11,9 +11,7 @@ import dev.pinwheel.etcd.v3.EtcdClient;
 import dev.pinwheel.etcd.v3.kv.KeyValue;
 import dev.pinwheel.etcd.v3.kv.Kv;
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.URI;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -26,7 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Long scans on real servers, with streams and without (K5.2, K5.3). */
+/** Long scans on real servers (K5.2, K5.3). */
 @Tag("real-etcd")
 @Tag("slow")
 class LongScansOnRealEtcdTest {
@@ -62,7 +60,7 @@ class LongScansOnRealEtcdTest {
 
     @ParameterizedTest
     @FieldSource(V3Clients.EACH_TRANSPORT)
-    void cancelledStreams_doNotDisturbOtherCalls(String transport) throws IOException {
+    void pagesThatAreCutOff_doNotDisturbOtherCalls(String transport) throws IOException {
         List<Object> failures = new CopyOnWriteArrayList<>();
         try (RealEtcd server = RealEtcd.startVersion("3.7", 1);
                 EtcdClient etcd = V3Clients.builder()
@@ -70,18 +68,17 @@ class LongScansOnRealEtcdTest {
                         .endpoints(server.endpoints())
                         .observer(call -> result -> failures.addAll(result.failedAttempts()))
                         .build()) {
-            LongRange.write(etcd.kv(), "v");
+            LongRange.write(etcd.kv(), "vvv"); // The first page of each scan has 6 MB.
             CompletableFuture<Long> scans = etcd.async()
-                    .call(client -> IntStream.range(0, 15)
+                    .call(client -> IntStream.range(0, 5)
                             .mapToLong(i -> client.kv().scan(ALL).stream().count())
                             .sum());
             while (!scans.isDone()) {
                 etcd.kv().put("other", "1");
             }
 
-            assertThat(scans.join()).isEqualTo(15 * LongRange.SIZE);
+            assertThat(scans.join()).isEqualTo(5 * LongRange.SIZE);
             assertThat(failures).isEmpty();
-            assertThat(streams(server.members().get(0).endpoint())).isGreaterThanOrEqualTo(45);
         }
     }
 
@@ -105,13 +102,12 @@ class LongScansOnRealEtcdTest {
                 scan.forEachRemaining(entries::add);
 
                 LongRange.assertSame(entries, expected);
-                assertThat(streams(answered.get(answered.size() - 1))).isPositive();
             }
         }
     }
 
     @Test
-    void grpcProxy_refusesStreams_scanReadsPages() throws IOException {
+    void grpcProxy_passesAllPagesOn() throws IOException {
         try (RealEtcd server = RealEtcd.startVersion("3.7", 1);
                 GrpcProxy proxy =
                         GrpcProxy.start(List.of(server.members().get(0).endpoint()));
@@ -121,18 +117,6 @@ class LongScansOnRealEtcdTest {
             LongRange.write(etcd.kv(), "v");
 
             LongRange.assertScans(etcd.kv(), ALL);
-
-            assertThat(streams(server.members().get(0).endpoint())).isZero();
-        }
-    }
-
-    private static double streams(URI member) throws IOException {
-        try (InputStream metrics = member.resolve("/metrics").toURL().openStream()) {
-            return new String(metrics.readAllBytes(), StandardCharsets.UTF_8)
-                    .lines()
-                    .filter(line -> line.startsWith("grpc_server_started_total{grpc_method=\"RangeStream\""))
-                    .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' '))))
-                    .sum();
         }
     }
 }
