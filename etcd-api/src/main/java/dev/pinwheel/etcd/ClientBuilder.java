@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /**
@@ -85,6 +86,24 @@ public interface ClientBuilder<B extends ClientBuilder<B, C>, C extends ClusterC
      * the client does not log in.
      */
     B credentials(Credentials credentials);
+
+    /**
+     * Sets a supplier of the credentials, so that a running client can follow a change of its password. Of this method
+     * and {@link #credentials(Credentials)}, the last call counts.
+     *
+     * <p>A v3 client asks the supplier whenever it needs a login. A v2 client asks in {@link #build}, which waits for
+     * the result, and again whenever etcd refuses a request with status 401. While etcd refuses the credentials, each
+     * call can lead to a call of the supplier.
+     *
+     * <p>The supplier runs on a thread of its own and may block, but must not use this client. The client interrupts it
+     * after 10 s, or when the client is closed. If it takes that long, throws or returns null, that counts as an
+     * outage: the calls that need it fail with a {@link ClusterException} that has the cause, while watches, mirrors
+     * and waiting locks try again. The client also logs the cause, so keep secrets out of it. A call of the supplier
+     * that ignores the interrupt can overlap with the next one.
+     */
+    default B credentialsFrom(Supplier<Credentials> supplier) {
+        throw new UnsupportedOperationException("this builder does not support a supplier of credentials");
+    }
 
     /** Configures https connections. By default the platform's certificate authorities are trusted. */
     B tls(Tls tls);

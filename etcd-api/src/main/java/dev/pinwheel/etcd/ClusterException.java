@@ -4,6 +4,7 @@ import java.io.Serial;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /**
  * No endpoint could serve the call, or the client had to stop because a repetition might apply a write twice.
@@ -26,7 +27,13 @@ public final class ClusterException extends EtcdException {
 
     /** Creates an exception whose message starts with the headline and lists the failures. */
     public ClusterException(String headline, List<EndpointFailure> failures, Outcome outcome) {
-        super(describe(headline, failures), outcome, null);
+        this(headline, failures, outcome, null);
+    }
+
+    /** Creates such an exception with a cause that lies outside the endpoints. */
+    public ClusterException(
+            String headline, List<EndpointFailure> failures, Outcome outcome, @Nullable Throwable cause) {
+        super(describe(headline, failures), outcome, cause);
         this.failures = new ArrayList<>(failures);
         for (EndpointFailure failure : failures) {
             if (failure instanceof EndpointFailure.NotSent notSent) {

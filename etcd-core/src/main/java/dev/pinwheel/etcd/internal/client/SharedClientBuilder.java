@@ -14,6 +14,7 @@ import dev.pinwheel.etcd.Tls;
 import dev.pinwheel.etcd.internal.callback.Callbacks;
 import dev.pinwheel.etcd.internal.cluster.ClusterSettings;
 import dev.pinwheel.etcd.internal.cluster.SrvLookup;
+import dev.pinwheel.etcd.internal.engine.CredentialsSource;
 import dev.pinwheel.etcd.internal.engine.FirstResponse;
 import dev.pinwheel.etcd.internal.engine.Settings;
 import dev.pinwheel.etcd.internal.failover.EndpointRing;
@@ -61,7 +62,7 @@ abstract class SharedClientBuilder<B extends ClientBuilder<B, C>, C extends Clus
     private int maxConcurrentCalls = DEFAULT_CALLS;
     private @Nullable TlsConfig tls;
     private Optional<String> serverName = Optional.empty();
-    private @Nullable Credentials credentials;
+    private Supplier<Optional<CredentialsSource>> credentials = Optional::empty;
     private boolean isMonotonic;
     private boolean isHttpAllowed;
     private Optional<Executor> callbackExecutor = Optional.empty();
@@ -249,7 +250,15 @@ abstract class SharedClientBuilder<B extends ClientBuilder<B, C>, C extends Clus
 
     @Override
     public B credentials(Credentials who) {
-        credentials = requireNonNull(who, "credentials");
+        requireNonNull(who, "credentials");
+        credentials = () -> Optional.of(CredentialsSource.of(who));
+        return self();
+    }
+
+    @Override
+    public B credentialsFrom(Supplier<Credentials> supplier) {
+        requireNonNull(supplier, "supplier");
+        credentials = () -> Optional.of(new SuppliedCredentials(supplier, runtime));
         return self();
     }
 
@@ -294,7 +303,7 @@ abstract class SharedClientBuilder<B extends ClientBuilder<B, C>, C extends Clus
                 !isResponseTimeoutGiven && !probes.livenessAfter().isZero(),
                 bodyLimit,
                 maxConcurrentCalls,
-                Optional.ofNullable(credentials),
+                credentials.get(),
                 isMonotonic,
                 ofTransport.tls().map(TlsConfig::context),
                 ofTransport.serverName(),

@@ -10,6 +10,7 @@ import dev.pinwheel.etcd.spi.Transport;
 import dev.pinwheel.etcd.v2.EtcdV2Client;
 import dev.pinwheel.etcd.v2.RedirectPolicy;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /** Collects the options of a client for the v2 API. */
@@ -30,13 +31,24 @@ final class V2ClientBuilder extends SharedClientBuilder<EtcdV2Client.Builder, Et
 
     @Override
     public EtcdV2Client.Builder credentials(Credentials who) {
+        return super.credentials(withoutColon(who));
+    }
+
+    @Override
+    public EtcdV2Client.Builder credentialsFrom(Supplier<Credentials> supplier) {
+        requireNonNull(supplier, "supplier");
+        return super.credentialsFrom(
+                () -> withoutColon(requireNonNull(supplier.get(), "the supplier has returned null")));
+    }
+
+    private static Credentials withoutColon(Credentials who) {
         int colon = who.userName().indexOf(':');
         if (colon >= 0) {
             // Perhaps the password follows the colon.
             throw new IllegalArgumentException("userName is \"" + who.userName().substring(0, colon)
                     + ":***\"; give the name alone, because basic authentication cannot carry a colon in it");
         }
-        return super.credentials(who);
+        return who;
     }
 
     @Override

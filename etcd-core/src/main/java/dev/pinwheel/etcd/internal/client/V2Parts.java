@@ -43,6 +43,7 @@ record V2Parts(
         Redirects redirects = new Redirects(policy, config.rings());
         V2Protocol protocol = new V2Protocol(json, members, redirects);
         Engine engine = config.newEngine(transport, protocol);
+        engine.authorize(); // The first request has the password.
         return new V2Parts(
                 engine,
                 new Calls(engine),

@@ -8,6 +8,7 @@ import dev.pinwheel.etcd.internal.protocol.AttemptResult;
 import dev.pinwheel.etcd.internal.protocol.FailedAttempt;
 import dev.pinwheel.etcd.internal.protocol.InternalFailure;
 import dev.pinwheel.etcd.internal.protocol.Origin;
+import dev.pinwheel.etcd.internal.protocol.RefusedToken;
 import dev.pinwheel.etcd.internal.protocol.Request;
 import dev.pinwheel.etcd.internal.protocol.Response;
 import dev.pinwheel.etcd.internal.protocol.Verdict;
@@ -75,7 +76,7 @@ abstract class Attempt implements ResponseListener {
         this.endpoint = connection.endpoint();
         this.request = request;
         this.leavesSuspect = leavesSuspect;
-        this.token = options.authorization().value();
+        this.token = options.authorization().map(Authorization::value).orElse("");
         this.timeout =
                 new AttemptTimeout(options, engine.shared().first(), connection, request, alternatives, this::abort);
         this.sent =
@@ -179,6 +180,8 @@ abstract class Attempt implements ResponseListener {
             }
             engine.shared().first().answeredByEtcd();
             options.monitor().ifPresent(monitor -> monitor.answered(connection.target(), request.kind()));
+        } else if (verdict instanceof RefusedToken) {
+            engine.shared().first().answeredByEtcd();
         } else if (verdict instanceof FailedAttempt failed
                 && failed.failure() instanceof EndpointFailure.NotProcessed) {
             connection.refused();

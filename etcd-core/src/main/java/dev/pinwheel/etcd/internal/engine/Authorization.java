@@ -1,17 +1,22 @@
 package dev.pinwheel.etcd.internal.engine;
 
+import dev.pinwheel.etcd.Credentials;
 import dev.pinwheel.etcd.EtcdException;
 import dev.pinwheel.etcd.Outcome;
+import dev.pinwheel.etcd.internal.failover.Targets;
 import dev.pinwheel.etcd.internal.protocol.CallResult;
 import dev.pinwheel.etcd.internal.protocol.InternalFailure;
 import dev.pinwheel.etcd.internal.protocol.InvalidResponse;
 import dev.pinwheel.etcd.internal.protocol.Login;
+import dev.pinwheel.etcd.internal.protocol.NoCredentials;
+import dev.pinwheel.etcd.internal.protocol.Proof;
 import dev.pinwheel.etcd.internal.protocol.Protocol;
 import dev.pinwheel.etcd.internal.protocol.RefusedLogin;
 import dev.pinwheel.etcd.internal.protocol.Request;
 import dev.pinwheel.etcd.internal.protocol.Response;
 import dev.pinwheel.etcd.internal.protocol.UnreadableResponseException;
 import dev.pinwheel.etcd.internal.runtime.Futures;
+import java.lang.System.Logger.Level;
 import java.net.URI;
 import java.util.List;
 import java.util.Optional;
@@ -22,29 +27,29 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The value of the Authorization header. When a server refuses a token, one login replaces it for all calls (K4).
- * {@link #toString} shows no secret (E9). Thread-safe.
+ * The value of the Authorization header. When a server refuses it, one renewal replaces it for all calls: it asks for
+ * the current credentials, and logs in if the API has logins (K4). Thread-safe.
  */
 public final class Authorization {
-
-    /** No credentials. */
-    static final Authorization NONE = new Authorization("", Optional.empty());
-
-    private final Optional<Login> login;
+    private final Protocol protocol;
+    private final Optional<CredentialsSource> source;
+    private final Environment environment;
     private final AtomicReference<@Nullable CompletableFuture<Optional<CallResult>>> running = new AtomicReference<>();
     private volatile String value;
+    private volatile boolean isPassword;
 
-    private Authorization(String value, Optional<Login> login) {
-        this.value = value;
-        this.login = login;
-    }
+    // Only the running renewal uses the fields below.
+    private final RefusedLogins refusals;
+    private boolean isSourceFailing;
 
-    static Authorization of(Protocol protocol, Settings settings, List<URI> endpoints) {
+    Authorization(Protocol protocol, Settings settings, Environment environment, List<URI> endpoints) {
         boolean usesTls = settings.tls().isPresent()
                 || endpoints.stream().anyMatch(one -> one.getScheme().equalsIgnoreCase("https"));
-        return settings.credentials()
-                .map(given -> new Authorization(protocol.authorization(given, usesTls), protocol.login(given)))
-                .orElse(NONE);
+        this.protocol = protocol;
+        this.source = settings.credentials();
+        this.environment = environment;
+        this.refusals = new RefusedLogins(environment);
+        this.value = source.isPresent() ? protocol.firstAuthorization(usesTls) : "";
     }
 
     /** Returns the value of the header; empty if there is none. */
@@ -56,51 +61,102 @@ public final class Authorization {
         return running.get() != null;
     }
 
-    /** Whether a login can replace a token that a server has refused. */
-    boolean isRenewable() {
-        return login.isPresent();
+    /** Whether the header still has this password. Unlike a token, it cannot become valid through a renewal. */
+    boolean isSamePassword(String refused) {
+        return isPassword && value.equals(refused);
     }
 
     /**
-     * Replaces a refused token, unless that has happened already. The result is the reason if there is no new token.
+     * Replaces a refused value, unless that has happened already. The result is the reason if the renewal has failed.
+     *
+     * @param target where a login begins
      */
-    CompletableFuture<Optional<CallResult>> renew(String refused, BiConsumer<Request, Consumer<CallResult>> send) {
-        if (!value.equals(refused)) {
+    CompletableFuture<Optional<CallResult>> renew(
+            String refused, URI target, BiConsumer<Request, Consumer<CallResult>> send) {
+        if (source.isEmpty() || !value.equals(refused)) {
             return CompletableFuture.completedFuture(Optional.empty());
         }
-        CompletableFuture<Optional<CallResult>> mine = new CompletableFuture<>();
-        CompletableFuture<Optional<CallResult>> first = running.compareAndExchange(null, mine);
+        Renewal mine = new Renewal(target, send);
+        CompletableFuture<Optional<CallResult>> first = running.compareAndExchange(null, mine.result);
         if (first != null) {
             return first;
         }
-        Consumer<Optional<CallResult>> end = failure -> {
-            running.compareAndSet(mine, null);
-            mine.complete(failure);
-        };
-        Consumer<Throwable> onInternalError =
-                thrown -> end.accept(Optional.of(new InternalFailure(thrown, Outcome.NOT_APPLIED)));
-        Consumer<CallResult> ended = result -> Futures.guard(() -> end.accept(loggedIn(result)), onInternalError);
-        Futures.guard(() -> send.accept(login.orElseThrow().request(), ended), onInternalError);
-        return mine;
+        Futures.guard(mine::start, mine::onInternalError);
+        return mine.result;
     }
 
-    private Optional<CallResult> loggedIn(CallResult result) {
-        if (!(result instanceof Response response)) {
-            return Optional.of(result);
-        }
-        Login operation = login.orElseThrow();
-        try {
-            value = operation.reader().read(operation.request(), response);
-            return Optional.empty();
-        } catch (UnreadableResponseException unreadable) {
-            return Optional.of(InvalidResponse.of(response, unreadable.fault(), unreadable.getCause()));
-        } catch (EtcdException refused) {
-            return Optional.of(new RefusedLogin(operation, response));
-        }
-    }
+    /** The steps of one renewal, in their order. */
+    private final class Renewal {
+        private final CompletableFuture<Optional<CallResult>> result = new CompletableFuture<>();
+        private final URI target;
+        private final BiConsumer<Request, Consumer<CallResult>> send;
 
-    @Override
-    public String toString() {
-        return value.isEmpty() ? "none" : "not shown";
+        Renewal(URI target, BiConsumer<Request, Consumer<CallResult>> send) {
+            this.target = target;
+            this.send = send;
+        }
+
+        void start() {
+            Futures.whenDone(source.orElseThrow().ask(environment.pauses()), this::asked, this::onInternalError);
+        }
+
+        private void asked(Credentials credentials, @Nullable Throwable failure) {
+            if (failure == null) {
+                isSourceFailing = false;
+                use(credentials);
+            } else if (environment.pauses().isClosed()) {
+                end(Optional.empty()); // The next attempt finds the transport closed.
+            } else {
+                // Watches and waiting locks go on, so that perhaps no caller sees the failure.
+                Level level = isSourceFailing ? Level.DEBUG : Level.WARNING;
+                isSourceFailing = true;
+                System.getLogger("dev.pinwheel.etcd").log(level, "the supplier of credentialsFrom has failed", failure);
+                end(Optional.of(new NoCredentials(Targets.endpointOf(target), failure)));
+            }
+        }
+
+        private void use(Credentials credentials) {
+            Proof proof = protocol.proof(credentials);
+            if (proof instanceof Proof.Header header) {
+                isPassword = true;
+                value = header.value();
+                end(Optional.empty());
+            } else if (proof instanceof Login login) {
+                refusals.recent(target, credentials)
+                        .ifPresentOrElse(refusal -> end(Optional.of(refusal)), () -> logIn(credentials, login));
+            }
+        }
+
+        private void logIn(Credentials credentials, Login login) {
+            send.accept(
+                    login.request(),
+                    ended -> Futures.guard(() -> end(loggedIn(credentials, login, ended)), this::onInternalError));
+        }
+
+        private Optional<CallResult> loggedIn(Credentials credentials, Login login, CallResult ended) {
+            if (!(ended instanceof Response response)) {
+                return Optional.of(ended);
+            }
+            try {
+                value = login.reader().read(login.request(), response);
+                refusals.clear();
+                return Optional.empty();
+            } catch (UnreadableResponseException unreadable) {
+                return Optional.of(InvalidResponse.of(response, unreadable.fault(), unreadable.getCause()));
+            } catch (EtcdException refused) {
+                RefusedLogin refusal = new RefusedLogin(login, response);
+                refusals.add(target, credentials, refusal);
+                return Optional.of(refusal);
+            }
+        }
+
+        void onInternalError(Throwable thrown) {
+            end(Optional.of(new InternalFailure(thrown, Outcome.NOT_APPLIED)));
+        }
+
+        private void end(Optional<CallResult> failure) {
+            running.compareAndSet(result, null);
+            result.complete(failure);
+        }
     }
 }

@@ -194,9 +194,7 @@ public final class Call {
             report(attempt, new EndpointFailure.Invalid(invalid.endpoint(), "answered with " + invalid.fault()));
             goOn(recovery().afterInvalidResponse(failover, invalid));
         } else if (result instanceof RefusedToken refused) {
-            recovery()
-                    .afterRefusedToken(failover, refused, attempt.token())
-                    .ifPresentOrElse(this::goOn, () -> responded(failover, refused.response()));
+            goOn(recovery().afterRefusedToken(failover, refused, attempt.token()));
         } else if (result instanceof InternalFailure step) {
             onInternalError(step.cause());
         }
@@ -248,6 +246,8 @@ public final class Call {
                         }
                     },
                     this::onInternalError);
+        } else if (next instanceof Next.Respond last) {
+            responded(last.failover(), last.response());
         } else if (next instanceof Next.End end) {
             finish(end.result(), end.failed(), end.change());
         }
@@ -345,16 +345,18 @@ public final class Call {
      * member is first if it is one of them, because another may belong to another cluster.
      */
     static CompletableFuture<Optional<CallResult>> renewToken(String refused, CallOptions options) {
-        return options.authorization().renew(refused, (login, then) -> {
-            Rings all = options.engine().rings();
-            Rings endpoints = options.purpose() == CallOptions.Purpose.CLUSTER
-                    ? all
-                    : new Rings(all.current().pinnedTo(options.rings().current().first()));
-            CallOptions forAll = options.to(CallOptions.Purpose.LOGIN, endpoints)
-                    .within(LOGIN_TIMEOUT)
-                    .withResponseTimeout(options.settings().responseTimeout())
-                    .on(Runnable::run, Optional.empty()); // Other callers wait for it, too.
-            new Call(forAll, login).start(then);
-        });
+        Rings all = options.engine().rings();
+        Rings endpoints = options.purpose() == CallOptions.Purpose.CLUSTER
+                ? all
+                : new Rings(all.current().pinnedTo(options.rings().current().first()));
+        return options.engine()
+                .authorization()
+                .renew(refused, endpoints.current().first(), (login, then) -> {
+                    CallOptions forAll = options.to(CallOptions.Purpose.LOGIN, endpoints)
+                            .within(LOGIN_TIMEOUT)
+                            .withResponseTimeout(options.settings().responseTimeout())
+                            .on(Runnable::run, Optional.empty()); // Other callers wait for it, too.
+                    new Call(forAll, login).start(then);
+                });
     }
 }

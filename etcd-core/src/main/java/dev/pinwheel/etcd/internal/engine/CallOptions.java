@@ -157,9 +157,12 @@ public record CallOptions(
         }
     }
 
-    Authorization authorization() {
+    /** Returns the client's authorization; empty if these calls have no credentials. */
+    Optional<Authorization> authorization() {
         boolean isTrusted = purpose == Purpose.CLUSTER || purpose == Purpose.MEMBERS || purpose == Purpose.IDENTITY;
-        return isTrusted ? engine.shared().authorization() : Authorization.NONE;
+        return isTrusted && settings().credentials().isPresent()
+                ? Optional.of(engine.authorization())
+                : Optional.empty();
     }
 
     Optional<Health.Monitor> monitor() {

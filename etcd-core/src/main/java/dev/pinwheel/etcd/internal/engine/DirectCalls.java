@@ -4,6 +4,7 @@ import dev.pinwheel.etcd.internal.engine.CallOptions.Purpose;
 import dev.pinwheel.etcd.internal.failover.EndpointRing;
 import dev.pinwheel.etcd.internal.failover.Rings;
 import dev.pinwheel.etcd.internal.protocol.CallResult;
+import dev.pinwheel.etcd.internal.protocol.NoCredentials;
 import dev.pinwheel.etcd.internal.protocol.Origin;
 import dev.pinwheel.etcd.internal.protocol.RefusedLogin;
 import dev.pinwheel.etcd.internal.protocol.Request;
@@ -47,7 +48,8 @@ public record DirectCalls(Engine engine) {
             if (result instanceof Response response) {
                 then.accept(Optional.of(engine.protocol().origin(response)));
             } else {
-                then.accept(result instanceof RefusedLogin ? Optional.of(Origin.UNKNOWN) : Optional.empty());
+                boolean hasAnswered = result instanceof RefusedLogin || result instanceof NoCredentials;
+                then.accept(hasAnswered ? Optional.of(Origin.UNKNOWN) : Optional.empty());
             }
         });
     }

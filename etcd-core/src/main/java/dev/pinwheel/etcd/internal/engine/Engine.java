@@ -83,7 +83,8 @@ public final class Engine implements AutoCloseable {
         this.environment = new Environment(settings.runtime(), timer, new Pauses(timer), settings.random(), events);
         Lookups lookups = new Lookups(settings, rings, timer);
         this.shared = new Shared(
-                Authorization.of(protocol, settings, rings.current().all()),
+                new Authorization(
+                        protocol, settings, environment, rings.current().all()),
                 new HighestRevision(protocol, settings),
                 new CallLimit(settings.maxCalls()),
                 new WriteGate(),
@@ -154,6 +155,11 @@ public final class Engine implements AutoCloseable {
 
     public Authorization authorization() {
         return shared.authorization();
+    }
+
+    /** Gets the value of the Authorization header now, and not only after a refusal. Waits until that has ended. */
+    public void authorize() {
+        settings.runtime().awaitEnd(Call.renewToken(authorization().value(), CallOptions.of(this)));
     }
 
     public WriteGate writes() {

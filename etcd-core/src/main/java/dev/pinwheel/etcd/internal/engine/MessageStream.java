@@ -23,7 +23,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -134,19 +133,21 @@ public final class MessageStream {
 
     /** Returns whether {@link #renewToken} can get another token. */
     public boolean hasRenewableToken() {
-        return options.authorization().isRenewable();
+        return options.authorization().isPresent();
     }
 
     /**
      * Replaces the token that this stream was opened with, because the server has refused it.
      *
-     * @param then gets the exception if the login was refused, too. Otherwise another stream may work: it is empty
+     * @param then gets the reason if the renewal has failed
      */
-    public void renewToken(Consumer<Optional<Supplier<RuntimeException>>> then) {
-        Futures.onSuccess(
-                Call.renewToken(attempt.token(), options),
-                failure -> then.accept(failure.filter(result -> !(result instanceof CallFailure))
-                        .map(refused -> () -> CallExceptions.of(request, refused))));
+    public void renewToken(Consumer<Optional<CallResult>> then) {
+        Futures.onSuccess(Call.renewToken(attempt.token(), options), then);
+    }
+
+    /** Returns whether another stream would send the same password as this one. */
+    public boolean hasCurrentPassword() {
+        return engine.authorization().isSamePassword(attempt.token());
     }
 
     /** Returns the exception for a stream that has ended without a valid response. */

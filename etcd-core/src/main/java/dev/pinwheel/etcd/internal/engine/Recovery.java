@@ -13,6 +13,7 @@ import dev.pinwheel.etcd.internal.protocol.CallResult;
 import dev.pinwheel.etcd.internal.protocol.InvalidResponse;
 import dev.pinwheel.etcd.internal.protocol.RefusedToken;
 import dev.pinwheel.etcd.internal.protocol.Request;
+import dev.pinwheel.etcd.internal.protocol.Response;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -45,6 +46,9 @@ final class Recovery {
 
         /** Waits for the next decision. If the call has to end meanwhile, it ends as {@code failed}. */
         record Pause(FailoverCall failed, CompletableFuture<Supplier<Next>> then) implements Next {}
+
+        /** Ends with a refusal as its response. */
+        record Respond(FailoverCall failover, Response response) implements Next {}
 
         /** Gives up, and changes the ring. */
         record End(CallResult result, FailoverCall failed, UnaryOperator<EndpointRing> change) implements Next {}
@@ -112,35 +116,34 @@ final class Recovery {
                 : giveUp(failed, failed.giveUp().orElse(Reason.EXHAUSTED));
     }
 
-    /** Logs in and tries the same endpoint again. Empty if the refusal is the result of the call. */
-    Optional<Next> afterRefusedToken(FailoverCall failover, RefusedToken refused, String token) {
-        boolean canLogIn = options.authorization().isRenewable(); // Not if the user has only a certificate.
+    /** Logs in and tries the same endpoint again, unless the refusal is the result of the call. */
+    Next afterRefusedToken(FailoverCall failover, RefusedToken refused, String token) {
+        boolean canLogIn = options.authorization().isPresent(); // Not if the user has only a certificate.
         if (refused.isOutdated() && hasTime()) {
-            return Optional.of(pause(
+            return pause(
                     failedFor(failover, "users or roles were changing"),
                     backOff(++changes),
-                    () -> canLogIn ? logIn(failover, token) : new Next.Retry(failover)));
+                    () -> canLogIn ? logIn(failover, refused, token) : new Next.Retry(failover));
         }
-        if (!canLogIn) {
-            return Optional.empty();
-        }
-        if (++logins <= MAX_LOGINS) {
-            return Optional.of(logIn(failover, token));
+        if (canLogIn && ++logins <= MAX_LOGINS) {
+            return logIn(failover, refused, token);
         }
         // Another member may have made the token, and this one knows it only after it has applied the login.
-        boolean mayLag = options.purpose() == CallOptions.Purpose.MEMBERS && ++lagPauses <= MAX_LAG_PAUSES;
+        boolean mayLag = canLogIn && options.purpose() == CallOptions.Purpose.MEMBERS && ++lagPauses <= MAX_LAG_PAUSES;
         return mayLag
-                ? Optional.of(pause(
+                ? pause(
                         failedFor(failover, "the member did not know the new token yet"),
                         LAG_PAUSE,
-                        () -> new Next.Retry(failover)))
-                : Optional.empty();
+                        () -> new Next.Retry(failover))
+                : new Next.Respond(failover, refused.response());
     }
 
-    private Next logIn(FailoverCall failover, String refused) {
-        CompletableFuture<Supplier<Next>> then = Call.renewToken(refused, options)
-                .thenApply(failure ->
-                        () -> failure.isEmpty() ? new Next.Retry(failover) : loginFailed(failover, failure.get()));
+    private Next logIn(FailoverCall failover, RefusedToken refused, String token) {
+        Supplier<Next> renewed = () -> options.engine().authorization().isSamePassword(token)
+                ? new Next.Respond(failover, refused.response())
+                : new Next.Retry(failover);
+        CompletableFuture<Supplier<Next>> then = Call.renewToken(token, options)
+                .thenApply(failure -> failure.isEmpty() ? renewed : () -> loginFailed(failover, failure.get()));
         return new Next.Pause(failedFor(failover, "the server wanted a login, which has not ended"), then);
     }
 

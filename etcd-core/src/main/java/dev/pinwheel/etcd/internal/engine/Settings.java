@@ -2,7 +2,6 @@ package dev.pinwheel.etcd.internal.engine;
 
 import dev.pinwheel.etcd.CallObserver;
 import dev.pinwheel.etcd.ClientListener;
-import dev.pinwheel.etcd.Credentials;
 import dev.pinwheel.etcd.internal.failover.ProbeSettings;
 import dev.pinwheel.etcd.internal.runtime.ClientRuntime;
 import java.time.Duration;
@@ -20,7 +19,7 @@ import javax.net.ssl.SSLContext;
  * @param waitsForSlowWrites whether a write waits beyond that timeout while its member is healthy (F20)
  * @param bodyLimit the longest body in bytes (TC5)
  * @param maxCalls how many calls may be in flight; streams, logins and probes do not count
- * @param credentials the user and password, if any (F10)
+ * @param credentials gives the user and password, if any (F10)
  * @param isMonotonic whether a read must not return an older state than an earlier one (F16)
  * @param tls the context of https connections, unless it is that of the platform (E11)
  * @param serverName the name that the servers' certificates must have, unless it is the host of the endpoint
@@ -33,7 +32,7 @@ public record Settings(
         boolean waitsForSlowWrites,
         int bodyLimit,
         int maxCalls,
-        Optional<Credentials> credentials,
+        Optional<CredentialsSource> credentials,
         boolean isMonotonic,
         Optional<SSLContext> tls,
         Optional<String> serverName,

@@ -22,6 +22,15 @@ public final class CallExceptions {
         if (result instanceof RefusedLogin refused) {
             return refusal(refused);
         }
+        if (result instanceof NoCredentials none) {
+            // The cause comes from the application, and its message could have a secret (E9).
+            return new ClusterException(
+                    request + " needs credentials, but the supplier of credentialsFrom has failed with "
+                            + none.cause().getClass().getName(),
+                    List.of(new EndpointFailure.NotProcessed(none.endpoint(), "the server wanted credentials")),
+                    Outcome.NOT_APPLIED,
+                    none.cause());
+        }
         if (result instanceof InternalFailure step) {
             Outcome outcome = request.kind().isWrite() ? step.outcome() : Outcome.NOT_APPLIED;
             return new CallCancelledException(

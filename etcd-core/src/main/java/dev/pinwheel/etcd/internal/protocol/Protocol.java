@@ -13,6 +13,9 @@ import java.util.Optional;
 /** What the engine needs to know about an etcd API in order to send its calls. Thread-safe. */
 public interface Protocol {
 
+    /** A value of the Authorization header that etcd refuses if authentication is on. */
+    String NOT_LOGGED_IN = "not-logged-in";
+
     /**
      * Returns the HTTP request that carries a request to an endpoint.
      *
@@ -29,14 +32,14 @@ public interface Protocol {
     void requireReadable(URI endpoint, Request request);
 
     /**
-     * Returns the first value of the Authorization header for a user; empty for none.
+     * Returns the value of the Authorization header before the client has used its credentials; empty for none.
      *
      * @param usesTls whether the client may also show a certificate
      */
-    String authorization(Credentials credentials, boolean usesTls);
+    String firstAuthorization(boolean usesTls);
 
-    /** Returns the login of a user; empty if the API has none. */
-    Optional<Login> login(Credentials credentials);
+    /** Returns how a user gets the value of the Authorization header. */
+    Proof proof(Credentials credentials);
 
     /**
      * Judges a response.

@@ -48,6 +48,10 @@ public final class Pauses {
         return pause;
     }
 
+    public boolean isClosed() {
+        return isClosed;
+    }
+
     /** Ends all pauses. */
     public void close() {
         isClosed = true;

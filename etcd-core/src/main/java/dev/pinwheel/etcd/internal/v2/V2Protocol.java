@@ -10,7 +10,8 @@ import dev.pinwheel.etcd.internal.engine.ApiCall;
 import dev.pinwheel.etcd.internal.failover.CallKind;
 import dev.pinwheel.etcd.internal.failover.Probe;
 import dev.pinwheel.etcd.internal.protocol.FailedAttempt;
-import dev.pinwheel.etcd.internal.protocol.Login;
+import dev.pinwheel.etcd.internal.protocol.Proof;
+import dev.pinwheel.etcd.internal.protocol.RefusedToken;
 import dev.pinwheel.etcd.internal.protocol.Request;
 import dev.pinwheel.etcd.internal.protocol.RequestBody;
 import dev.pinwheel.etcd.internal.protocol.Response;
@@ -72,22 +73,26 @@ public record V2Protocol(JsonFactory json, MembersOperations ofMembers, Redirect
         }
     }
 
+    /** Without the header, the server would treat the client as a guest. */
     @Override
-    public String authorization(Credentials credentials, boolean usesTls) {
-        byte[] pair = (credentials.userName() + ":" + credentials.password()).getBytes(StandardCharsets.UTF_8);
-        return "Basic " + Base64.getEncoder().encodeToString(pair);
+    public String firstAuthorization(boolean usesTls) {
+        return NOT_LOGGED_IN;
     }
 
     /** The v2 API sends the password with each request. */
     @Override
-    public Optional<Login> login(Credentials credentials) {
-        return Optional.empty();
+    public Proof proof(Credentials credentials) {
+        byte[] pair = (credentials.userName() + ":" + credentials.password()).getBytes(StandardCharsets.UTF_8);
+        return new Proof.Header("Basic " + Base64.getEncoder().encodeToString(pair));
     }
 
     @Override
     public Verdict judge(HttpRequest sent, int followUps, Response response) {
         if (Redirects.isRedirect(response.status())) {
             return redirects.follow(sent, followUps, response);
+        }
+        if (response.status() == 401 && sent.headers().first("Authorization").isPresent()) {
+            return new RefusedToken(response, false);
         }
         if (response.status() < 500) {
             return response;

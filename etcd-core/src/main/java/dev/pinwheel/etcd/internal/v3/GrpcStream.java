@@ -4,8 +4,12 @@ import dev.pinwheel.etcd.internal.engine.CallOptions;
 import dev.pinwheel.etcd.internal.engine.MessageStream;
 import dev.pinwheel.etcd.internal.engine.StreamTargets;
 import dev.pinwheel.etcd.internal.protocol.AttemptResult;
+import dev.pinwheel.etcd.internal.protocol.CallExceptions;
+import dev.pinwheel.etcd.internal.protocol.CallFailure;
+import dev.pinwheel.etcd.internal.protocol.CallResult;
 import dev.pinwheel.etcd.internal.protocol.InternalFailure;
 import dev.pinwheel.etcd.internal.protocol.InvalidResponse;
+import dev.pinwheel.etcd.internal.protocol.NoCredentials;
 import dev.pinwheel.etcd.internal.protocol.RefusedToken;
 import dev.pinwheel.etcd.internal.protocol.Request;
 import dev.pinwheel.etcd.internal.protocol.Response;
@@ -138,9 +142,15 @@ public final class GrpcStream {
         return new End(End.Kind.REFUSED, () -> Refusals.of(stream.request(), stream.endpoint(), status));
     }
 
+    private End afterFailedLogin(CallResult failure) {
+        End.Kind kind = failure instanceof NoCredentials ? End.Kind.LOST : End.Kind.REFUSED;
+        return new End(kind, () -> CallExceptions.of(stream.request(), failure));
+    }
+
     private void renewToken(GrpcStatus status, boolean isOutdated, Consumer<End> then) {
         if (stream.hasRenewableToken()) {
-            stream.renewToken(refusal -> then.accept(refusal.map(reason -> new End(End.Kind.REFUSED, reason))
+            stream.renewToken(failure -> then.accept(failure.filter(result -> !(result instanceof CallFailure))
+                    .map(this::afterFailedLogin)
                     .orElseGet(() -> new End(End.Kind.LOST, refused(status).exception()))));
         } else {
             End refused = refused(status);

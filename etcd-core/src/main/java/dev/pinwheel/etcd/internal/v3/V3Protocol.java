@@ -112,23 +112,23 @@ public final class V3Protocol implements ClusterProtocol {
      * from the client's certificate. So a client with TLS begins with one that is refused.
      */
     @Override
-    public String authorization(Credentials credentials, boolean usesTls) {
-        return usesTls ? "not-logged-in" : "";
+    public String firstAuthorization(boolean usesTls) {
+        return usesTls ? NOT_LOGGED_IN : "";
     }
 
     @Override
-    public Optional<Login> login(Credentials credentials) {
+    public Login proof(Credentials credentials) {
         ApiCall<String> login = GrpcCalls.of(
                 V3Names.AUTH_AUTHENTICATE,
                 AuthMessages.authenticate(credentials),
                 CallKind.READ,
                 "the login of " + credentials.userName(),
                 AuthMessages::token);
-        return Optional.of(new Login(
+        return new Login(
                 login.request(),
                 (request, response) -> GrpcCalls.isRefusal(response, "authentication is not enabled")
                         ? ""
-                        : login.reader().read(request, response)));
+                        : login.reader().read(request, response));
     }
 
     @Override

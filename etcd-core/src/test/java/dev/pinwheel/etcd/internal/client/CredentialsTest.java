@@ -11,10 +11,16 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.pinwheel.etcd.ClusterException;
 import dev.pinwheel.etcd.Credentials;
 import dev.pinwheel.etcd.InvalidResponseException;
+import dev.pinwheel.etcd.internal.client.ScriptedTransport.Reaction;
 import dev.pinwheel.etcd.spi.HttpRequest;
 import dev.pinwheel.etcd.v2.EtcdV2Client;
+import dev.pinwheel.etcd.v2.keys.KeysException;
+import dev.pinwheel.etcd.v2.keys.WatchOptions;
+import dev.pinwheel.etcd.v2.keys.Watcher;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -22,8 +28,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 class CredentialsTest {
     private static final Credentials ROOT = new Credentials("root", "pässword");
     private static final String PROOF = "Basic cm9vdDpww6Rzc3dvcmQ=";
+    private static final Credentials OLD = new Credentials("root", "old");
+    private static final String OLD_PROOF = "Basic cm9vdDpvbGQ=";
+    private static final Reaction UNAUTHORIZED = WatchScripts.refused(401, 110, 0);
+    private static final WatchOptions FROM_EIGHT = WatchOptions.after(7);
 
     private final ScriptedTransport transport = new ScriptedTransport();
+    private final AtomicInteger asked = new AtomicInteger();
 
     @Test
     void everyEndpointOfTheRing_getsTheCredentials() {
@@ -84,6 +95,69 @@ class CredentialsTest {
                 .hasMessageContaining("userName")
                 .message()
                 .doesNotContain("secret");
+    }
+
+    @Test // K4.6
+    void refusal_withNewCredentials_isRepeatedWithThem() {
+        transport.on("a", UNAUTHORIZED, bar("set"));
+        List<String> commands = new CopyOnWriteArrayList<>();
+        try (EtcdV2Client client =
+                supplied(OLD, ROOT).curlListener(commands::add).build()) {
+            assertThat(asked).hasValue(1);
+            client.keys().set("/foo", "bar");
+            client.keys().set("/foo", "bar");
+        }
+        assertThat(asked).hasValue(2);
+        assertThat(proofs()).containsExactly(Optional.of(OLD_PROOF), Optional.of(PROOF), Optional.of(PROOF));
+        assertThat(commands).hasSize(3).noneMatch(command -> command.contains("cm9vd"));
+    }
+
+    @Test // K4.6
+    void refusal_withSameCredentials_isTheResult() {
+        transport.on("a", UNAUTHORIZED);
+        try (EtcdV2Client fixed = client("a");
+                EtcdV2Client supplied = supplied(ROOT).build()) {
+            for (EtcdV2Client client : List.of(fixed, supplied)) {
+                assertThatThrownBy(() -> client.keys().get("/foo")).isInstanceOf(KeysException.class);
+                try (Watcher watcher = client.keys().watcher("/foo", FROM_EIGHT)) {
+                    assertThatThrownBy(watcher::next).isInstanceOf(KeysException.class);
+                }
+            }
+        }
+        assertThat(proofs()).hasSize(4);
+    }
+
+    @Test // K4.6
+    void watch_outlastsAFailingSupplierAndANewPassword() {
+        transport.onAny(request -> request.headers().first("Authorization").equals(Optional.of(PROOF))
+                ? WatchScripts.endless(request)
+                : UNAUTHORIZED);
+        try (EtcdV2Client client = supplied(OLD, null, null, ROOT).build();
+                Watcher watcher = client.keys().watcher("/foo", FROM_EIGHT)) {
+            assertThat(watcher.next().index()).isEqualTo(8);
+        }
+        assertThat(asked).hasValue(4);
+    }
+
+    @Test // K4.6, E9
+    void supplierThatFailsInBuild_isAnOutageAndMakesNoGuest() {
+        transport.on("a", UNAUTHORIZED, UNAUTHORIZED, bar("get"));
+        try (EtcdV2Client client =
+                supplied(null, new Credentials("root:secret", ""), ROOT).build()) {
+            assertThatThrownBy(() -> client.keys().get("/foo"))
+                    .isInstanceOf(ClusterException.class)
+                    .cause()
+                    .hasMessageContaining("colon")
+                    .hasMessageNotContaining("secret");
+            client.keys().get("/foo");
+        }
+        assertThat(proofs()).map(Optional::orElseThrow).containsExactly("not-logged-in", "not-logged-in", PROOF);
+    }
+
+    /** The supplier gives these results in their order, and then stays with the last one. */
+    private EtcdV2Client.Builder supplied(Credentials... results) {
+        return clientOf(transport, "a")
+                .credentialsFrom(() -> results[Math.min(asked.getAndIncrement(), results.length - 1)]);
     }
 
     private EtcdV2Client client(String... hosts) {

@@ -6,6 +6,7 @@ import dev.pinwheel.etcd.internal.engine.MessageStream;
 import dev.pinwheel.etcd.internal.failover.BackOff;
 import dev.pinwheel.etcd.internal.failover.EndpointRing;
 import dev.pinwheel.etcd.internal.protocol.AttemptResult;
+import dev.pinwheel.etcd.internal.protocol.RefusedToken;
 import dev.pinwheel.etcd.internal.protocol.Request;
 import dev.pinwheel.etcd.internal.runtime.Timer;
 import dev.pinwheel.etcd.internal.v2.watch.Phase.Target;
@@ -15,6 +16,7 @@ import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -213,7 +215,18 @@ final class WatchExchange implements MessageStream.Listener {
     @Override
     public void ended(MessageStream poll, AttemptResult result) {
         Duration at = now();
-        ifCurrent(poll, () -> advance.accept(state -> state.after(key.ofPoll(result, at))));
+        if (result instanceof RefusedToken refused) {
+            poll.renewToken(failure -> {
+                boolean isFinal = failure.isEmpty() && poll.hasCurrentPassword();
+                report(poll, () -> isFinal ? key.ofPoll(refused.response(), at) : new PollEnd.Interrupted(at));
+            });
+        } else {
+            report(poll, () -> key.ofPoll(result, at));
+        }
+    }
+
+    private void report(MessageStream poll, Supplier<PollEnd> end) {
+        ifCurrent(poll, () -> advance.accept(state -> state.after(end.get())));
     }
 
     private Duration now() {

@@ -1,0 +1,22 @@
+package dev.pinwheel.etcd.internal.engine;
+
+import dev.pinwheel.etcd.Credentials;
+import dev.pinwheel.etcd.internal.runtime.Pauses;
+import java.util.concurrent.CompletableFuture;
+
+/** Where a client gets its user and password. */
+@FunctionalInterface
+public interface CredentialsSource {
+
+    /** Returns a source whose credentials never change. */
+    static CredentialsSource of(Credentials fixed) {
+        return pauses -> CompletableFuture.completedFuture(fixed);
+    }
+
+    /**
+     * Asks for the current credentials, without blocking.
+     *
+     * @param pauses limits the wait. The future ends at the latest when they are closed
+     */
+    CompletableFuture<Credentials> ask(Pauses pauses);
+}
