@@ -16,23 +16,30 @@ final class FailedSteps extends Handler implements AutoCloseable {
     private final boolean usedParents = log.getUseParentHandlers();
     private final List<Throwable> failures = new ArrayList<>();
 
+    /** Tells the threads of this handler's world from those of worlds that run at the same time. */
+    @SuppressWarnings("ThreadLocalUsage") // Each world needs its own.
+    private final ThreadLocal<FailedSteps> opener = new InheritableThreadLocal<>();
+
     private FailedSteps() {}
 
     static FailedSteps open() {
         FailedSteps handler = new FailedSteps();
+        handler.opener.set(handler);
         handler.log.setLevel(Level.WARNING);
         handler.log.setUseParentHandlers(false);
         handler.log.addHandler(handler);
         return handler;
     }
 
-    List<Throwable> failures() {
+    synchronized List<Throwable> failures() {
         return List.copyOf(failures);
     }
 
     @Override
-    public void publish(LogRecord record) {
-        if (World.isSimulated(Thread.currentThread()) && record.getMessage().equals("a task of the client threw")) {
+    public synchronized void publish(LogRecord record) {
+        if (equals(opener.get())
+                && World.isSimulated(Thread.currentThread())
+                && record.getMessage().equals("a task of the client threw")) {
             failures.add(record.getThrown());
         }
     }
@@ -42,6 +49,7 @@ final class FailedSteps extends Handler implements AutoCloseable {
 
     @Override
     public void close() {
+        opener.remove();
         log.removeHandler(this);
         log.setUseParentHandlers(usedParents);
         log.setLevel(levelBefore);

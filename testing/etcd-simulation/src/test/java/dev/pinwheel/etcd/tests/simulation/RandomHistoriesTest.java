@@ -31,8 +31,7 @@ class RandomHistoriesTest {
 
     private static void search(long first, long count) {
         Search search = new Search("RandomHistoriesTest");
-        LongStream.range(first, first + count)
-                .forEach(seed -> search.run(RandomScripts.of(seed), "-Dsimulation.seed=" + seed));
+        LongStream.range(first, first + count).forEach(seed -> search.runHistory(seed, Focus.ofProperties()));
         search.conclude();
     }
 

@@ -24,6 +24,8 @@ public final class RandomScripts {
     private final SplittableRandom random;
     private final List<Step> steps = new ArrayList<>();
     private final List<Usage> usages;
+    private final List<Usage> loads;
+    private final boolean needsLoad;
     private final List<Fault> faults;
     private final List<Mishap> mishaps;
 
@@ -33,10 +35,13 @@ public final class RandomScripts {
     private String client = CLIENTS.get(0);
     private int millis;
 
-    private RandomScripts(long seed) {
+    private RandomScripts(long seed, Focus focus) {
         random = new SplittableRandom(seed);
         boolean hasTrouble = random.nextInt(4) != 0;
-        usages = some(usages(false), 1, 8);
+        List<Usage> light = usages(focus, false);
+        usages = light.isEmpty() ? List.of(Usage.named("put")) : some(light, 1, 8);
+        loads = usages(focus, true);
+        needsLoad = light.isEmpty();
         faults = some(
                 Stream.of(Fault.values())
                         .filter(fault -> hasTrouble || !fault.isTrouble())
@@ -48,7 +53,11 @@ public final class RandomScripts {
     }
 
     public static Script of(long seed) {
-        return new Script(WorldOptions.random(seed), new RandomScripts(seed).draw());
+        return of(seed, Focus.EVERYTHING);
+    }
+
+    static Script of(long seed, Focus focus) {
+        return new Script(WorldOptions.random(seed), new RandomScripts(seed, focus).draw());
     }
 
     private List<Step> draw() {
@@ -57,16 +66,16 @@ public final class RandomScripts {
                     name -> steps.add(new Step(new At(0), name, new Script.Use(Usage.named("sync"), View.PLAIN, 0))));
         }
         int count = random.nextInt(15, 45);
-        int load = random.nextInt(count * 6); // One history in six has a step with this number.
+        int load = random.nextInt(needsLoad ? count : count * 6); // One history in six has a step with this number.
         for (int i = 0; i < count; i++) {
             // Most steps follow the one before so closely that they meet its requests.
             millis += random.nextInt(random.nextInt(3) == 0 ? longestPause : 6);
             client = random.nextBoolean() ? client : one(CLIENTS);
-            if (i == load) {
+            if (i == load && !loads.isEmpty()) {
                 if (random.nextInt(3) == 0) {
                     add(new Script.Disturb(Fault.SLOW_NETWORK, 0));
                 }
-                use(one(usages(true)));
+                use(one(loads));
             } else if (random.nextInt(3) == 0) {
                 disturb();
             } else {
@@ -112,8 +121,8 @@ public final class RandomScripts {
         steps.add(new Step(new At(millis), client, action));
     }
 
-    private static List<Usage> usages(boolean areLoads) {
-        return Usage.all().stream()
+    private static List<Usage> usages(Focus focus, boolean areLoads) {
+        return focus.usages().stream()
                 .filter(usage -> (usage.kind() == Usage.Kind.LOAD) == areLoads)
                 .toList();
     }

@@ -2,19 +2,23 @@ package dev.pinwheel.etcd.tests.simulation;
 
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 
-/** Runs many scripts, and reports each kind of violation once, with the shortest script that shows it. */
+/**
+ * Runs many scripts, and reports each kind of violation once, with the shortest script that shows it. Several threads
+ * may run scripts at once.
+ */
 final class Search {
 
     private final String test;
-    private final Map<String, String> reports = new LinkedHashMap<>();
+    private final List<String> reports = new CopyOnWriteArrayList<>();
+    private final Map<String, Long> counts = new TreeMap<>();
     private final Map<String, List<String>> failedRuns = new TreeMap<>();
     private int runs;
     private long calls;
@@ -29,40 +33,57 @@ final class Search {
      * this one.
      */
     Optional<Run.Result> run(Script script, String replay) {
-        runs++;
         List<Run.Result> results = new ArrayList<>();
-        List<Judge.Violation> violations = violations(script, result -> {
-            results.add(result);
-            calls += result.journal().calls.size();
-            time = time.plus(result.journal().released.time());
-        });
-        if (!violations.isEmpty()) {
-            String rule = violations.get(0).rule();
-            failedRuns
-                    .computeIfAbsent(rule, unused -> new ArrayList<>())
-                    .add(replay.substring(replay.indexOf('=') + 1));
-            if (!reports.containsKey(rule)) {
-                reports.put(rule, report(script, rule, replay));
-                System.out.println(reports.get(rule)); // A long search shows it at once.
+        Judge.Judgement judgement = judge(script, results::add);
+        count(results, judgement);
+        judgement.violations().stream().findFirst().map(Judge.Violation::rule).ifPresent(rule -> {
+            if (addFailure(rule, replay)) {
+                String report = report(script, rule, replay);
+                reports.add(report);
+                System.out.println(report); // A long search shows it at once.
             } else {
                 System.out.println("again: " + rule + ", with " + replay);
             }
-        }
+        });
         return results.stream().findFirst();
+    }
+
+    void runHistory(long seed, Focus focus) {
+        run(RandomScripts.of(seed, focus), "-Dsimulation.seed=" + seed + focus.options());
+    }
+
+    synchronized boolean hasViolation() {
+        return !failedRuns.isEmpty();
+    }
+
+    private synchronized void count(List<Run.Result> results, Judge.Judgement judgement) {
+        runs++;
+        for (Run.Result result : results) {
+            calls += result.journal().calls.size();
+            time = time.plus(result.journal().released.time());
+        }
+        judgement.counts().forEach((what, count) -> counts.merge(what, count, Long::sum));
+    }
+
+    /** Returns whether this is the first run that breaks the rule. */
+    private synchronized boolean addFailure(String rule, String replay) {
+        List<String> failed = failedRuns.computeIfAbsent(rule, unused -> new ArrayList<>());
+        failed.add(replay.substring(replay.indexOf('=') + 1));
+        return failed.size() == 1;
     }
 
     private String report(Script script, String rule, String replay) {
         Script shortest = Boolean.getBoolean("simulation.whole")
                 ? script
-                : script.shrink(fewer -> violations(fewer, result -> {}).stream()
+                : script.shrink(fewer -> judge(fewer, result -> {}).violations().stream()
                         .anyMatch(found -> found.rule().equals(rule)));
         StringBuilder trace = new StringBuilder();
-        List<Judge.Violation> violations = violations(shortest, result -> {
+        Judge.Judgement judgement = judge(shortest, result -> {
             if (Boolean.getBoolean("simulation.trace")) {
                 result.trace().lines().forEach(line -> trace.append(line).append('\n'));
             }
         });
-        return violations.stream()
+        return judgement.violations().stream()
                         .filter(found -> found.rule().equals(rule))
                         .findFirst()
                         .map(String::valueOf)
@@ -75,19 +96,20 @@ final class Search {
                 + " steps: " + shortest + "\n" + trace;
     }
 
-    private static List<Judge.Violation> violations(Script script, Consumer<Run.Result> reader) {
+    private static Judge.Judgement judge(Script script, Consumer<Run.Result> reader) {
         try {
             Run.Result result = Run.of(script);
             reader.accept(result);
-            return result.violations();
+            return result.judgement();
         } catch (AssertionError stuck) {
-            return List.of(new Judge.Violation(
-                    Judge.Promise.EVERYTHING_ENDS, "the run does not end", stuck + "\n" + stuck.getCause()));
+            Judge.Violation violation = new Judge.Violation(
+                    Judge.Promise.EVERYTHING_ENDS, "the run does not end", stuck + "\n" + stuck.getCause());
+            return new Judge.Judgement(List.of(violation), new TreeMap<>());
         }
     }
 
     /** Prints what was searched, and fails if a promise was broken. */
-    void conclude() {
+    synchronized void conclude() {
         System.out.printf(
                 Locale.ROOT,
                 "%s: %d runs, %d calls, %.1f simulated hours, %d runs with a violation%n",
@@ -96,9 +118,9 @@ final class Search {
                 calls,
                 time.toSeconds() / 3600.0,
                 failedRuns.values().stream().mapToInt(List::size).sum());
+        counts.forEach((what, count) -> System.out.printf(Locale.ROOT, "%10d %s%n", count, what));
         if (!reports.isEmpty()) {
-            throw new AssertionError(
-                    "runs with a violation: " + failedRuns + "\n\n" + String.join("\n", reports.values()));
+            throw new AssertionError("runs with a violation: " + failedRuns + "\n\n" + String.join("\n", reports));
         }
     }
 }

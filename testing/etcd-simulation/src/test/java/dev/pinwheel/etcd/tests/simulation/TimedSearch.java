@@ -5,32 +5,89 @@ import static org.junit.jupiter.api.Assertions.assertAll;
 import java.time.Duration;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 
-/** Runs random histories and random cases of the sweep in turn, for a given time. {@code bin/simulate} starts it. */
+/**
+ * Runs random histories and random cases of the sweep in turn, on several threads. {@code bin/simulate} starts it. The
+ * seeds alone decide what runs, so the number of threads changes only how soon.
+ */
 final class TimedSearch {
 
     private static final int HISTORIES_OF_A_ROUND = 10;
     private static final int CASES_OF_A_ROUND = 9;
 
-    private TimedSearch() {}
+    private final SearchOptions options;
+    private final Search histories = new Search("RandomHistoriesTest");
+    private final Search sweep = new Search("SweepTest");
+    private final AtomicLong started = new AtomicLong();
+    private final long start = System.nanoTime();
 
-    /** Takes the minutes and the first seed. Ends with an error if a promise was broken. */
+    private TimedSearch(SearchOptions options) {
+        this.options = options;
+    }
+
+    /** Takes the {@link SearchOptions}. Ends with an error if a promise was broken. */
     public static void main(String[] arguments) {
-        Duration time = Duration.ofMinutes(Long.parseLong(arguments[0]));
-        long firstSeed = Long.parseLong(arguments[1]);
-        Search histories = new Search("RandomHistoriesTest");
-        Search sweep = new Search("SweepTest");
-        SplittableRandom random = new SplittableRandom(firstSeed);
-        List<Usage> usages = Usage.all();
-        long seed = firstSeed;
-        for (long start = System.nanoTime(); System.nanoTime() - start < time.toNanos(); ) {
-            for (int i = 0; i < HISTORIES_OF_A_ROUND; i++, seed++) {
-                histories.run(RandomScripts.of(seed), "-Dsimulation.seed=" + seed);
-            }
-            Usage usage = usages.get(random.nextInt(usages.size()));
-            Sweep.random(usage, random).sample(sweep, usage.kind() == Usage.Kind.LOAD ? 2 : CASES_OF_A_ROUND, random);
+        SearchOptions options;
+        try {
+            options = SearchOptions.parse(arguments);
+        } catch (IllegalArgumentException wrong) {
+            System.err.println("simulate: " + wrong.getMessage());
+            System.exit(2);
+            return;
         }
-        System.out.printf("%d minutes, seeds %d to %d%n", time.toMinutes(), firstSeed, seed - 1);
+        new TimedSearch(options).run();
+    }
+
+    private void run() {
+        ExecutorService threads = Executors.newFixedThreadPool(options.threads());
+        FailedSteps log = FailedSteps.open(); // Otherwise the end of one run would switch the log on for the others.
+        try {
+            CompletableFuture.allOf(Stream.generate(() -> CompletableFuture.runAsync(this::work, threads))
+                            .limit(options.threads())
+                            .toArray(CompletableFuture<?>[]::new))
+                    .join();
+        } finally {
+            threads.shutdown();
+            log.close();
+        }
+        long count = Math.min(started.get(), options.histories().orElse(Long.MAX_VALUE));
+        System.out.printf(
+                "%d s on %d threads, seeds %d to %d%n",
+                elapsed().toSeconds(), options.threads(), options.firstSeed(), options.firstSeed() + count - 1);
         assertAll(histories::conclude, sweep::conclude);
+    }
+
+    private void work() {
+        while (goesOn()) {
+            long number = started.getAndIncrement();
+            if (number >= options.histories().orElse(Long.MAX_VALUE)) {
+                return;
+            }
+            long seed = options.firstSeed() + number;
+            histories.runHistory(seed, options.focus());
+            if (options.histories().isEmpty() && seed % HISTORIES_OF_A_ROUND == 0 && goesOn()) {
+                sampleSweep(new SplittableRandom(seed));
+            }
+        }
+    }
+
+    private void sampleSweep(SplittableRandom random) {
+        List<Usage> usages = options.focus().usages();
+        Usage usage = usages.get(random.nextInt(usages.size()));
+        Sweep.random(usage, random).sample(sweep, usage.kind() == Usage.Kind.LOAD ? 2 : CASES_OF_A_ROUND, random);
+    }
+
+    private boolean goesOn() {
+        boolean hasFound = histories.hasViolation() || sweep.hasViolation();
+        return elapsed().compareTo(options.time()) < 0 && !(hasFound && options.stopsAtViolation());
+    }
+
+    private Duration elapsed() {
+        return Duration.ofNanos(System.nanoTime() - start);
     }
 }

@@ -1,5 +1,6 @@
 package dev.pinwheel.etcd.tests.simulation.world;
 
+import dev.pinwheel.etcd.embedded.state.v3.StoreRequest;
 import dev.pinwheel.etcd.embedded.wire.proto.ProtoMessage;
 import dev.pinwheel.etcd.spi.HttpRequest;
 import java.time.Duration;
@@ -172,16 +173,20 @@ public final class Network {
 
     Request record(Connection connection, String method, byte[] bytes) {
         ProtoMessage message = new ProtoMessage(bytes);
+        Optional<StoreRequest<?>> sent = Request.decode(method, message);
+        Optional<StoreRequest<?>> operation = sent.map(ProcessName::replaceIn);
         Request request = new Request(
                 requests.size(),
                 connection.client(),
                 method,
                 connection.member().index(),
                 scheduler.now(),
-                Request.decode(method, message),
+                operation,
                 message);
         requests.add(request);
-        scheduler.trace().mix(Arrays.hashCode(bytes));
+        if (operation.equals(sent)) {
+            scheduler.trace().mix(Arrays.hashCode(bytes));
+        }
         return request;
     }
 
