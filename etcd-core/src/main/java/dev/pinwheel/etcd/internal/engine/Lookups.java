@@ -30,7 +30,12 @@ public final class Lookups {
     private static final Duration IN_USE = Duration.ofSeconds(30);
     private static final Duration AFTER_FAILURE = Duration.ofSeconds(1);
     private static final Duration BETWEEN_DISCOVERIES = Duration.ofSeconds(3);
-    private static final Pattern IP_ADDRESS = Pattern.compile("[0-9.]+|.*:.*");
+
+    /**
+     * IP addresses, and localhost. A server often listens at only one address of localhost, and probes of the other one
+     * would fail for ever (F18.1).
+     */
+    private static final Pattern LEFT_TO_TRANSPORT = Pattern.compile("(?i)[0-9.]+|.*:.*|(.*\\.)?localhost\\.?");
 
     private final Settings settings;
     private final Rings rings;
@@ -113,7 +118,7 @@ public final class Lookups {
         return settings.hasRoutes()
                 ? Targets.endpointsOf(rings.current().all()).stream()
                         .map(HttpUris::host)
-                        .filter(host -> !IP_ADDRESS.matcher(host).matches())
+                        .filter(host -> !LEFT_TO_TRANSPORT.matcher(host).matches())
                         .distinct()
                         .toList()
                 : List.of();

@@ -10,13 +10,13 @@ import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 
 /**
- * The addresses of a name that stands for several servers, in the order in which calls try them (F18).
+ * The addresses of a name that has several, in the order in which calls try them (F18).
  *
  * @param all empty if the transport chooses the address
  */
 public record Addresses(List<String> all) {
 
-    /** The addresses of a name that stands for one server. */
+    /** For a name with one address. */
     public static final Addresses NONE = new Addresses(List.of());
 
     private static final int MAX_PER_VERSION = 16;
@@ -27,7 +27,7 @@ public record Addresses(List<String> all) {
 
     /**
      * Returns the addresses after a lookup. They are shuffled, as endpoints are, but the IP version that the lookup has
-     * put first stays first. A name with one address of each version, such as localhost, stands for one server.
+     * put first stays first.
      */
     public Addresses update(List<InetAddress> found, RandomGenerator random) {
         Map<Integer, List<String>> byVersion = found.stream()
@@ -36,14 +36,14 @@ public record Addresses(List<String> all) {
                         address -> address.getAddress().length,
                         LinkedHashMap::new,
                         Collectors.mapping(InetAddress::getHostAddress, Collectors.toList())));
-        if (byVersion.values().stream().allMatch(some -> some.size() == 1)) {
-            return NONE;
-        }
         List<String> next = byVersion.values().stream()
                 .flatMap(some -> EndpointRing.inRandomOrder(some, random).stream()
                         .sorted((one, other) -> Boolean.compare(all.contains(other), all.contains(one)))
                         .limit(MAX_PER_VERSION))
                 .toList();
+        if (next.size() == 1) {
+            return NONE;
+        }
         return Set.copyOf(next).equals(Set.copyOf(all)) ? this : new Addresses(next);
     }
 

@@ -19,6 +19,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** One endpoint whose name has several addresses (F18). */
 class SeveralAddressesTest {
@@ -92,9 +94,22 @@ class SeveralAddressesTest {
     }
 
     @Test
-    void oneAddressOfEachVersion_isLeftToTheTransport() {
-        FakeNetwork local = new FakeNetwork(at -> first).name("localhost", "::1", "127.0.0.1");
-        try (EtcdClient client = local.client("http://localhost:1").build()) {
+    void firstIpVersionDropsPackets_otherOneIsUsed() {
+        FakeNetwork dual = new FakeNetwork(
+                        at -> at.contains(":") ? second : request -> ScriptedTransport.silenceWhileConnecting())
+                .name("etcd", "127.0.0.1", "::1");
+        try (EtcdClient client = dual.client(ENDPOINT.toString()).build()) {
+            client.kv().get("k");
+            assertTakes(0, () -> client.kv().put("k", "v"));
+        }
+        assertThat(second.count("Put")).isEqualTo(1);
+    }
+
+    @ParameterizedTest // F18.1
+    @ValueSource(strings = {"localhost", "etcd.localhost"})
+    void localhost_isLeftToTheTransport(String name) {
+        FakeNetwork local = new FakeNetwork(at -> first).name(name, "::1", "127.0.0.1");
+        try (EtcdClient client = local.client("http://" + name + ":1").build()) {
             client.kv().get("k");
         }
         assertThat(local.transport().sent())
