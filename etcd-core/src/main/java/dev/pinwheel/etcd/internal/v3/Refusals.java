@@ -105,7 +105,8 @@ public final class Refusals {
             return "; " + known;
         }
         return switch (reason) {
-            case WRONG_PASSWORD -> "; check credentials(user, password) in the builder";
+            case WRONG_PASSWORD ->
+                "; check credentials(user, password) in the builder, or the supplier of credentialsFrom";
             case PERMISSION_DENIED -> "; grant the user a role with this permission";
             case TOO_LARGE ->
                 "; write less at once, or raise --max-request-bytes of the servers, which is 1.5 MiB by default";

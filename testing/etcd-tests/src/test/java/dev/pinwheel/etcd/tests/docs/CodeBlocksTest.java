@@ -45,7 +45,7 @@ class CodeBlocksTest {
             Map.entry("docs/migration/v2.md", 2),
             Map.entry("docs/production/administration.md", 2),
             Map.entry("docs/production/operations.md", 1),
-            Map.entry("docs/production/tls.md", 2),
+            Map.entry("docs/production/tls.md", 3),
             Map.entry("docs/programming/exactly-once.md", 2),
             Map.entry("docs/programming/keys-and-values.md", 2),
             Map.entry("docs/programming/leases-and-locks.md", 2),

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pinwheel.etcd.Bytes;
+import dev.pinwheel.etcd.Credentials;
 import dev.pinwheel.etcd.RefusedException;
 import dev.pinwheel.etcd.RefusedException.Reason;
 import dev.pinwheel.etcd.spi.Capability;
@@ -21,10 +22,12 @@ import dev.pinwheel.etcd.v3.kv.Kv;
 import dev.pinwheel.etcd.v3.kv.Put;
 import dev.pinwheel.etcd.v3.kv.Txn;
 import dev.pinwheel.etcd.v3.lease.Lease;
+import dev.pinwheel.etcd.v3.lock.Lock;
 import java.time.Duration;
 import java.util.List;
 import java.util.ServiceLoader;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
@@ -204,6 +207,29 @@ class KvOnRealEtcdTest {
         }
         try (EtcdClient wrong = builder.credentials("root", "wrong").build()) {
             assertRefused(() -> wrong.kv().put("a", "1"), Reason.WRONG_PASSWORD, "check credentials(user, password)");
+        }
+    }
+
+    @Test // K4.6
+    void changedPassword_comesFromTheSupplier() {
+        AtomicReference<String> password = new AtomicReference<>("first");
+        EtcdClient.Builder builder = V3Clients.builder().transport("jdk").endpoints(secured.endpoints());
+        try (EtcdClient root = builder.credentials("root", "root").build();
+                EtcdClient app = builder.credentialsFrom(() -> new Credentials("rotated", password.get()))
+                        .build()) {
+            root.auth().users().add("rotated", "first");
+            root.auth().users().grant("rotated", "root");
+            try (Lock lock = app.locks().acquire("rotated/lock")) {
+                password.set("second");
+                root.auth().users().changePassword("rotated", "second");
+                app.kv().put("rotated/key", "1");
+                assertThat(lock.isHeld()).isTrue();
+            }
+
+            root.auth().users().changePassword("rotated", "third");
+            assertRefused(() -> app.kv().put("rotated/key", "2"), Reason.WRONG_PASSWORD, "credentialsFrom");
+            password.set("third");
+            app.kv().put("rotated/key", "3");
         }
     }
 
