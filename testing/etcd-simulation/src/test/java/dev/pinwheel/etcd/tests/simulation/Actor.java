@@ -1,6 +1,7 @@
 package dev.pinwheel.etcd.tests.simulation;
 
 import dev.pinwheel.etcd.EtcdException;
+import dev.pinwheel.etcd.LockLostException;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import dev.pinwheel.etcd.v3.kv.AsyncKv;
 import dev.pinwheel.etcd.v3.kv.KeyRange;
@@ -19,6 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /** One thread of an application. It runs a usage in a view, and notes each call in the journal. */
@@ -149,6 +151,30 @@ final class Actor {
         journal.calls.add(call);
         calls.add(call);
         return call;
+    }
+
+    /** Notes that the application holds something from now on. */
+    Journal.Holding hold(Journal.Holding.Kind kind, Call opening, long id, Duration ttl, BooleanSupplier belief) {
+        Journal.Holding held = new Journal.Holding(kind, opening, id, ttl, belief);
+        held.since = run.now();
+        held.ask(held.since);
+        journal.allHoldings.add(held);
+        return held;
+    }
+
+    /** Notes a lock of any kind, unless it is lost already. Some of the actions for its loss throw. */
+    Optional<Journal.Holding> hold(Journal.Holding.Kind kind, Call opening, Duration ttl, Lock lock) {
+        try {
+            Journal.Holding held = hold(kind, opening, lock.fencingToken(), ttl, lock::isHeld);
+            lock.onLost(() -> {
+                held.onLost(run.now());
+                Throwing.when(held.id % 2 == 0, held.id);
+            });
+            return Optional.of(held);
+        } catch (LockLostException lost) {
+            journal.note(new LossRules.LostAtOnce(opening, ttl));
+            return Optional.empty();
+        }
     }
 
     /** Makes the call and notes its end. If it fails, the usage stops. */

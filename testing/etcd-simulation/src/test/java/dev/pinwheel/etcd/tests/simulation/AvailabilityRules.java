@@ -3,6 +3,7 @@ package dev.pinwheel.etcd.tests.simulation;
 import static dev.pinwheel.etcd.tests.simulation.Judge.Promise.BELIEFS_ARE_TRUE;
 import static dev.pinwheel.etcd.tests.simulation.Judge.Promise.EVERYTHING_RETURNS;
 import static dev.pinwheel.etcd.tests.simulation.Judge.Promise.NOTHING_REMAINS;
+import static dev.pinwheel.etcd.tests.simulation.Judge.Promise.OUTCOMES_ARE_TRUE;
 
 import dev.pinwheel.etcd.tests.simulation.AvailabilityUsages.Outages;
 import dev.pinwheel.etcd.tests.simulation.AvailabilityUsages.Report;
@@ -32,9 +33,18 @@ final class AvailabilityRules {
                 EVERYTHING_RETURNS,
                 "a wait for the cluster gives up early",
                 call);
-        Moment works = call.start.isBefore(journal.recovered) ? journal.recovered : call.start;
         judge.require(
-                !call.end.isAfter(works.time().plus(Run.DEADLINE).plus(journal.delayOf(call.client))),
+                !call.hasReturned()
+                        || journal.disturbances.stream()
+                                .filter(one -> one.kind() == Disturbance.Kind.NO_LEADER)
+                                .noneMatch(one -> call.start.isAfter(one.from()) && call.end.isBefore(one.to()))
+                        || Trouble.of(journal, call).has(Disturbance.Kind.STRANGER),
+                OUTCOMES_ARE_TRUE,
+                "a wait for the cluster returns without a quorum",
+                call);
+        Duration works = Trouble.dueAfter(journal, call.client, call.start.time());
+        judge.require(
+                !call.end.isAfter(journal.afterRunning(call.client, works, Run.DEADLINE)),
                 EVERYTHING_RETURNS,
                 "a wait goes on while the cluster works",
                 call);

@@ -59,6 +59,9 @@ final class Call {
     /** Whether {@code tryAcquire} has returned without the lock. */
     boolean hasGivenUp;
 
+    /** How long the call has to wait before it may give up. */
+    Duration minWait = Duration.ZERO;
+
     Moment end = Moment.NEVER;
     Optional<Throwable> failure = Optional.empty();
     Optional<CompletableFuture<Boolean>> wasApplied = Optional.empty();
@@ -74,6 +77,10 @@ final class Call {
 
     boolean hasReturned() {
         return end.hasCome() && failure.isEmpty();
+    }
+
+    boolean isOfSameUsage(Call other) {
+        return client.equals(other.client) && usageStart.equals(other.usageStart);
     }
 
     /** Returns whether the call is one write that the client sends once, and that waits for no other. */

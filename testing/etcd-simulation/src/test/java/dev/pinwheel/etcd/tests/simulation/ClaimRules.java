@@ -13,15 +13,11 @@ import dev.pinwheel.etcd.tests.simulation.Past.Entry;
 import dev.pinwheel.etcd.tests.simulation.Past.Origin;
 import dev.pinwheel.etcd.v3.kv.KeyValue;
 import java.time.Duration;
-import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 
 /** Checks one claim. No two holders overlap if each has created the key, and stops believing before it is gone. */
 final class ClaimRules {
-
-    /** How long a report may take while the cluster works. */
-    private static final Duration SOON = Duration.ofSeconds(3);
 
     private final Judge judge;
     private final Journal journal;
@@ -55,7 +51,7 @@ final class ClaimRules {
     }
 
     private void checkReports(Holding held) {
-        Duration due = held.doubted.time().plus(SOON).plus(journal.delayOf(opening.client));
+        Duration due = journal.afterRunning(opening.client, held.lost().time(), Trouble.SOON);
         boolean isOpen = claimed.key.closing.isAfter(due)
                 && journal.closingOf(opening.client).isAfter(due);
         require(!held.isBelievedAfter(held.doubted.time()), BELIEFS_ARE_TRUE, "an exclusive key was taken back");
@@ -101,10 +97,10 @@ final class ClaimRules {
     private void checkEnd() {
         Moment end = opening.hasReturned() && !opening.hasGivenUp ? claimed.key.closing : opening.end;
         Moment due = end.isBefore(journal.recovered) ? journal.releasing : journal.released;
-        Optional<KeyValue> last =
-                at(due.revision()).filter(entry -> !SessionRules.isExcused(judge, entry, opening.start));
+        Optional<KeyValue> last = at(due.revision())
+                .filter(entry -> isOwn(Optional.of(entry)) && !SessionRules.isExcused(judge, entry, opening.start));
         require(
-                journal.wasClosedInTrouble(opening.client) || !end.isBefore(due) || !isOwn(last),
+                !end.isBefore(due) || !isOwn(last) || judge.excusesRemainsOf(opening.client),
                 NOTHING_REMAINS,
                 "an exclusive key remains");
     }
@@ -125,9 +121,7 @@ final class ClaimRules {
     private void checkAfter(Holding held, Change change) {
         Entry end = judge.past.entryOf(change);
         boolean isSurprise = end.origin() == Origin.OTHERS || change.entry().isPresent();
-        Duration knowable = isSurprise
-                ? Collections.max(List.of(journal.recovered.time(), end.time().plus(SOON)))
-                : end.time();
+        Duration knowable = isSurprise ? Trouble.dueAfter(journal, opening.client, end.time()) : end.time();
         require(!held.isBelievedAfter(knowable), BELIEFS_ARE_TRUE, "a lost exclusive key was believed to be held");
         for (Call write : claimed.guarded) {
             require(

@@ -1,7 +1,6 @@
 package dev.pinwheel.etcd.tests.simulation;
 
 import dev.pinwheel.etcd.Bytes;
-import dev.pinwheel.etcd.LockLostException;
 import dev.pinwheel.etcd.RefusedException;
 import dev.pinwheel.etcd.tests.simulation.Journal.Holding;
 import dev.pinwheel.etcd.tests.simulation.Journal.Registered;
@@ -79,29 +78,22 @@ final class ClaimUsages {
             }
         });
         call.hasGivenUp = result.isEmpty();
+        call.minWait = claimed.isRefused ? Duration.ZERO : Duration.ofSeconds(form * 3L);
         result.ifPresent(key -> {
             try {
                 note(actor, opened, claimed, key);
                 use(actor, claimed, key, time);
             } finally {
                 claimed.key.closing = actor.run.now();
+                claimed.held.ifPresent(held -> held.closing = claimed.key.closing);
                 actor.close(actor.begin("close", 1), key, key::close);
             }
         });
     }
 
     private static void note(Actor actor, Opened opened, Claimed claimed, ExclusiveKey key) {
-        try {
-            Holding held = new Holding(claimed.key.opening(), key.fencingToken(), Duration.ZERO, key::isHeld);
-            held.since = actor.run.now();
-            claimed.held = Optional.of(held);
-            key.onLost(() -> held.lossReports++);
-            SessionUsages.sampleUntilClosed(actor, opened, () -> {
-                if (!claimed.key.closing.hasCome()) {
-                    held.ask(actor.run.now());
-                }
-            });
-        } catch (LockLostException lost) {
+        claimed.held = actor.hold(Holding.Kind.EXCLUSIVE_KEY, claimed.key.opening(), opened.ttl, key);
+        if (claimed.held.isEmpty()) {
             throw new Actor.Stop();
         }
     }

@@ -61,7 +61,6 @@ public record ClientSettings(
         }
         if (hasFewPermits) {
             builder.maxConcurrentCalls(2);
-            run.journal.excuseFailuresFrom(run.now());
         }
     }
 

@@ -32,7 +32,6 @@ class CoverageTest {
             Map.entry("EtcdClient.auth()", ADMINISTRATION),
             Map.entry("EtcdClient.members()", ADMINISTRATION),
             Map.entry("EtcdClient.maintenance()", ADMINISTRATION),
-            Map.entry("EtcdClient.withDeadline(Duration)", "the clients get their deadline from the builder"),
             Map.entry("ClusterClient.endpoints()", NO_REQUEST),
             Map.entry("ClusterClient.clientStats()", NO_REQUEST),
             Map.entry("ClusterClient.setEndpoints(String[])", ENDPOINTS),

@@ -11,25 +11,50 @@ record Disturbance(Kind kind, String name, String client, Duration from, Duratio
     /** Stands for every client. */
     static final String ALL = "";
 
-    /** What a disturbance means for a call. */
+    /** The end of a disturbance that has not ended. */
+    static final Duration LASTING = Moment.NEVER.time();
+
+    /** What a disturbance means for a client. */
     enum Kind {
-        /** One request, or the open connections, have failed. Another attempt can succeed. */
+        /** A request, or the open connections, have failed at once. */
         FAILED_ATTEMPT,
-        /** Members are faulty, but a majority works. */
+        /** A request gets no response in time. */
+        SILENT_ATTEMPT,
+        /** Connections are dead, and the client learns that only when it uses them. */
+        SILENT_CONNECTION,
         FAULTY_MEMBER,
         NO_LEADER,
+        /** A proxy answers many requests with GOAWAY. */
+        GOAWAYS,
+        /** An address leads to another cluster. */
+        STRANGER,
+        EXPIRED_TOKENS,
         /** The client cannot reach the cluster. */
         UNREACHABLE,
-        /** The client's process stands still. */
+        /** The client's process stands still, or all its threads for callbacks are taken. */
         PAUSE,
         NO_SPACE,
         NO_RIGHTS,
-        /** The client has more to do than fits into a deadline. */
+        /** Only one write fits into a deadline. */
+        SLOW_DISK,
+        /** The client has so many calls that most of them wait for others. */
         OVERLOAD,
         /** Everything works, but slowly. */
         SLOW,
-        /** The judge does not know what calls can expect. */
+        /** A restore, or something else of which the judge does not know what it costs. */
         OTHER
+    }
+
+    /** Returns whether this can make an attempt fail while the next one succeeds. */
+    boolean isSetback() {
+        return switch (kind) {
+            case FAILED_ATTEMPT, SILENT_ATTEMPT, SILENT_CONNECTION, FAULTY_MEMBER, NO_LEADER -> true;
+            default -> false;
+        };
+    }
+
+    Duration length() {
+        return to.minus(from);
     }
 
     /** Returns whether this has affected a client at some time between two others, both included. */

@@ -3,28 +3,21 @@ package dev.pinwheel.etcd.tests.simulation;
 import static dev.pinwheel.etcd.tests.simulation.Judge.Promise.EVERYTHING_ENDS;
 import static dev.pinwheel.etcd.tests.simulation.Judge.Promise.EVERYTHING_RETURNS;
 import static dev.pinwheel.etcd.tests.simulation.Judge.Promise.NOTHING_REMAINS;
+import static dev.pinwheel.etcd.tests.simulation.Judge.Promise.OUTCOMES_ARE_TRUE;
 import static java.util.stream.Collectors.toMap;
 
-import dev.pinwheel.etcd.Bytes;
 import dev.pinwheel.etcd.CallCancelledException;
 import dev.pinwheel.etcd.DeadlineExceededException;
 import dev.pinwheel.etcd.EtcdException;
-import dev.pinwheel.etcd.LockLostException;
-import dev.pinwheel.etcd.RefusedException;
 import dev.pinwheel.etcd.v3.kv.KeyRange;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /** Checks that each call ends in time and in a documented way, and that a closed client leaves nothing running. */
 final class EndRules {
 
     private static final int FIRST_PAGE = 250;
 
-    private static final Pattern REPEATED = Pattern.compile("the transaction was repeated (\\d+) times");
-    private static final int MANY_CONFLICTS = 5;
     private static final Duration TOLERANCE = Duration.ofMillis(100);
 
     private final Judge judge;
@@ -77,26 +70,38 @@ final class EndRules {
             return ScanUsages.MAX_PAGES;
         }
         // After a timeout the client asks for a shorter page, because the response may have been too large.
-        return keys > 1 && isInTrouble(call) ? 2 : 1;
+        return keys > 1 && !Trouble.of(journal, call).isEmpty() ? 2 : 1;
     }
 
     private void check(Call call) {
         if (!judge.require(call.end.hasCome(), EVERYTHING_ENDS, "a call never ends", call)) {
             return;
         }
-        Duration limit = call.limit.multipliedBy(pagesOf(call)).plus(TOLERANCE).plus(journal.delayOf(call.client));
+        Duration limit = call.limit
+                .multipliedBy(pagesOf(call))
+                .plus(TOLERANCE)
+                .plus(journal.delayOf(call.client, call.start.time(), call.end.time()));
         judge.require(
                 !call.end.isAfter(call.start.time().plus(limit)),
                 EVERYTHING_ENDS,
                 "a call ends after its deadline",
                 call);
-        Duration afterCancellation =
-                Run.DEADLINE.multipliedBy(2).plus(TOLERANCE).plus(journal.delayOf(call.client));
+        Duration afterCancellation = Run.DEADLINE
+                .multipliedBy(2)
+                .plus(TOLERANCE)
+                .plus(journal.delayOf(call.client, call.start.time(), call.end.time()));
         judge.require(
                 !call.limit.equals(Call.UNLIMITED)
                         || !call.end.isAfter(call.cancelled.time().plus(afterCancellation)),
                 EVERYTHING_ENDS,
                 "a call goes on after its cancellation",
+                call);
+        judge.require(
+                !call.hasGivenUp
+                        || !call.end.isBefore(
+                                call.start.time().plus(call.minWait).minus(TOLERANCE)),
+                OUTCOMES_ARE_TRUE,
+                "a wait gives up before its time",
                 call);
         call.failure.ifPresent(failure -> checkFailure(call, failure));
     }
@@ -117,68 +122,41 @@ final class EndRules {
         judge.require(isDocumented, EVERYTHING_ENDS, "a call ends with an exception that is not documented", call);
 
         judge.require(
-                isLeft || isInTrouble(call) || isAnswer(call, failure),
+                !(failure instanceof DeadlineExceededException)
+                        || hasShorterDeadline(call)
+                        || !call.end.isBefore(call.start
+                                .time()
+                                .plus(Trouble.min(call.limit, Run.DEADLINE))
+                                .minus(TOLERANCE)),
                 EVERYTHING_RETURNS,
-                "a call fails while the cluster works",
+                "a call reports its deadline too early",
                 call);
-
         call.wasApplied.ifPresent(
                 future -> judge.require(future.isDone(), EVERYTHING_ENDS, "wasApplied() never ends", call));
         if (call.view.isOnce() && call.parts.size() == 1 && call.wasApplied.isPresent()) {
             judge.require(
-                    call.settled().isPresent()
-                            || judge.past.compactedAt(Moment.NEVER) > 0
-                            || journal.restored.hasCome()
-                            || journal.closingOf(call.client).isBefore(journal.recovered),
+                    call.settled().isPresent() || mayStayUnsettled(call),
                     EVERYTHING_RETURNS,
                     "an exactly-once write is not settled",
                     call);
         }
     }
 
-    private boolean isInTrouble(Call call) {
-        return call.start.isBefore(journal.recovered)
-                && (!call.end.isBefore(journal.failuresExcused)
-                        || (!call.end.isBefore(journal.slowDisks) && !call.isSingleWrite()));
+    /** A try has its own time for each request, and an exactly-once write keeps some to find out its outcome. */
+    private static boolean hasShorterDeadline(Call call) {
+        return call.name.startsWith("try") || call.name.equals("next") || (call.view.isOnce() && !Excuses.isRead(call));
     }
 
-    /** Returns whether a working cluster can cause the failure, with the help of other programs. */
-    private boolean isAnswer(Call call, Throwable failure) {
-        if (failure instanceof RefusedException refused) {
-            return refused.reason() == RefusedException.Reason.LEASE_NOT_FOUND
-                    || (refused.reason() == RefusedException.Reason.COMPACTED
-                            && judge.past.compactedAt(call.end) > call.start.revision());
-        }
-        return failure instanceof LockLostException
-                || isOutrun(call, failure)
-                || (call.name.equals("tryAcquire")
-                        && (judge.past.hasLostContender(call.start, call.end)
-                                || judge.past.hasLostLease(call.start, call.end)));
-    }
-
-    /** An optimistic transaction has no place in a queue. On a slow network, others can win until its deadline. */
-    private boolean isOutrun(Call call, Throwable failure) {
-        Matcher repeated = REPEATED.matcher(String.valueOf(failure.getMessage()));
-        if (!(failure instanceof DeadlineExceededException) || !repeated.lookingAt()) {
-            return false;
-        }
-        List<Duration> changes = judge.pastOf(call).entries().stream()
-                .filter(entry -> entry.revision() > call.start.revision() && entry.revision() <= call.end.revision())
-                .filter(entry -> entry.changes().stream().anyMatch(change -> isRead(call, change.key())))
-                .map(Past.Entry::time)
-                .toList();
-        Duration halfTime = call.start.time().plus(call.end.time()).dividedBy(2);
-        return Long.parseLong(repeated.group(1)) >= MANY_CONFLICTS
-                && changes.size() >= MANY_CONFLICTS
-                && changes.stream().anyMatch(time -> time.compareTo(halfTime) > 0);
-    }
-
-    private static boolean isRead(Call call, String key) {
-        if (call.name.equals("next")) { // The journal does not have the transactions of a recipe.
-            return key.equals(call.view.key(RecipeHold.SEQUENCE));
-        }
-        return call.parts.stream()
-                .flatMap(txn -> txn.conditions().stream())
-                .anyMatch(condition -> condition.range().contains(Bytes.utf8(key)));
+    private boolean mayStayUnsettled(Call call) {
+        Duration due = Trouble.dueAfter(journal, call.client, call.end.time());
+        boolean isEnded = !journal.closingOf(call.client).isAfter(due)
+                || (journal.restored.hasCome() && !journal.restored.isAfter(due));
+        long compacted = judge.past.compactedAt(new Moment(due, Long.MAX_VALUE));
+        boolean isForgotten = compacted >= call.start.revision()
+                && judge.past.guardDeletions.stream()
+                        .filter(guard -> judge.past.mayBeLeaseOf(call.client, guard.lease()))
+                        .anyMatch(guard -> guard.revision() <= journal.released.revision());
+        return judge.allows(Allowance.UNSETTLED_BY_END, isEnded)
+                || judge.allows(Allowance.UNSETTLED_BY_COMPACTION, isForgotten);
     }
 }

@@ -11,7 +11,6 @@ import dev.pinwheel.etcd.tests.simulation.Past.Origin;
 import dev.pinwheel.etcd.v3.kv.KeyValue;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -22,9 +21,6 @@ import java.util.stream.Stream;
  * believing before its key is gone.
  */
 final class HoldingRules {
-
-    /** How long a report or a handover may take while the cluster works. */
-    private static final Duration SOON = Duration.ofSeconds(3);
 
     /** How long a contender may take to enter its queue while the cluster works. */
     private static final Duration ENTRY = Duration.ofSeconds(2);
@@ -59,7 +55,7 @@ final class HoldingRules {
     }
 
     private boolean mayRemain(KeyValue key) {
-        return journal.wasClosedInTrouble(writerOf(key)) || isRevived(key);
+        return judge.excusesRemainsOf(writerOf(key)) || judge.allows(Allowance.GRANTED_AGAIN, isRevived(key));
     }
 
     /** A key that stays in a queue while the cluster works belongs to a call that waits, or to a holder. */
@@ -104,13 +100,14 @@ final class HoldingRules {
                     BELIEFS_ARE_TRUE,
                     "a holder was never the oldest contender",
                     held);
+            checkHandover(held);
         }
         judge.require(!held.isBelievedAfter(held.doubted.time()), BELIEFS_ARE_TRUE, "a belief became true again", held);
         judge.require(held.lossReports <= 1, BELIEFS_ARE_TRUE, "a loss was reported twice", held);
         Moment closing = held.closing.isBefore(journal.closingOf(opening.client))
                 ? held.closing
                 : journal.closingOf(opening.client);
-        Duration due = held.doubted.time().plus(SOON).plus(journal.delayOf(opening.client));
+        Duration due = journal.afterRunning(opening.client, held.lost().time(), Trouble.SOON);
         judge.require(held.lossReports > 0 || !closing.isAfter(due), BELIEFS_ARE_TRUE, "onLost did not run", held);
         judge.require(!held.hasJob || !closing.isAfter(due), BELIEFS_ARE_TRUE, "a job goes on without its lock", held);
         judge.require(
@@ -123,6 +120,21 @@ final class HoldingRules {
         }
     }
 
+    private void checkHandover(Holding held) {
+        judge.past.entries().stream()
+                .filter(entry -> entry.revision() >= held.id && entry.revision() <= held.since.revision())
+                .filter(entry -> oldest(entry.revision(), held.opening)
+                        .filter(key -> key.createRevision() == held.id)
+                        .isPresent())
+                .findFirst()
+                .ifPresent(free -> judge.require(
+                        !held.since.isAfter(Trouble.dueAfter(journal, held.opening.client, free.time())),
+                        EVERYTHING_RETURNS,
+                        "a contender gets a free lock late",
+                        held,
+                        free));
+    }
+
     /** A grant without a response is repeated with the same id. Others may have revoked the lease in between. */
     private boolean isGrantedAgain(Holding held, Entry end) {
         return !held.isLock() && judge.past.grantedAgain.contains(held.id) && held.opening.end.isAfter(end.time());
@@ -132,23 +144,16 @@ final class HoldingRules {
         Call opening = held.opening;
         Optional<Entry> end = held.isLock() ? judge.past.endOfKey(held.id) : judge.past.endOfLease(held.id);
         end.ifPresent(entry -> judge.require(
-                !held.isBelievedAfter(knowable(held, entry)) || isGrantedAgain(held, entry),
+                !held.isBelievedAfter(knowable(held, entry))
+                        || judge.allows(Allowance.GRANTED_AGAIN, isGrantedAgain(held, entry)),
                 BELIEFS_ARE_TRUE,
                 "something that has ended was believed to exist",
                 held,
                 entry));
-        judge.require(
-                !Stream.of(journal.failuresExcused, journal.slowDisks, journal.closingOf(opening.client), held.closing)
-                                .allMatch(held.doubted::isBefore)
-                        || end.filter(entry -> entry.origin() == Origin.OTHERS && !held.doubted.isBefore(entry.time()))
-                                .isPresent(),
-                EVERYTHING_RETURNS,
-                "a lock or a lease is lost while the cluster works",
-                held,
-                end);
-        if (!held.isLock() && !journal.wasClosedInTrouble(opening.client)) {
+        if (!held.isLock()) {
             judge.require(
-                    end.filter(entry -> journal.released.isAfter(entry.time())).isPresent(),
+                    end.filter(entry -> journal.released.isAfter(entry.time())).isPresent()
+                            || judge.excusesRemainsOf(opening.client),
                     NOTHING_REMAINS,
                     "a closed lease remains",
                     held);
@@ -161,19 +166,20 @@ final class HoldingRules {
             return end.time();
         }
         return held.isLock()
-                ? Collections.max(List.of(journal.recovered.time(), end.time().plus(SOON)))
+                ? Trouble.dueAfter(journal, held.opening.client, end.time())
                 : end.time().plus(held.ttl);
     }
 
     /** Contenders get a lock in the order in which they asked for it, unless one has lost its place. */
     private void checkOrder(Holding first, Holding second) {
         Call call = first.opening;
-        boolean isUndisturbed = first.since.isBefore(journal.failuresExcused)
-                && first.since.isBefore(journal.slowDisks)
+        boolean isUndisturbed = journal.disturbances.stream()
+                        .noneMatch(one -> one.meets(call.client, Duration.ZERO, first.since.time()))
+                && !journal.settings.get(call.client).hasFewPermits()
                 && !judge.past.hasLostContender(call.start, first.since);
         boolean hasAskedFirst = call.contendsFor.equals(second.opening.contendsFor)
                 && !call.name.equals("lead") // It campaigns again after each job.
-                && second.opening.start.isAfter(call.start.time().plus(ENTRY).plus(journal.delayOf(call.client)));
+                && second.opening.start.isAfter(call.start.time().plus(ENTRY).plus(journal.slack));
         judge.require(
                 !isUndisturbed || !hasAskedFirst || first.id < second.id,
                 BELIEFS_ARE_TRUE,

@@ -1,6 +1,7 @@
 package dev.pinwheel.etcd.tests.simulation;
 
 import dev.pinwheel.etcd.v3.kv.KeyRange;
+import dev.pinwheel.etcd.v3.kv.KeyValue;
 import dev.pinwheel.etcd.v3.watch.WatchEvent;
 import dev.pinwheel.etcd.v3.watch.WatchOptions;
 import java.time.Duration;
@@ -15,7 +16,12 @@ import java.util.function.BooleanSupplier;
 final class Journal {
 
     final List<Call> calls = new ArrayList<>();
+    /** The locks, leaderships and kept leases. */
     final List<Holding> holdings = new ArrayList<>();
+
+    /** The same, and the exclusive keys and the holds of recipes. */
+    final List<Holding> allHoldings = new ArrayList<>();
+
     final List<Registered> registrations = new ArrayList<>();
     final List<Watched> watches = new ArrayList<>();
     final List<Copy> copies = new ArrayList<>();
@@ -27,7 +33,7 @@ final class Journal {
     final Map<String, List<Duration>> requests = new HashMap<>();
 
     final Map<String, Moment> closings = new HashMap<>();
-    final Map<String, Duration> pauses = new HashMap<>();
+    final Map<String, ClientSettings> settings = new HashMap<>();
 
     /** What no thread has caught, and what has remained after all clients were closed. */
     final List<Throwable> uncaught = new ArrayList<>();
@@ -39,17 +45,19 @@ final class Journal {
     /** Whether the cluster or the network has failed in any way. */
     boolean hadTrouble;
 
-    /** From when on calls may fail, because of trouble or overload. */
-    Moment failuresExcused = Moment.NEVER;
+    /** To how many members a client can choose to send a request. */
+    int targets = 1;
 
-    /** From when on the disks are so slow that only one write fits into a deadline. */
-    Moment slowDisks = Moment.NEVER;
+    boolean hasSeveralEndpoints;
 
     /** When the cluster was last restored from a backup. */
     Moment restored = Moment.NEVER;
 
     /** How late a thread may have been because the machine was busy. Zero in virtual time. */
     Duration slack = Duration.ZERO;
+
+    /** When the faults have ended, apart from those that stay. */
+    Moment healed = Moment.NEVER;
 
     /** When the clients have had their time to recover from the last fault. */
     Moment recovered = Moment.NEVER;
@@ -80,19 +88,34 @@ final class Journal {
         disturbances.add(new Disturbance(kind, kind.name(), client, from, to));
     }
 
-    void excuseFailuresFrom(Moment moment) {
-        failuresExcused = moment.isBefore(failuresExcused) ? moment : failuresExcused;
-    }
-
     /** Returns whether the cluster has served the client, so that the client knows which one is its own. */
     boolean wasServed(String client) {
-        return calls.stream()
-                .anyMatch(call -> call.client.equals(client) && call.hasReturned() && !call.parts.isEmpty());
+        return wasServedBefore(client, Moment.NEVER);
     }
 
-    /** Returns how long the threads of a client may have been kept from running. */
-    Duration delayOf(String client) {
-        return pauses.getOrDefault(client, Duration.ZERO).plus(slack);
+    boolean wasServedBefore(String client, Moment moment) {
+        return calls.stream()
+                .filter(call -> call.client.equals(client) && call.hasReturned() && call.end.isBefore(moment))
+                .anyMatch(call -> !call.parts.isEmpty());
+    }
+
+    /** Returns how long the threads of a client may have been kept from running between two times. */
+    Duration delayOf(String client, Duration from, Duration to) {
+        return disturbances.stream()
+                .filter(one -> one.kind() == Disturbance.Kind.PAUSE && one.meets(client, from, to))
+                .map(Disturbance::length)
+                .reduce(slack, Duration::plus);
+    }
+
+    /** Returns by when a client has had some time to run, from a moment on. */
+    Duration afterRunning(String client, Duration from, Duration time) {
+        Duration due = from.plus(time).plus(slack);
+        Duration earlier;
+        do {
+            earlier = due;
+            due = from.plus(time).plus(delayOf(client, from, earlier));
+        } while (!due.equals(earlier));
+        return due;
     }
 
     Moment closingOf(String client) {
@@ -101,7 +124,10 @@ final class Journal {
 
     /** Returns whether the client was closed while the cluster may not have worked, so that it could not clean up. */
     boolean wasClosedInTrouble(String client) {
-        return hadTrouble && closingOf(client).isBefore(recovered);
+        Duration closing = closingOf(client).time();
+        return hadTrouble
+                && recovered.isAfter(closing)
+                && disturbances.stream().anyMatch(one -> one.meets(client, Duration.ZERO, closing.plus(Run.DEADLINE)));
     }
 
     /** Returns whether something was in use until the applications began to close everything. */
@@ -117,8 +143,13 @@ final class Journal {
     /** A call of {@code leaseLost}. */
     record LostLease(long id, Moment moment) {}
 
-    /** What a mirror has said about its age. */
-    record Age(Call opening, Duration age, Moment moment) {}
+    /** What a mirror has said about its age, and what it has shown right afterwards. */
+    record Age(Call opening, KeyRange range, Duration age, List<KeyValue> entries, Moment moment) {
+        @Override
+        public String toString() {
+            return "age " + age + " at " + moment + " of " + opening;
+        }
+    }
 
     /** A call as a {@code CallObserver} has seen it. */
     static final class Observed {
@@ -130,8 +161,17 @@ final class Journal {
         }
     }
 
-    /** A lock, a leadership or a kept lease. The id is the fencing token or the id of the lease. */
+    /** Something that an application holds. The id is the fencing token, or the id of a lease. */
     static final class Holding {
+        enum Kind {
+            LEASE,
+            LOCK,
+            EXCLUSIVE_KEY,
+            RECIPE,
+            SHARD
+        }
+
+        final Kind kind;
         final Call opening;
         final long id;
         final Duration ttl;
@@ -142,10 +182,17 @@ final class Journal {
         Moment closing = Moment.NEVER;
         int lossReports;
 
+        /** When the action of {@code onLost} has run. */
+        Moment reported = Moment.NEVER;
+
+        /** The call of {@code close}, if it has to report a loss that nothing else has shown. */
+        Optional<Call> closingCall = Optional.empty();
+
         /** Whether a job holds it, which the client has to interrupt at a loss. */
         boolean hasJob;
 
-        Holding(Call opening, long id, Duration ttl, BooleanSupplier belief) {
+        Holding(Kind kind, Call opening, long id, Duration ttl, BooleanSupplier belief) {
+            this.kind = kind;
             this.opening = opening;
             this.id = id;
             this.ttl = ttl;
@@ -153,7 +200,17 @@ final class Journal {
         }
 
         boolean isLock() {
-            return opening.contendsFor.isPresent();
+            return kind == Kind.LOCK;
+        }
+
+        void onLost(Moment now) {
+            lossReports++;
+            reported = reported.hasCome() ? reported : now;
+        }
+
+        /** Returns when the application has first learned of a loss. */
+        Moment lost() {
+            return reported.isBefore(doubted) ? reported : doubted;
         }
 
         void ask(Moment now) {
@@ -170,8 +227,8 @@ final class Journal {
 
         @Override
         public String toString() {
-            return (isLock() ? "lock " : "lease ") + id + " of " + opening + ", last believed at "
-                    + lastBelieved.orElse(Moment.NEVER) + ", doubted at " + doubted + ", closed at " + closing;
+            return kind + " " + id + " of " + opening + ", last believed at " + lastBelieved.orElse(Moment.NEVER)
+                    + ", doubted at " + doubted + ", reported at " + reported + ", closed at " + closing;
         }
     }
 

@@ -57,6 +57,19 @@ public final class Judge {
         return new Judgement(List.copyOf(judge.violations), judge.counts);
     }
 
+    /** Returns whether an allowance applies, and counts it if so. Ask only after the rule itself has failed. */
+    boolean allows(Allowance allowance, boolean applies) {
+        if (applies) {
+            count("allowed: " + allowance.text);
+        }
+        return applies;
+    }
+
+    /** Returns whether a client was closed while it could not clean up. */
+    boolean excusesRemainsOf(String client) {
+        return allows(Allowance.CLOSED_IN_TROUBLE, journal.wasClosedInTrouble(client));
+    }
+
     void count(String what) {
         counts.merge(what, 1L, Long::sum);
     }

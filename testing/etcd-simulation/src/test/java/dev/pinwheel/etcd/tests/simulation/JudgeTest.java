@@ -116,9 +116,9 @@ class JudgeTest {
     void contender_thatIsOvertaken_isFound() {
         assertFinds(Promise.BELIEFS_ARE_TRUE, "acquire", journal -> {
             Journal.Holding first = journal.holdings.get(0);
-            Call later = new Call("b", "acquire", View.PLAIN, journal.recovered, journal.recovered, Call.UNLIMITED);
+            Call later = new Call("a", "acquire", View.PLAIN, journal.recovered, journal.recovered, Call.UNLIMITED);
             later.contendsFor = first.opening.contendsFor;
-            Journal.Holding second = new Journal.Holding(later, first.id, first.ttl, () -> false);
+            Journal.Holding second = new Journal.Holding(first.kind, later, first.id, first.ttl, () -> false);
             second.since = first.since;
             journal.holdings.add(second);
         });

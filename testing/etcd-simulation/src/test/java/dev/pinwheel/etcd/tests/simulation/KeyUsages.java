@@ -298,7 +298,7 @@ final class KeyUsages {
                 .mapToObj(i -> actor.view.key(Keys.data(i)))
                 .toList();
         String value = actor.run.newValue();
-        Call call = actor.begin("transact", 4);
+        Call call = actor.begin("transact", 1);
         Function<Kv.Transaction, Kv.Transaction> work = tx -> {
             Optional<KeyValue> one = tx.get(keys.get(0));
             Optional<KeyValue> two = tx.get(Bytes.utf8(keys.get(1)));

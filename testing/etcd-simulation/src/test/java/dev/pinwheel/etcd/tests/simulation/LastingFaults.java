@@ -45,10 +45,7 @@ final class LastingFaults {
     }
 
     static void slowDisk(World world, Place at) {
-        Journal journal = at.run().journal;
-        journal.hadTrouble = true;
-        journal.slowDisks =
-                journal.slowDisks.hasCome() ? journal.slowDisks : at.run().now();
+        at.run().journal.hadTrouble = true;
         world.cluster().slowDisk(Duration.ofMillis(2500));
     }
 }

@@ -6,6 +6,7 @@ import dev.pinwheel.etcd.tests.simulation.Journal.Registered;
 import dev.pinwheel.etcd.v3.kv.Put;
 import dev.pinwheel.etcd.v3.lease.Lease;
 import dev.pinwheel.etcd.v3.lease.Leases;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -17,12 +18,14 @@ final class LeaseUsages {
 
     static List<Usage> all() {
         return List.of(
-                Usage.other(
-                        "grant",
-                        actor -> keep(actor, "grant", () -> leases(actor).grant(actor.ttl()))),
+                Usage.other("grant", actor -> {
+                    Duration ttl = actor.ttl();
+                    keep(actor, "grant", ttl, () -> leases(actor).grant(ttl));
+                }),
                 Usage.other("keepAlive", actor -> {
-                    long id = actor.call("grantOnce", 1, () -> leases(actor).grantOnce(actor.ttl()));
-                    keep(actor, "keepAlive", () -> leases(actor).keepAlive(id));
+                    Duration ttl = actor.ttl();
+                    long id = actor.call("grantOnce", 1, () -> leases(actor).grantOnce(ttl));
+                    keep(actor, "keepAlive", ttl, () -> leases(actor).keepAlive(id));
                 }),
                 Usage.other("leaseByHand", LeaseUsages::byHand),
                 Usage.other("register", LeaseUsages::register));
@@ -35,13 +38,13 @@ final class LeaseUsages {
                 : leases;
     }
 
-    private static void keep(Actor actor, String name, Callable<Lease> opener) {
+    private static void keep(Actor actor, String name, Duration ttl, Callable<Lease> opener) {
         Call opening = actor.begin(name, 1);
         Lease lease = actor.make(opening, opener);
-        Holding held = new Holding(opening, lease.id(), lease.ttl(), lease::isAlive);
+        Holding held = actor.hold(Holding.Kind.LEASE, opening, lease.id(), ttl, lease::isAlive);
         actor.journal.holdings.add(held);
-        held.ask(actor.run.now());
-        lease.onLost(() -> held.lossReports++);
+        actor.journal.note(new LeaseRules.Told(lease.id(), lease.ttl()));
+        lease.onLost(() -> held.onLost(actor.run.now()));
         try {
             KeyUsages.put(actor, KeyUsages.newPut(actor, actor.dataKey()).withLease(lease));
             actor.rest(actor.holdingTime());
@@ -60,6 +63,7 @@ final class LeaseUsages {
         actor.call("list", 1, () -> leases(actor).list());
         actor.journal.revoked.put(id, actor.run.now());
         actor.run("revoke", 1, () -> leases(actor).revoke(id));
+        actor.journal.note(new LeaseRules.Revoked(id, actor.run.now()));
     }
 
     private static void register(Actor actor) {
@@ -68,8 +72,10 @@ final class LeaseUsages {
         actor.journal.registrations.add(registered);
         Call opening = announce(actor, registered, actor.begin("register", 3));
         Put put = Put.of(actor.view.key(name), opening.announces.orElseThrow());
+        Duration ttl = actor.ttl();
+        actor.journal.note(new LeaseRules.Timed(opening.announces.orElseThrow(), ttl));
         Leases.Registration registration =
-                actor.make(opening, () -> leases(actor).register(put, actor.ttl()));
+                actor.make(opening, () -> leases(actor).register(put, ttl));
         try {
             Call first = announce(actor, registered, actor.begin("update", 3));
             actor.attempt(first, () -> registration.update(first.announces.orElseThrow()));

@@ -30,10 +30,7 @@ final class LoadUsages {
 
     static List<Usage> all() {
         return List.of(
-                Usage.load("manyPutsAtOnce", actor -> {
-                    actor.journal.excuseFailuresFrom(actor.run.now());
-                    KeyUsages.putsAtOnce(actor, puts(actor, CALLS, 100, put -> put));
-                }),
+                Usage.load("manyPutsAtOnce", LoadUsages::manyPutsAtOnce),
                 Usage.load("putAllAndScan", actor -> {
                     KeyUsages.putAll(actor, puts(actor, KEYS, KEYS, put -> put), 3);
                     KeyUsages.scan(actor, range(actor), 2);
@@ -44,6 +41,12 @@ final class LoadUsages {
                                 actor, puts(actor, 70, 70, put -> put.withTtl(Duration.ofSeconds(90))), 2)),
                 Usage.load("largeValues", LoadUsages::largeValues),
                 Usage.load("callsInCallbacks", LoadUsages::callsInCallbacks));
+    }
+
+    private static void manyPutsAtOnce(Actor actor) {
+        Duration now = actor.run.stage.now();
+        actor.journal.disturb(Disturbance.Kind.OVERLOAD, actor.client, now, now.plus(Run.DEADLINE));
+        KeyUsages.putsAtOnce(actor, puts(actor, CALLS, 100, put -> put));
     }
 
     private static KeyRange range(Actor actor) {
@@ -75,7 +78,8 @@ final class LoadUsages {
         if (actor.run.stage.settingsOf(actor.client).callbacks() != ClientSettings.Callbacks.OWN_THREADS) {
             return;
         }
-        actor.journal.pauses.merge(actor.client, Run.DEADLINE.plusSeconds(2), Duration::plus);
+        Duration now = actor.run.stage.now();
+        actor.journal.disturb(Disturbance.Kind.PAUSE, actor.client, now, now.plus(Run.DEADLINE.multipliedBy(2)));
         String key = actor.dataKey();
         Runnable callback =
                 () -> actor.call("get", 1, () -> actor.await(actor.asyncKv().get(key)));

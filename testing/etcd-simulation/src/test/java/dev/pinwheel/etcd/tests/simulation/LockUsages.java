@@ -1,6 +1,5 @@
 package dev.pinwheel.etcd.tests.simulation;
 
-import dev.pinwheel.etcd.LockLostException;
 import dev.pinwheel.etcd.tests.simulation.Journal.Holding;
 import dev.pinwheel.etcd.tests.simulation.Journal.Registered;
 import dev.pinwheel.etcd.tests.simulation.Journal.Sight;
@@ -72,26 +71,20 @@ final class LockUsages {
         try {
             held.ifPresent(noted -> work.accept(lock));
         } finally {
-            held.ifPresent(noted -> noted.closing = actor.run.now());
-            actor.close(actor.begin("close", 2), lock, lock::close);
+            Call closing = actor.begin("close", 2);
+            held.ifPresent(noted -> {
+                noted.closing = closing.start;
+                noted.closingCall = Optional.of(closing);
+            });
+            actor.close(closing, lock, lock::close);
         }
     }
 
     /** Notes a lock in the journal, unless it is lost already. */
     private static Optional<Holding> note(Actor actor, Call opening, Duration ttl, Lock lock) {
-        try {
-            Holding held = new Holding(opening, lock.fencingToken(), ttl, lock::isHeld);
-            actor.journal.holdings.add(held);
-            held.since = actor.run.now();
-            held.ask(held.since);
-            lock.onLost(() -> {
-                held.lossReports++;
-                Throwing.when(held.id % 2 == 0, held.id);
-            });
-            return Optional.of(held);
-        } catch (LockLostException lost) {
-            return Optional.empty();
-        }
+        Optional<Holding> held = actor.hold(Holding.Kind.LOCK, opening, ttl, lock);
+        held.ifPresent(actor.journal.holdings::add);
+        return held;
     }
 
     /** The holds can share a lease. The last one keeps it alive, and with it any key that the others have left. */
@@ -107,6 +100,7 @@ final class LockUsages {
     private static void tryAcquire(Actor actor, Duration ttl, Duration holdingTime) {
         Duration atMost = Duration.ofSeconds(actor.random.nextInt(2) * 3L);
         Call call = contend(actor, "tryAcquire", 5, Keys.LOCK);
+        call.minWait = atMost;
         if (actor.journal.wasServed(actor.client)) {
             call.limit = atMost.plusSeconds(10);
         }

@@ -208,14 +208,38 @@ public final class Past {
                 .anyMatch(change -> change.previous.filter(Keys::isQueued).isPresent());
     }
 
-    /** Returns whether others have revoked a lease between two moments. It need not have had a key yet. */
-    boolean hasLostLease(Moment from, Moment to) {
-        return leaseEnds.values().stream()
-                .anyMatch(end -> end.origin == Origin.OTHERS && !from.isAfter(end.time) && !to.isBefore(end.time));
-    }
-
     Optional<Granted> lease(long id) {
         return Optional.ofNullable(leases.get(id));
+    }
+
+    /** Returns false if it is known that another client has asked for a lease. */
+    boolean mayBeLeaseOf(String client, long id) {
+        return lease(id).map(lease -> lease.client.equals(client)).orElse(true);
+    }
+
+    /** Returns whether a lease of a client has expired, or was revoked by others, between two times. */
+    boolean hasLostLease(String client, Duration from, Duration to) {
+        return leaseEnds.keySet().stream()
+                .filter(id -> mayBeLeaseOf(client, id))
+                .map(leaseEnds::get)
+                .filter(end -> end.origin == Origin.OTHERS || end.origin == Origin.EXPIRY)
+                .anyMatch(end -> end.time.compareTo(from) >= 0 && end.time.compareTo(to) <= 0);
+    }
+
+    /** Returns the revision that the store had just before a time. */
+    long revisionBefore(Duration time) {
+        return entries.stream()
+                .filter(entry -> entry.time.compareTo(time) < 0)
+                .mapToLong(Entry::revision)
+                .max()
+                .orElse(0);
+    }
+
+    /** Returns the key that was created at a revision; one of them if there are several. */
+    Optional<KeyValue> keyCreatedAt(long revision) {
+        return at(revision).values().stream()
+                .filter(key -> key.createRevision() == revision)
+                .findFirst();
     }
 
     Optional<Entry> endOfLease(long id) {

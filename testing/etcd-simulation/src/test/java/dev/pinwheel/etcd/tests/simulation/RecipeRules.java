@@ -10,7 +10,6 @@ import dev.pinwheel.etcd.tests.simulation.Past.Origin;
 import dev.pinwheel.etcd.tests.simulation.RecipeHold.Kind;
 import dev.pinwheel.etcd.v3.kv.KeyValue;
 import java.time.Duration;
-import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -21,7 +20,6 @@ import java.util.Set;
  * believing before that key is gone. {@link HoldingRules} checks that none of their keys remains.
  */
 final class RecipeRules {
-    private static final Duration SOON = Duration.ofSeconds(3);
 
     private final Judge judge;
     private final Journal journal;
@@ -54,7 +52,7 @@ final class RecipeRules {
     private void checkReports(RecipeHold hold) {
         Holding held = hold.holding();
         String client = held.opening.client;
-        Duration due = held.doubted.time().plus(SOON).plus(journal.delayOf(client));
+        Duration due = journal.afterRunning(client, held.lost().time(), Trouble.SOON);
         boolean isLate = held.closing.isAfter(due);
         judge.require(!held.isBelievedAfter(held.doubted.time()), BELIEFS_ARE_TRUE, "a belief became true again", hold);
         judge.require(held.lossReports <= 1, BELIEFS_ARE_TRUE, "a loss was reported twice", hold);
@@ -86,11 +84,14 @@ final class RecipeRules {
                 .filter(change -> change.previous().equals(key))
                 .map(past::entryOf)
                 .forEach(end -> judge.require(
-                        !held.isBelievedAfter(knowable(end)),
+                        !held.isBelievedAfter(knowable(held, end)),
                         BELIEFS_ARE_TRUE,
                         "a hold that has ended was believed to exist",
                         hold,
                         end));
+        if (hold.kind() == Kind.SHARD && !held.reported.hasCome()) {
+            checkHandover(hold);
+        }
         past.changes()
                 .filter(change -> change.key().endsWith(RecipeHold.RESULT)
                         && change.value().filter(hold.writes()::contains).isPresent())
@@ -102,10 +103,24 @@ final class RecipeRules {
                         write));
     }
 
-    private Duration knowable(Entry end) {
-        return end.origin() == Origin.OTHERS
-                ? Collections.max(List.of(journal.recovered.time(), end.time().plus(SOON)))
-                : end.time();
+    /** A worker gives up a shard that it has not lost only after the job has returned. */
+    private void checkHandover(RecipeHold hold) {
+        Holding held = hold.holding();
+        past.changes()
+                .filter(change -> change.previous().equals(hold.keyAt(past, held.id)))
+                .map(past::entryOf)
+                .filter(end -> end.origin() == Origin.WRITE
+                        && journal.closingOf(held.opening.client).isAfter(end.sentAt()))
+                .forEach(end -> judge.require(
+                        !held.closing.isAfter(end.sentAt()),
+                        BELIEFS_ARE_TRUE,
+                        "a shard moves while its job runs",
+                        hold,
+                        end));
+    }
+
+    private Duration knowable(Holding held, Entry end) {
+        return end.origin() == Origin.OTHERS ? Trouble.dueAfter(journal, held.opening.client, end.time()) : end.time();
     }
 
     /** Returns whether a contender has to wait that has entered at a revision. */

@@ -1,6 +1,5 @@
 package dev.pinwheel.etcd.tests.simulation;
 
-import dev.pinwheel.etcd.LockLostException;
 import dev.pinwheel.etcd.recipes.EtcdReadWriteLock;
 import dev.pinwheel.etcd.recipes.EtcdReentrantLock;
 import dev.pinwheel.etcd.recipes.EtcdSemaphore;
@@ -23,6 +22,9 @@ import java.util.function.Supplier;
 
 /** The recipes. They have no futures, so a view with futures changes only their guarded writes. */
 final class RecipeUsages {
+
+    /** How long the job of a shard goes on after its interrupt. */
+    private static final Duration TIME_TO_STOP = Duration.ofMillis(20);
 
     private RecipeUsages() {}
 
@@ -47,6 +49,7 @@ final class RecipeUsages {
 
     private static Call request(Actor actor, Kind kind, Optional<Duration> atMost) {
         Call call = atMost.isPresent() ? actor.begin("tryAcquire", 5) : actor.begin("acquire", 0);
+        call.minWait = atMost.orElse(Duration.ZERO);
         if (atMost.isPresent() && actor.journal.wasServed(actor.client)) {
             call.limit = atMost.get().plusSeconds(10);
         }
@@ -144,6 +147,8 @@ final class RecipeUsages {
             Optional<RecipeHold> hold = note(actor, Kind.SHARD, shard.number(), call, ttl, shard);
             actor.run.stage.await(new CompletableFuture<>(), Duration.ofHours(1));
             Thread.interrupted();
+            actor.run.stage.sleep(TIME_TO_STOP);
+            Thread.interrupted();
             hold.ifPresent(noted -> {
                 noted.holding().ask(actor.run.now());
                 noted.holding().closing = actor.run.now();
@@ -193,21 +198,7 @@ final class RecipeUsages {
 
     /** Notes a hold in the journal, unless it is lost already. */
     private static Optional<RecipeHold> note(Actor actor, Kind kind, int number, Call call, Duration ttl, Lock lock) {
-        try {
-            Holding held = new Holding(call, lock.fencingToken(), ttl, lock::isHeld);
-            held.since = actor.run.now();
-            lock.onLost(() -> held.lossReports++);
-            sample(actor.run, held);
-            return Optional.of(actor.journal.note(new RecipeHold(kind, number, held, new ArrayList<>())));
-        } catch (LockLostException lost) {
-            return Optional.empty();
-        }
-    }
-
-    private static void sample(Run run, Holding held) {
-        if (!held.closing.hasCome() && !run.journal.released.hasCome()) {
-            held.ask(run.now());
-            run.stage.after(Duration.ofMillis(100), () -> sample(run, held));
-        }
+        return actor.hold(kind == Kind.SHARD ? Holding.Kind.SHARD : Holding.Kind.RECIPE, call, ttl, lock)
+                .map(held -> actor.journal.note(new RecipeHold(kind, number, held, new ArrayList<>())));
     }
 }

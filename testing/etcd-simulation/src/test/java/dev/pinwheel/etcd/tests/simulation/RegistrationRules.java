@@ -49,7 +49,11 @@ final class RegistrationRules {
                 judge.past
                         .changes()
                         .filter(change -> change.entry().isEmpty() && isOwn(registered, change.previous()))
-                        .forEach(deletion -> checkDeletion(registered, deletion));
+                        .forEach(deletion -> {
+                            checkDeletion(registered, deletion);
+                            checkReturn(registered, deletion);
+                        });
+                checkOverwrites(registered);
                 checkEnd(registered);
             }
         }
@@ -74,7 +78,8 @@ final class RegistrationRules {
                 own.stream()
                         .filter(change ->
                                 change.revision() > call.end.revision() && registered.indexOf(change.value()) < index)
-                        .filter(change -> !isLateCreation(registered, change, call))
+                        .filter(change ->
+                                !judge.allows(Allowance.LATE_CREATION, isLateCreation(registered, change, call)))
                         .forEach(change ->
                                 judge.require(false, NOTHING_IS_UNDONE, "an older value came back", call, change));
             } else if (call.isDenied() && call.contendsFor.isEmpty()) {
@@ -137,7 +142,7 @@ final class RegistrationRules {
                                 later.revision() > entry.revision() && later.revision() <= opening.end.revision())
                         .anyMatch(later -> isOwn(registered, later.entry()));
         KeyValue deleted = deletion.previous().orElseThrow();
-        Duration reportedBy = entry.sentAt().plus(SOON).plus(journal.delayOf(opening.client));
+        Duration reportedBy = journal.afterRunning(opening.client, entry.sentAt(), SOON);
         boolean isLeaseLost = entry.origin() == Origin.REVOCATION
                 && journal.notes(Journal.LostLease.class).stream()
                         .anyMatch(loss ->
@@ -152,6 +157,50 @@ final class RegistrationRules {
                 "a client has deleted a registered key",
                 registered,
                 entry);
+    }
+
+    /** A registration writes its key again at once after others have deleted it. */
+    private void checkReturn(Registered registered, Change deletion) {
+        Entry entry = judge.past.entryOf(deletion);
+        Call opening = registered.opening();
+        boolean keepsLease = judge.past
+                .endOfLease(deletion.previous().orElseThrow().leaseId())
+                .filter(entry::equals)
+                .isEmpty();
+        Duration due = Trouble.dueAfter(journal, opening.client, entry.time());
+        if (entry.origin() == Origin.OTHERS
+                && keepsLease
+                && opening.hasReturned()
+                && Stream.of(registered.closing, journal.closingOf(opening.client))
+                        .allMatch(end -> end.isAfter(due))) {
+            judge.require(
+                    judge.past
+                            .between(entry.revision(), judge.past.revisionBefore(due))
+                            .anyMatch(revision -> judge.past.at(revision).containsKey(registered.key)),
+                    EVERYTHING_RETURNS,
+                    "a registration comes back late",
+                    registered,
+                    entry);
+        }
+    }
+
+    /**
+     * Only the application's own calls overwrite the value of another process, so that two do not take turns (L8.1).
+     */
+    private void checkOverwrites(Registered registered) {
+        judge.past
+                .changes()
+                .filter(change ->
+                        isOwn(registered, change.entry()) && change.previous().isPresent())
+                .filter(change -> !isOwn(registered, change.previous()))
+                .map(judge.past::entryOf)
+                .forEach(entry -> judge.require(
+                        registered.writes.stream()
+                                .anyMatch(call -> !call.hasReturned() || !call.end.isBefore(entry.sentAt())),
+                        NOTHING_IS_UNDONE,
+                        "a registration has overwritten another process by itself",
+                        registered,
+                        entry));
     }
 
     private void checkPresence(Registered registered) {
@@ -190,13 +239,13 @@ final class RegistrationRules {
 
     private void checkEnd(Registered registered) {
         Call opening = registered.opening();
-        boolean mayExpire = journal.wasClosedInTrouble(opening.client)
-                || (opening.outcome().equals(Optional.of(Outcome.UNKNOWN)) && !opening.wasCancelled);
+        boolean mayExpire = opening.outcome().equals(Optional.of(Outcome.UNKNOWN)) && !opening.wasCancelled;
         Optional<KeyValue> last =
                 Optional.ofNullable(judge.past.at(journal.released.revision()).get(registered.key));
         judge.require(
-                mayExpire
-                        || !isOwn(registered, last)
+                !isOwn(registered, last)
+                        || judge.allows(Allowance.LEFT_TO_EXPIRE, mayExpire)
+                        || judge.excusesRemainsOf(opening.client)
                         || SessionRules.isExcused(judge, last.orElseThrow(), registered.closing),
                 NOTHING_REMAINS,
                 "the key of a registration remains",

@@ -21,9 +21,21 @@ final class RequestRules {
     /** So does each revocation that a call or a lost lease has left behind. Five such refusals count as one. */
     private static final int REFUSALS_OF_A_REQUEST = 5;
 
+    /**
+     * In an election, each of up to six addresses gets ten probes in a row (F13.8), and a wait for the cluster its own.
+     */
+    private static final int PROBES = 120;
+
     private RequestRules() {}
 
     static void check(Judge judge) {
+        judge.past.probes.forEach((client, times) -> times.stream()
+                .collect(Collectors.groupingBy(Duration::toSeconds, TreeMap::new, Collectors.counting()))
+                .forEach((second, count) -> judge.require(
+                        count <= PROBES,
+                        EVERYTHING_ENDS,
+                        "a client probes without a pause",
+                        client + " sends " + count + " in second " + second)));
         judge.journal.requests.forEach((client, times) -> times.stream()
                 .collect(Collectors.groupingBy(Duration::toSeconds, TreeMap::new, Collectors.counting()))
                 .forEach((second, count) -> {

@@ -52,6 +52,7 @@ public final class Run {
     final CompletableFuture<Void> releasing = new CompletableFuture<>();
 
     private final Script script;
+    private final DisturbanceRecorder recorder;
     private final Map<String, EtcdClient> clients = new TreeMap<>();
     private final Map<String, Map<Integer, Mishap>> mishaps = new HashMap<>(); // By client and request.
     private final List<Step> waiting = new ArrayList<>(); // For a request.
@@ -62,6 +63,7 @@ public final class Run {
     private Run(Stage stage, Script script) {
         this.stage = stage;
         this.script = script;
+        this.recorder = new DisturbanceRecorder(stage, journal);
     }
 
     /** Plays a script in the simulated world. */
@@ -90,6 +92,9 @@ public final class Run {
     }
 
     private void play() {
+        journal.targets = stage.targets();
+        journal.hasSeveralEndpoints = stage.hasSeveralEndpoints();
+        stage.onCondition(recorder::onCondition);
         for (Step step : script.steps()) {
             clients.computeIfAbsent(step.client(), this::connect);
             if (step.trigger() instanceof Script.At at) {
@@ -101,10 +106,13 @@ public final class Run {
             }
         }
         stage.mishaps(this::mishapOf);
-        sample();
+        if (samplesHolds()) {
+            sample();
+        }
         while (stage.now().compareTo(faultsEnd.plus(AFTERMATH)) < 0) {
             stage.sleep(faultsEnd.plus(AFTERMATH).minus(stage.now()));
         }
+        journal.healed = now();
         stage.settle();
         recover();
         journal.recovered = now();
@@ -125,7 +133,8 @@ public final class Run {
         stage.sleep(Duration.ofSeconds(6));
         journal.remains.addAll(stage.remains());
         if (stage.hadOtherTrouble()) {
-            troubleFrom(new Moment(Duration.ZERO, 0));
+            journal.hadTrouble = true;
+            journal.disturb(Disturbance.Kind.OTHER, Disturbance.ALL, Duration.ZERO, Disturbance.LASTING);
         }
         journal.slack = stage.slack();
         journal.uncaught.addAll(stage.uncaught());
@@ -147,11 +156,6 @@ public final class Run {
                 .toList();
     }
 
-    private void troubleFrom(Moment moment) {
-        journal.hadTrouble = true;
-        journal.excuseFailuresFrom(moment);
-    }
-
     private void awaitActors() {
         stage.await(
                 CompletableFuture.allOf(actors.stream().map(Actor::end).toArray(CompletableFuture<?>[]::new)), ENDING);
@@ -160,6 +164,7 @@ public final class Run {
     private EtcdClient connect(String client) {
         journal.requests.put(client, new ArrayList<>());
         mishaps.put(client, new HashMap<>());
+        journal.settings.put(client, stage.settingsOf(client));
         stage.note(client + " has " + stage.settingsOf(client));
         return stage.client(client, builder -> stage.settingsOf(client).applyTo(builder, this, client));
     }
@@ -181,7 +186,18 @@ public final class Run {
             }
         }
         sent.add(stage.now());
-        return mishaps.get(client).getOrDefault(sent.size() - 1, Mishap.NONE);
+        Mishap mishap = mishaps.get(client).getOrDefault(sent.size() - 1, Mishap.NONE);
+        if (mishap != Mishap.NONE) {
+            recorder.onMishap(client, mishap);
+        }
+        return mishap;
+    }
+
+    /** Lets a usage add a step of its own to the script, unless the faults have ended. */
+    void performNow(String client, Script.Action action) {
+        if (!journal.healed.hasCome()) {
+            perform(new Step(new Script.At((int) stage.now().toMillis()), client, action));
+        }
     }
 
     private void perform(Step step) {
@@ -189,12 +205,11 @@ public final class Run {
         if (step.action() instanceof Script.Use use) {
             start(step.client(), use);
         } else if (step.action() instanceof Script.Disturb disturb) {
-            if (disturb.fault().isTrouble()) {
-                troubleFrom(now());
-            }
+            journal.hadTrouble |= disturb.fault().isTrouble();
+            recorder.onFault(disturb.fault(), new Fault.Place(this, step.client(), disturb.variant()));
             disturb.fault().cause(this, step.client(), disturb.variant());
         } else if (step.action() instanceof Script.Hit hit) {
-            troubleFrom(now());
+            journal.hadTrouble = true;
             mishaps.get(step.client()).put(journal.requests.get(step.client()).size() + hit.spared(), hit.mishap());
         }
     }
@@ -206,9 +221,22 @@ public final class Run {
         return actor;
     }
 
-    /** Asks each lock and lease ten times a second whether it is still held. */
+    /**
+     * Returns whether the applications keep asking if they still hold what they have. That shows a false belief, but it
+     * also makes the client notice a loss, and so hides a client that would not notice it by itself.
+     */
+    boolean samplesHolds() {
+        return Math.floorMod(script.world().seed(), 7) < 4;
+    }
+
+    /** Returns the same for the states of sessions. All four combinations occur. */
+    boolean samplesSessions() {
+        return Math.floorMod(script.world().seed(), 7) % 2 == 1;
+    }
+
+    /** Asks each hold ten times a second whether it is still held. */
     private void sample() {
-        journal.holdings.stream().filter(held -> !held.closing.hasCome()).forEach(held -> held.ask(now()));
+        journal.allHoldings.stream().filter(held -> !held.closing.hasCome()).forEach(held -> held.ask(now()));
         if (!journal.released.hasCome()) {
             stage.after(Duration.ofMillis(100), this::sample);
         }
@@ -221,7 +249,7 @@ public final class Run {
     }
 
     void pause(String client, Duration time) {
-        journal.pauses.merge(client, time, Duration::plus);
+        journal.disturb(Disturbance.Kind.PAUSE, client, stage.now(), stage.now().plus(time));
         stage.pause(client, time);
         after(time, () -> {});
     }

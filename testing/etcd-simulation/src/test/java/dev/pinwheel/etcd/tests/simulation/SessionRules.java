@@ -13,6 +13,7 @@ import dev.pinwheel.etcd.tests.simulation.SessionUsages.Opened;
 import dev.pinwheel.etcd.tests.simulation.SessionUsages.Sample;
 import dev.pinwheel.etcd.v3.kv.KeyValue;
 import dev.pinwheel.etcd.v3.lease.Session.State;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
@@ -47,12 +48,13 @@ final class SessionRules {
      * grant has brought its lease back.
      */
     static boolean isExcused(Judge judge, KeyValue written, Moment closing) {
-        return hasLostFence(judge, written, closing)
-                || judge.past
+        boolean isGrantedAgain = judge.past.grantedAgain.contains(written.leaseId())
+                && judge.past
                         .endOfLease(written.leaseId())
                         .filter(end -> end.revision() < written.modRevision())
-                        .filter(end -> judge.past.grantedAgain.contains(written.leaseId()))
                         .isPresent();
+        return judge.allows(Allowance.LOST_FENCE, hasLostFence(judge, written, closing))
+                || judge.allows(Allowance.GRANTED_AGAIN, isGrantedAgain);
     }
 
     /** Returns whether a fence of the lease was deleted between the closing of a key and a late write. */
@@ -81,6 +83,10 @@ final class SessionRules {
                     session);
         }
         if (judge.knowsPastOf(session.opening)) {
+            session.heard.stream()
+                    .filter(sample -> sample.state() == State.LOST
+                            && sample.moment().isBefore(journal.closingOf(session.opening.client)))
+                    .forEach(loss -> checkCause(session, loss.moment()));
             for (Registered key : session.keys) {
                 List<Change> changes = judge.past
                         .changes()
@@ -90,6 +96,25 @@ final class SessionRules {
                 checkEnd(session, key, changes);
             }
         }
+    }
+
+    private void checkCause(Opened session, Moment loss) {
+        String client = session.opening.client;
+        Duration from = loss.time().minus(Trouble.SOON);
+        Trouble trouble = Trouble.of(journal, client, from.minus(session.ttl), loss.time());
+        judge.require(
+                judge.allows(
+                                Allowance.TAKEN_AWAY,
+                                judge.past.hasLostLease(client, session.opening.start.time(), loss.time()))
+                        || LossRules.obstacleToRenewal(journal, client, session.ttl, from, loss.time())
+                                .filter(obstacle -> judge.allows(obstacle, true))
+                                .isPresent(),
+                EVERYTHING_RETURNS,
+                trouble.has(Disturbance.Kind.SLOW)
+                        ? "a hold is lost because the cluster is slow"
+                        : "a session is lost while the cluster works",
+                session,
+                trouble);
     }
 
     private boolean isAliveInTheEnd(List<Sample> samples) {
@@ -146,11 +171,8 @@ final class SessionRules {
                 key.closing.isBefore(journal.recovered) && key.opening().end.isBefore(journal.recovered);
         Moment due = isClosedEarly ? journal.releasing : journal.released;
         judge.require(
-                journal.wasClosedInTrouble(session.opening.client)
-                        || !stays(
-                                key,
-                                Optional.ofNullable(
-                                        judge.past.at(due.revision()).get(key.key))),
+                !stays(key, Optional.ofNullable(judge.past.at(due.revision()).get(key.key)))
+                        || judge.excusesRemainsOf(session.opening.client),
                 NOTHING_REMAINS,
                 "a closed key of a session remains",
                 key);

@@ -21,12 +21,14 @@ final class SessionUsages {
     /** A session, with what the application has seen of it. */
     static final class Opened {
         final Call opening;
+        final Duration ttl;
         final List<Registered> keys = new ArrayList<>();
         final List<Sample> samples = new ArrayList<>();
         final List<Sample> heard = new ArrayList<>();
         Moment closing = Moment.NEVER;
 
-        Opened(Call opening) {
+        Opened(Call opening, Duration ttl) {
+            this.ttl = ttl;
             this.opening = opening;
         }
 
@@ -37,7 +39,7 @@ final class SessionUsages {
     }
 
     /** A lease of which {@code detach} has said that it was handed over. */
-    record Detached(long id, Call opening) {}
+    record Detached(long id, Call opening, Moment moment) {}
 
     private SessionUsages() {}
 
@@ -51,13 +53,14 @@ final class SessionUsages {
     /** Opens a session, runs the work, and closes the session. */
     static void inSession(Actor actor, BiConsumer<Session, Opened> work) {
         Call opening = actor.begin("openSession", 1);
-        Session session = actor.make(opening, () -> actor.etcd().leases().openSession(actor.ttl()));
-        Opened opened = actor.journal.note(new Opened(opening));
+        Duration ttl = actor.ttl();
+        Session session = actor.make(opening, () -> actor.etcd().leases().openSession(ttl));
+        Opened opened = actor.journal.note(new Opened(opening, ttl));
         session.onState(state -> {
             opened.heard.add(new Sample(state, actor.run.now()));
             Throwing.when(opened.heard.size() % 2 == 0, opened.heard.size());
         });
-        sampleUntilClosed(actor, opened, () -> opened.samples.add(new Sample(session.state(), actor.run.now())));
+        sample(actor.run, session, opened);
         try {
             work.accept(session, opened);
         } finally {
@@ -67,11 +70,13 @@ final class SessionUsages {
         }
     }
 
-    /** Asks a question ten times a second. */
-    static void sampleUntilClosed(Actor actor, Opened opened, Runnable question) {
-        if (!opened.closing.hasCome() && !actor.journal.released.hasCome()) {
-            question.run();
-            actor.run.stage.after(Duration.ofMillis(100), () -> sampleUntilClosed(actor, opened, question));
+    /** Asks for the state ten times a second: always, or only after the recovery. */
+    private static void sample(Run run, Session session, Opened opened) {
+        if (!opened.closing.hasCome() && !run.journal.released.hasCome()) {
+            if (run.samplesSessions() || run.journal.recovered.hasCome()) {
+                opened.samples.add(new Sample(session.state(), run.now()));
+            }
+            run.stage.after(Duration.ofMillis(100), () -> sample(run, session, opened));
         }
     }
 
@@ -96,6 +101,7 @@ final class SessionUsages {
         opened.keys.add(key);
         Call opening = LeaseUsages.announce(actor, key, actor.begin("register", 3));
         Put put = Put.of(actor.view.key(name), opening.announces.orElseThrow());
+        actor.journal.note(new LeaseRules.Timed(opening.announces.orElseThrow(), opened.ttl));
         key.closing = opening.start; // A session deletes what a failed call has written.
         Registration registration = actor.make(opening, () -> session.register(put));
         key.closing = Moment.NEVER;
@@ -114,7 +120,7 @@ final class SessionUsages {
         Lease lease = actor.make(opening, () -> actor.etcd().leases().grant(actor.ttl()));
         actor.rest(actor.holdingTime());
         if (actor.call("detach", 1, lease::detach)) {
-            actor.journal.note(new Detached(lease.id(), opening));
+            actor.journal.note(new Detached(lease.id(), opening, actor.run.now()));
         }
         actor.close(actor.begin("close", 1), lease, lease::close);
     }

@@ -117,6 +117,11 @@ final class SimulatedStage implements Stage {
     }
 
     @Override
+    public boolean hasSeveralEndpoints() {
+        return world.options().access() == Access.MEMBERS && world.options().members() > 1;
+    }
+
+    @Override
     public void settle() {
         world.settle();
     }

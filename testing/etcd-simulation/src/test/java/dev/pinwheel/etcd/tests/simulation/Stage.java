@@ -85,6 +85,11 @@ public interface Stage {
         return 1;
     }
 
+    /** Returns whether each member has an endpoint of its own, and there are several. */
+    default boolean hasSeveralEndpoints() {
+        return false;
+    }
+
     /** Returns whether the cluster may have failed in ways that the script has not asked for. */
     default boolean hadOtherTrouble() {
         return false;

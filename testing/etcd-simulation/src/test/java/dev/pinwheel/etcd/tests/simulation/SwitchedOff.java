@@ -9,7 +9,12 @@ import java.util.Map;
 final class SwitchedOff {
     /** The text of each rule, and the defect of the client that breaks it. */
     private static final Map<String, String> RULES = Map.ofEntries(
-            Map.entry("a call fails because the cluster is slow", "the client takes a slow member for a dead one"));
+            Map.entry("a call fails because the cluster is slow", "the client takes a slow member for a dead one"),
+            Map.entry("a hold is lost because the cluster is slow", "the client takes a slow member for a dead one"),
+            Map.entry(
+                    "a lost lease is revoked before its holder has had time to stop", "the client revokes it at once"),
+            Map.entry(
+                    "a holder does not learn that its key was overwritten", "a holder's watch reports only deletions"));
 
     private SwitchedOff() {}
 

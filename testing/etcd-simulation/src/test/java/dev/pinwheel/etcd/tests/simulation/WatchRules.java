@@ -26,9 +26,6 @@ import java.util.stream.Stream;
 /** Compares what watches, mirrors and observations have shown with the past. */
 final class WatchRules {
 
-    /** A mirror confirms itself every 5 s, and may have to wait as long for a report. */
-    private static final Duration OLDEST = Duration.ofSeconds(11);
-
     private final Judge judge;
 
     private WatchRules(Judge judge) {
@@ -40,23 +37,13 @@ final class WatchRules {
     }
 
     private void checkAll() {
-        judge.journal.notes(Journal.Age.class).forEach(this::check);
+
         judge.journal.watches.stream()
                 .filter(watch -> judge.knowsPastOf(watch.opening))
                 .forEach(watch -> new Replay(watch).check());
         judge.journal.copies.stream()
                 .filter(copy -> judge.knowsPastOf(copy.opening()))
                 .forEach(this::check);
-    }
-
-    private void check(Journal.Age told) {
-        judge.require(
-                !judge.knowsPastOf(told.opening())
-                        || told.moment().isBefore(judge.journal.releasing)
-                        || told.age().compareTo(OLDEST.plus(judge.journal.slack)) < 0,
-                EVERYTHING_RETURNS,
-                "a mirror cannot confirm that it is current",
-                told);
     }
 
     private void check(Copy copy) {
@@ -110,7 +97,8 @@ final class WatchRules {
                     checkSnapshot(snapshot, needsSnapshot, delivery.moment());
                     needsSnapshot = false;
                 } else if (event != null
-                        && !(require(!needsSnapshot, "the first snapshot is missing", event) && checkChange(event))) {
+                        && !(require(!needsSnapshot, "the first snapshot is missing", event)
+                                && checkChange(event, delivery.moment()))) {
                     return;
                 }
                 isStartOpen = false;
@@ -176,34 +164,48 @@ final class WatchRules {
             skipTo(revision);
         }
 
-        private boolean checkChange(WatchEvent event) {
+        private boolean checkChange(WatchEvent event, Moment moment) {
             if (!require(
-                    next < changes.size() && is(changes.get(next), event),
+                    next < changes.size() && is(changes.get(next), event, moment),
                     "an event is lost, repeated or out of order",
                     "expected " + changes.stream().skip(next).findFirst() + ", got " + event)) {
                 return false;
             }
+            checkDelay(changes.get(next), moment);
             long revision = changes.get(next++).revision();
             complete = nextRevision() > revision ? revision : complete;
             return true;
         }
 
-        private boolean is(Change change, WatchEvent event) {
+        /** A blocking watch gets an event only when its application asks. */
+        private void checkDelay(Change change, Moment delivered) {
+            if (!watch.isBlocking && delivered.isAfter(watch.opening.end.time().plus(Trouble.SOON))) {
+                Duration changed = Trouble.max(past.entryOf(change).time(), watch.opening.end.time());
+                judge.require(
+                        !delivered.isAfter(Trouble.dueAfter(judge.journal, watch.opening.client, changed)),
+                        EVERYTHING_RETURNS,
+                        "an event comes late",
+                        watch,
+                        change + " was delivered at " + delivered);
+            }
+        }
+
+        private boolean is(Change change, WatchEvent event, Moment moment) {
             if (event instanceof WatchEvent.Put put) {
-                return change.entry().equals(Optional.of(put.entry())) && isPrevious(change, put.previous());
+                return change.entry().equals(Optional.of(put.entry())) && isPrevious(change, put.previous(), moment);
             }
             WatchEvent.Delete delete = (WatchEvent.Delete) event;
             return change.entry().isEmpty()
                     && change.key().equals(delete.key())
                     && change.revision() == delete.revision()
-                    && isPrevious(change, delete.previous());
+                    && isPrevious(change, delete.previous(), moment);
         }
 
-        private boolean isPrevious(Change change, Optional<KeyValue> previous) {
+        private boolean isPrevious(Change change, Optional<KeyValue> previous, Moment moment) {
             return previous.isEmpty()
                     ? !watch.options.hasPrevious()
                             || change.previous().isEmpty()
-                            || past.compactedAt(Moment.NEVER) >= change.revision()
+                            || judge.allows(Allowance.COMPACTED_PREVIOUS, past.compactedAt(moment) >= change.revision())
                     : watch.options.hasPrevious() && previous.equals(change.previous());
         }
 
@@ -224,8 +226,10 @@ final class WatchRules {
                 require(gap.from() <= nextRevision(), "a gap does not name all that is missing", gap);
             } else {
                 // The first read of a watch has the deadline for calls.
-                boolean failedAtFirstRead =
-                        failure instanceof EtcdException && !watch.isBlocking && watch.deliveries.isEmpty();
+                boolean failedAtFirstRead = failure instanceof EtcdException
+                        && !watch.isBlocking
+                        && watch.deliveries.isEmpty()
+                        && mayFailToOpen(failure);
                 judge.require(
                         failedAtFirstRead || !watch.closing.isBefore(judge.journal.closingOf(watch.opening.client)),
                         EVERYTHING_ENDS,
@@ -235,8 +239,32 @@ final class WatchRules {
             }
         }
 
+        private boolean mayFailToOpen(Throwable failure) {
+            Call opening = watch.opening;
+            Call read = new Call(
+                    opening.client, opening.name, opening.view, opening.usageStart, opening.start, opening.limit);
+            read.end = watch.closing;
+            read.failure = Optional.of(failure);
+            return Excuses.of(judge, read)
+                            .filter(excuse -> judge.allows(excuse, true))
+                            .isPresent()
+                    || Trouble.of(judge.journal, read).has(Disturbance.Kind.SLOW)
+                    || judge.allows(Allowance.COMPACTED_READ, past.compactedAt(read.end) > read.start.revision());
+        }
+
+        /** A compaction is no gap for a watch that is open and has all changes. */
         private boolean hasGap(Moment moment) {
-            return past.compactedAt(moment) > (isStartOpen ? watch.opening.start.revision() : complete);
+            long compacted = past.compactedAt(moment);
+            long reached = isStartOpen ? watch.opening.start.revision() : complete;
+            if (compacted <= reached) {
+                return false;
+            }
+            Duration opened = watch.opening.end.time().plus(Trouble.SOON);
+            boolean mayHaveResumed = past.compactedAt(new Moment(opened, Long.MAX_VALUE)) > reached
+                    || judge.journal.disturbances.stream()
+                            .anyMatch(one -> one.meets(watch.opening.client, Duration.ZERO, moment.time()));
+            return judge.allows(Allowance.COMPACTED_CHANGE, nextRevision() <= compacted)
+                    || judge.allows(Allowance.COMPACTED_POSITION, mayHaveResumed);
         }
 
         private void skipTo(long revision) {

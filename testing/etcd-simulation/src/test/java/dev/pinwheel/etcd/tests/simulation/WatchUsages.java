@@ -64,7 +64,7 @@ final class WatchUsages {
         KeyRange range = newRange(actor);
         WatchPosition position = iterate(actor, range, WatchOptions.fromNow(), Duration.ofSeconds(1));
         actor.rest(Duration.ofSeconds(1));
-        iterate(actor, range, WatchOptions.from(position), actor.holdingTime());
+        iterate(actor, range, WatchOptions.from(WatchPosition.parse(position.toString())), actor.holdingTime());
     }
 
     /** Opens one watch after the other, while a mirror on the same stream waits for each write. */
@@ -194,10 +194,22 @@ final class WatchUsages {
                                 position.revision(),
                                 actor.run.now().revision()));
                     }));
-            actor.rest(actor.holdingTime());
+            Duration until = actor.run.stage.now().plus(actor.holdingTime());
+            do {
+                noteAge(actor, opening, range, mirror);
+            } while (actor.run.now().isBefore(until)
+                    && actor.rest(Trouble.min(Duration.ofSeconds(2), until.minus(actor.run.stage.now()))));
             read.add(finalSight(actor, actor.call("entries", 1, mirror::entries)));
-            actor.journal.note(new Journal.Age(opening, actor.call("age", 1, mirror::age), actor.run.now()));
+            noteAge(actor, opening, range, mirror);
             heard.add(finalSight(actor, heard.get(heard.size() - 1).value()));
+        }
+    }
+
+    private static void noteAge(Actor actor, Call opening, KeyRange range, Mirror mirror) {
+        try {
+            actor.journal.note(new Journal.Age(opening, range, mirror.age(), mirror.entries(), actor.run.now()));
+        } catch (EtcdException | IllegalStateException ended) {
+            actor.run.stage.note("the mirror has ended: " + ended); // The judge sees that at the call of entries().
         }
     }
 

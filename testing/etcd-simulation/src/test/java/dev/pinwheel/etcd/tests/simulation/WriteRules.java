@@ -78,9 +78,11 @@ final class WriteRules {
                     entry);
         }
         if (call.onlyNeedsAbsence && !call.view.isOnce()) {
-            own = withoutOtherCopies(call, own).stream()
+            List<Entry> copies = own;
+            own = withoutOtherCopies(call, copies).stream()
                     .filter(entry -> !isMissed(call, part, entry))
                     .toList();
+            judge.allows(Allowance.SECOND_CREATION, own.size() < copies.size());
         }
         judge.require(own.size() <= 1, OUTCOMES_ARE_TRUE, "a write was applied twice", call, own);
         if (call.isDenied()) {

@@ -1,0 +1,51 @@
+package dev.pinwheel.etcd.tests.simulation;
+
+/** What the judge accepts although it looks like a broken promise, because no client can avoid it. */
+enum Allowance {
+    // Calls that fail.
+    LEFT("a call fails that was cancelled, or whose client was closed"),
+    UNKNOWN_TROUBLE("a call or a hold fails after a restore, or on a real cluster"),
+    STALLED("a call fails while its client is paused or cut off"),
+    OUTAGE("a call fails while there is no leader for longer than an election"),
+    OVERLOAD("a call of a client with two permits fails behind others"),
+    SLOW_DISK("a call of several writes fails on a slow disk"),
+    NO_SPACE("a write fails while the database is full"),
+    NO_RIGHTS("a call or a hold fails while its user lacks the right"),
+    IN_DOUBT("a write is not repeated after a failed attempt"),
+    ALL_ENDPOINTS("a call has met as many disturbances as it has endpoints"),
+    ONLY_ENDPOINT("a write waits for its only endpoint until the deadline"),
+    NO_TIME_LEFT("several disturbances have used up the time of a call"),
+    NEVER_SERVED("a wait fails before the cluster has ever answered its client"),
+    LATE_WATCH("a mirror misses a deadline while its watch recovers"),
+    WRONG_CLUSTER("a refusal comes from another cluster"),
+    ENDED_LEASE("a call is refused for a lease that has ended"),
+    COMPACTED_READ("a compaction overtakes a read"),
+    LOST_LOCK("a call reports a lock that its usage has lost"),
+    LOST_PLACE("tryAcquire fails after its place in the queue was taken away"),
+    OUTRUN("others keep changing what a transact has read"),
+
+    // Writes.
+    UNSETTLED_BY_COMPACTION("a write stays unsettled after a guard was deleted and the history compacted"),
+    UNSETTLED_BY_END("a write stays unsettled after a restore, or because its client was closed"),
+    SECOND_CREATION("an unanswered copy of a plain write has created a missing key"),
+    LOST_FENCE("a closed key comes back after its marker was deleted"),
+    LATE_CREATION("a late write has created a key again"),
+
+    // Holds.
+    TAKEN_AWAY("others have taken the key or the lease of a hold"),
+    NO_RENEWAL("disturbances have kept a lease from being renewed"),
+    GRANTED_AGAIN("a restore or a repeated grant has brought back a lease"),
+    LEFT_TO_EXPIRE("the key of a failed register is left to expire"),
+    CLOSED_IN_TROUBLE("a client that was closed in trouble has left something behind"),
+
+    // Watches.
+    COMPACTED_CHANGE("a watch has a gap, because a change was compacted before it arrived"),
+    COMPACTED_POSITION("a watch has a gap, because it had to start or resume at a compacted revision"),
+    COMPACTED_PREVIOUS("an event lacks its previous entry after a compaction");
+
+    final String text;
+
+    Allowance(String text) {
+        this.text = text;
+    }
+}

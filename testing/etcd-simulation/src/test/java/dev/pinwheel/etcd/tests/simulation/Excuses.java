@@ -1,0 +1,159 @@
+package dev.pinwheel.etcd.tests.simulation;
+
+import dev.pinwheel.etcd.Outcome;
+import dev.pinwheel.etcd.tests.simulation.Disturbance.Kind;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.Set;
+
+/** Decides whether the disturbances that a call has met leave it a chance to succeed. */
+final class Excuses {
+    /** What a call needs of its time for itself. Disturbances may cost the rest. */
+    private static final Duration OWN_TIME = Duration.ofSeconds(2);
+
+    /** The time that {@code tryAcquire} and {@code tryClaim} allow each request. */
+    private static final Duration TIME_OF_A_TRY = Duration.ofSeconds(3);
+
+    /** With two permits on a slow network, more calls at once do not fit into a deadline. */
+    private static final int MANY_CALLS = 10;
+
+    private static final Set<String> READS = Set.of(
+            "get",
+            "scan",
+            "children",
+            "mirror",
+            "watch",
+            "leader",
+            "observe",
+            "timeToLive",
+            "times",
+            "list",
+            "sync",
+            "awaitAvailable");
+
+    /** The writes that are not repeated unless they are exactly-once, or whose repetition can leave them in doubt. */
+    private static final Set<String> PLAIN_WRITES = Set.of(
+            "put",
+            "delete",
+            "commit",
+            "transact",
+            "putAll",
+            "putIfAbsent",
+            "putIfUnchanged",
+            "deleteIfUnchanged",
+            "guardedPut",
+            "next");
+
+    private final Journal journal;
+    private final Past past;
+    private final Call call;
+    private final Trouble trouble;
+
+    private Excuses(Judge judge, Call call) {
+        this.journal = judge.journal;
+        this.past = judge.past;
+        this.call = call;
+        this.trouble = Trouble.of(journal, call);
+    }
+
+    /** Returns why a call may fail, or nothing if it has to succeed. */
+    static Optional<Allowance> of(Judge judge, Call call) {
+        return new Excuses(judge, call).find();
+    }
+
+    static boolean isRead(Call call) {
+        return READS.contains(call.name);
+    }
+
+    private Optional<Allowance> find() {
+        if (trouble.has(Kind.OTHER)) {
+            return Optional.of(Allowance.UNKNOWN_TROUBLE);
+        } else if (trouble.has(Kind.NO_RIGHTS)) {
+            return Optional.of(Allowance.NO_RIGHTS);
+        } else if (call.name.equals("close") || call.name.equals("unlock")) {
+            return Optional.empty(); // The client goes on in the background.
+        } else if (trouble.has(Kind.NO_SPACE) && needsSpace()) {
+            return Optional.of(Allowance.NO_SPACE);
+        } else if (call.limit.compareTo(Duration.ofHours(1)) >= 0 && !call.name.equals("shards")) {
+            return when(
+                    !trouble.isEmpty() && !journal.wasServedBefore(call.client, call.start), Allowance.NEVER_SERVED);
+        }
+        return findForLimitedCall();
+    }
+
+    private Optional<Allowance> findForLimitedCall() {
+        boolean isSlowedByDisk = trouble.has(Kind.SLOW_DISK) && !isRead(call) && !call.isSingleWrite();
+        boolean needsWatch = call.name.equals("await");
+        return when(trouble.has(Kind.PAUSE) || trouble.has(Kind.UNREACHABLE), Allowance.STALLED)
+                .or(() -> when(trouble.hasOutage(), Allowance.OUTAGE))
+                .or(() -> when(waitsForPermit(), Allowance.OVERLOAD))
+                .or(() -> when(isSlowedByDisk, Allowance.SLOW_DISK))
+                .or(() -> when(trouble.setbacks() > 0 && mayBeInDoubt(), Allowance.IN_DOUBT))
+                .or(() -> when(hasTriedAllEndpoints(), Allowance.ALL_ENDPOINTS))
+                .or(() -> when(waitsForOnlyEndpoint(), Allowance.ONLY_ENDPOINT))
+                .or(() -> when(trouble.costsMoreThan(time().minus(OWN_TIME)), Allowance.NO_TIME_LEFT))
+                .or(() -> when(
+                        needsWatch && !Trouble.isCalm(journal, call.client, call.start.time()), Allowance.LATE_WATCH));
+    }
+
+    private Duration time() {
+        return call.name.startsWith("try") ? TIME_OF_A_TRY : Trouble.min(call.limit, Run.DEADLINE);
+    }
+
+    private boolean needsSpace() {
+        boolean isPlainDeletion = call.name.equals("delete") && !isOnce() && call.guards.isEmpty();
+        return !isRead(call) && !isPlainDeletion && !call.name.equals("renew") && !call.name.equals("revoke");
+    }
+
+    private boolean isOnce() {
+        return call.view.isOnce() && !call.parts.isEmpty() && !isRead(call);
+    }
+
+    /** Returns whether the call is an exactly-once write that has not had to wait for a lease. */
+    private boolean isRepeatedUntilDeadline() {
+        Duration earliest = call.start.time().minus(Run.DEADLINE);
+        return isOnce()
+                && past.leases.values().stream()
+                        .filter(lease -> lease.client().equals(call.client))
+                        .map(lease -> lease.renewals().first())
+                        .noneMatch(asked -> asked.compareTo(earliest) >= 0 && !call.end.isBefore(asked));
+    }
+
+    /** A slow write keeps a part of its time only for another endpoint (F15, F20). */
+    private boolean waitsForOnlyEndpoint() {
+        return trouble.has(Kind.SILENT_ATTEMPT)
+                && !journal.hasSeveralEndpoints
+                && !isRead(call)
+                && !isRepeatedUntilDeadline();
+    }
+
+    private boolean mayBeInDoubt() {
+        return PLAIN_WRITES.contains(call.name)
+                && !isOnce()
+                && call.outcome().map(outcome -> outcome == Outcome.UNKNOWN).orElse(true);
+    }
+
+    /** Most calls try each endpoint once (F3). Those that go on cannot get past the only member that they reach. */
+    private boolean hasTriedAllEndpoints() {
+        boolean areAllTried =
+                trouble.setbacks() >= journal.targets || (trouble.setbacks() > 0 && trouble.has(Kind.GOAWAYS));
+        return (journal.targets == 1 && trouble.has(Kind.FAULTY_MEMBER)) || (areAllTried && !isRepeatedUntilDeadline());
+    }
+
+    /** A client with two permits has none left while two of its requests are slow. */
+    private boolean waitsForPermit() {
+        return journal.settings.get(call.client).hasFewPermits()
+                && call.start.isBefore(journal.recovered)
+                && (!trouble.isEmpty()
+                        || journal.calls.stream()
+                                        .filter(other -> other.client.equals(call.client))
+                                        .filter(other ->
+                                                !other.end.isBefore(call.start) && !call.end.isBefore(other.start))
+                                        .count()
+                                > MANY_CALLS);
+    }
+
+    private static Optional<Allowance> when(boolean applies, Allowance allowance) {
+        return applies ? Optional.of(allowance) : Optional.empty();
+    }
+}

@@ -1,0 +1,149 @@
+package dev.pinwheel.etcd.tests.simulation;
+
+import static dev.pinwheel.etcd.tests.simulation.Judge.Promise.EVERYTHING_RETURNS;
+import static dev.pinwheel.etcd.tests.simulation.Judge.Promise.OUTCOMES_ARE_TRUE;
+
+import dev.pinwheel.etcd.Bytes;
+import dev.pinwheel.etcd.DeadlineExceededException;
+import dev.pinwheel.etcd.LockLostException;
+import dev.pinwheel.etcd.Outcome;
+import dev.pinwheel.etcd.RefusedException;
+import dev.pinwheel.etcd.tests.simulation.Disturbance.Kind;
+import dev.pinwheel.etcd.v3.kv.Put;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Checks that calls succeed when they can: each failure needs an excuse, or is the true answer of a working cluster.
+ */
+final class FailureRules {
+    private static final Pattern REPEATED = Pattern.compile("the transaction was repeated (\\d+) times");
+    private static final int MANY_CONFLICTS = 5;
+
+    /** How long a client can have a lease for a later call. */
+    private static final Duration REUSE = Duration.ofSeconds(10);
+
+    private final Judge judge;
+    private final Journal journal;
+    private final Call call;
+
+    private FailureRules(Judge judge, Call call) {
+        this.judge = judge;
+        this.journal = judge.journal;
+        this.call = call;
+    }
+
+    static void check(Judge judge) {
+        judge.journal.calls.stream()
+                .filter(call -> call.end.hasCome())
+                .forEach(call -> new FailureRules(judge, call).check());
+    }
+
+    private void check() {
+        Optional<Allowance> excuse = Excuses.of(judge, call);
+        if (call.start.isBefore(journal.healed)) {
+            judge.count("calls of scripts");
+            excuse.ifPresent(unused -> judge.count("calls of scripts that may fail"));
+        }
+        call.failure.ifPresent(failure -> check(failure, excuse));
+    }
+
+    private void check(Throwable failure, Optional<Allowance> excuse) {
+        if (judge.allows(Allowance.LEFT, call.wasCancelled || !call.end.isBefore(journal.closingOf(call.client)))) {
+            return;
+        }
+        Trouble trouble = Trouble.of(journal, call);
+        if (failure instanceof LockLostException) {
+            judge.require(
+                    judge.allows(Allowance.LOST_LOCK, LossRules.mayHaveLostLock(judge, call)),
+                    EVERYTHING_RETURNS,
+                    "a call reports the loss of a lock that nothing has threatened",
+                    call,
+                    trouble);
+            return;
+        }
+        judge.require(
+                isAnswer(failure, trouble)
+                        || excuse.filter(found -> judge.allows(found, true)).isPresent(),
+                EVERYTHING_RETURNS,
+                trouble.has(Kind.SLOW)
+                        ? "a call fails because the cluster is slow"
+                        : "a call fails while the cluster works",
+                call,
+                trouble);
+        judge.require(
+                !Excuses.isRead(call) || !call.outcome().equals(Optional.of(Outcome.UNKNOWN)),
+                OUTCOMES_ARE_TRUE,
+                "a read may have been applied",
+                call);
+    }
+
+    /** Returns whether a working cluster can cause the failure, with the help of other programs. */
+    private boolean isAnswer(Throwable failure, Trouble trouble) {
+        if (failure instanceof RefusedException refused) {
+            return judge.allows(
+                            Allowance.ENDED_LEASE,
+                            refused.reason() == RefusedException.Reason.LEASE_NOT_FOUND && lacksLease())
+                    || judge.allows(
+                            Allowance.COMPACTED_READ,
+                            refused.reason() == RefusedException.Reason.COMPACTED
+                                    && judge.past.compactedAt(call.end)
+                                            > (Excuses.isRead(call) ? call.usageStart : call.start).revision())
+                    || judge.allows(Allowance.WRONG_CLUSTER, trouble.has(Kind.STRANGER));
+        }
+        return judge.allows(Allowance.OUTRUN, isOutrun(failure))
+                || judge.allows(
+                        Allowance.LOST_PLACE,
+                        call.name.equals("tryAcquire")
+                                && (judge.past.hasLostContender(call.start, call.end) || hasLostLease()));
+    }
+
+    private boolean lacksLease() {
+        return hasLostLease()
+                || call.parts.stream()
+                        .flatMap(part -> part.thenBranch().stream())
+                        .anyMatch(operation ->
+                                operation instanceof Put put && put.leaseId() != 0 && isGone(put.leaseId()));
+    }
+
+    private boolean isGone(long lease) {
+        return judge.past.lease(lease).isEmpty()
+                || judge.past
+                        .endOfLease(lease)
+                        .filter(end -> !call.end.isBefore(end.time()))
+                        .isPresent();
+    }
+
+    private boolean hasLostLease() {
+        return judge.past.hasLostLease(call.client, call.usageStart.time().minus(REUSE), call.end.time());
+    }
+
+    /** An optimistic transaction has no place in a queue. On a slow network, others can win until its deadline. */
+    private boolean isOutrun(Throwable failure) {
+        Matcher repeated = REPEATED.matcher(String.valueOf(failure.getMessage()));
+        if (!(failure instanceof DeadlineExceededException) || !repeated.lookingAt()) {
+            return false;
+        }
+        List<Duration> changes = judge.pastOf(call).entries().stream()
+                .filter(entry -> entry.revision() > call.start.revision() && entry.revision() <= call.end.revision())
+                .filter(entry -> entry.changes().stream().anyMatch(change -> hasRead(change.key())))
+                .map(Past.Entry::time)
+                .toList();
+        Duration halfTime = call.start.time().plus(call.end.time()).dividedBy(2);
+        return Long.parseLong(repeated.group(1)) >= MANY_CONFLICTS
+                && changes.size() >= MANY_CONFLICTS
+                && changes.stream().anyMatch(time -> time.compareTo(halfTime) > 0);
+    }
+
+    private boolean hasRead(String key) {
+        if (call.name.equals("next")) { // The journal does not have the transactions of a recipe.
+            return key.equals(call.view.key(RecipeHold.SEQUENCE));
+        }
+        return call.parts.stream()
+                .flatMap(txn -> txn.conditions().stream())
+                .anyMatch(condition -> condition.range().contains(Bytes.utf8(key)));
+    }
+}
