@@ -7,6 +7,7 @@ import dev.pinwheel.etcd.tests.simulation.MirrorUsages.Heard;
 import dev.pinwheel.etcd.tests.simulation.MirrorUsages.Listening;
 import dev.pinwheel.etcd.v3.kv.KeyValue;
 import dev.pinwheel.etcd.v3.watch.KeyChange;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -16,6 +17,9 @@ import java.util.stream.Stream;
 final class MirrorRules {
     private static final long FULL = 4 << 20;
     private static final long BYTES_BESIDE_TEXT = 200; // As the client counts an entry.
+
+    /** After this time behind the store, a mirror loads its range again. */
+    private static final Duration STUCK = Duration.ofSeconds(30);
 
     private MirrorRules() {}
 
@@ -74,14 +78,21 @@ final class MirrorRules {
             judge.require(
                     revision > before
                             && (isOneStep
-                                    || past.compactedAt(call.moment()) > before
-                                    || mayBeFull(past, listening, index)),
+                                    || judge.allows(
+                                            Allowance.COMPACTED_CHANGE, past.compactedAt(call.moment()) > before)
+                                    || judge.allows(Allowance.SLOW_LISTENER, mayBeFull(past, listening, index))
+                                    || judge.allows(Allowance.STUCK_MIRROR, wasStuck(past, listening, before, call))),
                     WATCHES_ARE_COMPLETE,
                     "changes go back, or join revisions without a gap",
                     listening.opening(),
                     "after revision " + before,
                     call);
         }
+    }
+
+    private static boolean wasStuck(Past past, Listening listening, long before, Heard call) {
+        return past.between(before, past.revisionBefore(call.moment().time().minus(STUCK)))
+                .anyMatch(revision -> !past.at(revision, listening.range()).equals(past.at(before, listening.range())));
     }
 
     /**

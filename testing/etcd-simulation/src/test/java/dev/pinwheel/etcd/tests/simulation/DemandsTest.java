@@ -1,0 +1,175 @@
+package dev.pinwheel.etcd.tests.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pinwheel.etcd.DeadlineExceededException;
+import dev.pinwheel.etcd.LockLostException;
+import dev.pinwheel.etcd.Outcome;
+import dev.pinwheel.etcd.tests.simulation.Disturbance.Kind;
+import dev.pinwheel.etcd.tests.simulation.Script.At;
+import dev.pinwheel.etcd.tests.simulation.Script.Disturb;
+import dev.pinwheel.etcd.tests.simulation.Script.Hit;
+import dev.pinwheel.etcd.tests.simulation.Script.Step;
+import dev.pinwheel.etcd.tests.simulation.Script.Use;
+import dev.pinwheel.etcd.tests.simulation.world.Access;
+import dev.pinwheel.etcd.tests.simulation.world.Mishap;
+import dev.pinwheel.etcd.tests.simulation.world.WorldOptions;
+import dev.pinwheel.etcd.v3.kv.KeyRange;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Test;
+
+/** The judge demands success after a disturbance that a client can get past, and checks what the client says. */
+class DemandsTest {
+    private static final String FAILS = "a call fails while the cluster works";
+    private static final View ONCE = new View(false, false, 0, View.Writes.ONCE);
+
+    /** A seed with which the applications never ask whether they still hold something. */
+    private static final long WITHOUT_SAMPLERS = 4;
+
+    /** A variant with which a usage keeps a lock of 5 s until the end. */
+    private static final int SHORT_TTL_FOR_LONG = 4;
+
+    @Test
+    void read_afterOneFailedAttempt_hasToSucceed() {
+        Run.Result result = play(WorldOptions.of(1), hit(100, Mishap.REQUEST_LOST), use(100, "get", View.PLAIN, 0));
+
+        assertFinds(result, FAILS, journal -> fail(journal.calls.get(0), Outcome.NOT_APPLIED));
+    }
+
+    @Test
+    void read_afterItsOnlyEndpointHasFailed_mayFail() {
+        Run.Result result = play(
+                WorldOptions.of(1).withAccess(Access.BALANCER),
+                hit(100, Mishap.REQUEST_LOST),
+                use(100, "get", View.PLAIN, 0));
+
+        assertThat(result.judgement().counts()).containsEntry("allowed: " + Allowance.ALL_ENDPOINTS.text, 1L);
+        assertFinds(result, FAILS, journal -> journal.disturbances.clear());
+    }
+
+    @Test
+    void plainWrite_mayFailOnlyIfItIsInDoubt() {
+        Run.Result result = play(WorldOptions.of(1), hit(100, Mishap.REQUEST_LOST), use(100, "put", View.PLAIN, 0));
+
+        assertThat(result.judgement().counts()).containsEntry("allowed: " + Allowance.IN_DOUBT.text, 1L);
+        assertFinds(result, FAILS, journal -> fail(journal.calls.get(0), Outcome.NOT_APPLIED));
+    }
+
+    @Test
+    void exactlyOnceWrite_afterALostResponse_hasToSucceed() {
+        Run.Result result = play(
+                WorldOptions.of(1), use(0, "put", ONCE, 0), hit(100, Mishap.RESPONSE_LOST), use(100, "put", ONCE, 0));
+
+        assertFinds(result, FAILS, journal -> fail(journal.calls.get(1), Outcome.UNKNOWN));
+    }
+
+    @Test
+    void outage_excusesOnlyItsClientAndItsTime() {
+        Run.Result result = play(WorldOptions.of(1), use(5_000, "get", View.PLAIN, 0));
+        Journal journal = result.journal();
+        journal.disturb(Kind.UNREACHABLE, "b", Duration.ZERO, Duration.ofSeconds(6));
+        journal.disturb(Kind.UNREACHABLE, "a", Duration.ZERO, Duration.ofSeconds(1));
+
+        assertFinds(result, FAILS, unused -> fail(journal.calls.get(0), Outcome.NOT_APPLIED));
+        journal.disturb(Kind.UNREACHABLE, "a", Duration.ZERO, Duration.ofSeconds(6));
+        assertThat(rules(result)).doesNotContain(FAILS);
+    }
+
+    @Test
+    void lockLostException_withoutALoss_isFound() {
+        Run.Result result = play(WorldOptions.of(1), use(100, "acquire", View.PLAIN, 0));
+
+        assertFinds(
+                result,
+                "a call reports the loss of a lock that nothing has threatened",
+                journal -> journal.calls.get(1).failure =
+                        Optional.of(new LockLostException("forged", Outcome.NOT_APPLIED)));
+    }
+
+    @Test
+    void holderThatNeverAsks_isToldInTimeAndByClose() {
+        Run.Result result = play(
+                WorldOptions.of(WITHOUT_SAMPLERS),
+                use(100, "acquire", View.PLAIN, SHORT_TTL_FOR_LONG),
+                new Step(new At(200), "a", new Disturb(Fault.CUT_OFF_CLIENT, 3)));
+        Journal.Holding held = result.journal().holdings.get(0);
+        assertThat(held.doubted.hasCome()).isFalse();
+
+        assertFinds(
+                result,
+                "close() hides the loss of a lock",
+                journal -> held.closingCall.orElseThrow().failure = Optional.empty());
+        assertFinds(result, "onLost runs late", journal -> held.reported = journal.recovered);
+    }
+
+    @Test
+    void belief_withinTheMargin_isFound() {
+        Run.Result result = play(
+                WorldOptions.of(1),
+                use(100, "acquire", View.PLAIN, SHORT_TTL_FOR_LONG),
+                new Step(new At(200), "a", new Disturb(Fault.CUT_OFF_CLIENT, 3)));
+
+        assertFinds(
+                result,
+                "a holder has less than its margin to stop",
+                journal -> journal.holdings.get(0).lastBelieved = Optional.of(new Moment(Duration.ofMillis(4_700), 2)));
+    }
+
+    @Test
+    void lease_withHalfTheTimeToLive_isFound() {
+        Run.Result result = play(WorldOptions.of(1), use(100, "putWithTtl", View.PLAIN, 0));
+
+        assertFinds(
+                result,
+                "a lease has another time to live",
+                journal -> result.past()
+                        .leases
+                        .replaceAll((id, lease) ->
+                                new Past.Granted(lease.client(), lease.ttl().dividedBy(2), lease.renewals())));
+    }
+
+    @Test
+    void mirror_thatIsOlderThanItsAge_isFound() {
+        Run.Result result = play(
+                WorldOptions.of(1),
+                use(100, "mirror", View.PLAIN, 0),
+                new Step(new At(200), "a", new Disturb(Fault.OTHERS_PUT, 0)));
+        Journal.Age told = result.journal().notes(Journal.Age.class).get(0);
+
+        assertFinds(
+                result,
+                "a mirror is older than its age",
+                journal -> journal.note(
+                        new Journal.Age(told.opening(), KeyRange.all(), Duration.ZERO, List.of(), journal.recovered)));
+    }
+
+    private static void fail(Call call, Outcome outcome) {
+        call.failure = Optional.of(new DeadlineExceededException("forged", outcome));
+    }
+
+    private static Step use(int millis, String usage, View view, int variant) {
+        return new Step(new At(millis), "a", new Use(Usage.named(usage), view, variant));
+    }
+
+    private static Step hit(int millis, Mishap mishap) {
+        return new Step(new At(millis), "a", new Hit(mishap, 0));
+    }
+
+    private static Run.Result play(WorldOptions world, Step... steps) {
+        Run.Result result = Run.of(new Script(world, List.of(steps)));
+        assertThat(result.violations()).isEmpty();
+        return result;
+    }
+
+    private static void assertFinds(Run.Result result, String rule, Consumer<Journal> forgery) {
+        forgery.accept(result.journal());
+        assertThat(rules(result)).contains(rule);
+    }
+
+    private static List<String> rules(Run.Result result) {
+        return result.violations().stream().map(Judge.Violation::rule).toList();
+    }
+}
