@@ -45,8 +45,8 @@ class PasswordChangeTest {
     private static final String LOGIN = "/etcdserverpb.Auth/Authenticate";
     private static final Reaction WRONG_PASSWORD =
             grpcError(3, "etcdserver: authentication failed, invalid user ID or password");
-    private static final RuntimeException SEALED = new IllegalStateException("cannot parse \"secret\"");
 
+    private final RuntimeException unreadable = new IllegalStateException("cannot parse \"secret\"");
     private final ScriptedEtcd etcd = new ScriptedEtcd();
     private final List<Long> loginMillis = new CopyOnWriteArrayList<>();
     private final AtomicInteger asked = new AtomicInteger();
@@ -169,9 +169,9 @@ class PasswordChangeTest {
     @Test // E9
     void supplierThatThrows_isAnOutageWithThatCause() {
         try (EtcdClient client = client()) {
-            vault = PasswordChangeTest::sealed;
+            vault = this::fail;
             assertThat(outage(client))
-                    .hasCause(SEALED)
+                    .hasCause(unreadable)
                     .hasMessageContaining("credentialsFrom")
                     .hasMessageNotContaining("secret")
                     .returns(Outcome.NOT_APPLIED, ClusterException::outcome);
@@ -225,7 +225,7 @@ class PasswordChangeTest {
 
     @Test
     void waitingLock_outlastsAFailingSupplier() {
-        vault = PasswordChangeTest::sealed;
+        vault = this::fail;
         try (EtcdClient client = client()) {
             CompletableFuture<Lock> lock = inBackground(() -> client.locks().acquire("job"));
             pass(Duration.ofMinutes(1));
@@ -236,17 +236,19 @@ class PasswordChangeTest {
 
     @Test
     void mirror_outlastsAFailingSupplier() throws InterruptedException {
+        byte[] refusal = FakeWatches.refused("rpc error: code = Unauthenticated desc = etcdserver: invalid auth token");
         try (EtcdClient client = client();
                 Mirror mirror = client.kv().mirror(KeyRange.key("a"))) {
-            vault = PasswordChangeTest::sealed;
+            vault = this::fail;
             password = "new";
-            ScriptedWatches.requested(etcd).end(16, "etcdserver: invalid auth token");
+            ScriptedWatches.requested(etcd).send(refusal);
             ScriptedStream second = ScriptedWatches.requested(etcd);
             vault = () -> new Credentials("ann", "new");
-            second.end(16, "etcdserver: invalid auth token");
+            second.send(refusal);
 
             assertThat(ScriptedWatches.requested(etcd).request().headers().first("Authorization"))
                     .contains("new");
+            assertThat(asked).hasValue(3);
             assertThat(mirror.entries()).isEmpty();
         }
     }
@@ -275,8 +277,8 @@ class PasswordChangeTest {
                 .count();
     }
 
-    private static Credentials sealed() {
-        throw SEALED;
+    private Credentials fail() {
+        throw unreadable;
     }
 
     private static Credentials blockUntilInterrupted() {

@@ -159,7 +159,8 @@ class LeaseMishapsTest {
                 await("the end of the old lease")
                         .until(() -> root.kv().get("app/me").isEmpty());
                 root.auth().users().changePassword("app", "first");
-                await().until(() -> root.kv().get("app/me").isPresent());
+                await().atMost(Duration.ofSeconds(30)) // The back-off of the login adds up to 5 s.
+                        .until(() -> root.kv().get("app/me").isPresent());
                 me.update("there");
             }
             assertThat(root.kv().get("app/me")).isEmpty();
