@@ -43,10 +43,11 @@ record V2Parts(
         Redirects redirects = new Redirects(policy, config.rings());
         V2Protocol protocol = new V2Protocol(json, members, redirects);
         Engine engine = config.newEngine(transport, protocol);
-        engine.authorize(); // The first request has the password.
+        Calls calls = new Calls(engine);
+        calls.authorize(); // The first request has the password.
         return new V2Parts(
                 engine,
-                new Calls(engine),
+                calls,
                 new Cluster(engine, protocol, config.cluster()),
                 KeysOperations.of(json, unconditionalSets),
                 new OpenWatches(CallOptions.of(engine)),

@@ -73,7 +73,7 @@ public final class Authorization {
      */
     CompletableFuture<Optional<CallResult>> renew(
             String refused, URI target, BiConsumer<Request, Consumer<CallResult>> send) {
-        if (source.isEmpty() || !value.equals(refused)) {
+        if (!value.equals(refused)) {
             return CompletableFuture.completedFuture(Optional.empty());
         }
         Renewal mine = new Renewal(target, send);

@@ -184,6 +184,11 @@ public record Calls(CallOptions options, Supplier<Optional<Deadline>> deadlines,
         return new Calls(others, deadlines, hasDefaultDeadline);
     }
 
+    /** Gets the value of the Authorization header now, and not only after a refusal. Waits until that has ended. */
+    public void authorize() {
+        options.authorization().ifPresent(current -> runtime().awaitEnd(Call.renewToken(current.value(), options)));
+    }
+
     /** Whether the client may send all that it has to this endpoint without a look at the cluster's members (F10). */
     public boolean trusts(URI endpoint) {
         return options.settings().credentials().isEmpty()

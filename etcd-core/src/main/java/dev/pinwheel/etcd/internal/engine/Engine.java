@@ -157,11 +157,6 @@ public final class Engine implements AutoCloseable {
         return shared.authorization();
     }
 
-    /** Gets the value of the Authorization header now, and not only after a refusal. Waits until that has ended. */
-    public void authorize() {
-        settings.runtime().awaitEnd(Call.renewToken(authorization().value(), CallOptions.of(this)));
-    }
-
     public WriteGate writes() {
         return shared.writes();
     }

@@ -139,7 +139,7 @@ final class Recovery {
     }
 
     private Next logIn(FailoverCall failover, RefusedToken refused, String token) {
-        Supplier<Next> renewed = () -> options.engine().authorization().isSamePassword(token)
+        Supplier<Next> renewed = () -> options.authorization().orElseThrow().isSamePassword(token)
                 ? new Next.Respond(failover, refused.response())
                 : new Next.Retry(failover);
         CompletableFuture<Supplier<Next>> then = Call.renewToken(token, options)
