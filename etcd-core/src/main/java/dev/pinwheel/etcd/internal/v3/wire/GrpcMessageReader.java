@@ -27,6 +27,7 @@ public final class GrpcMessageReader {
     private byte[] message = NONE;
     private int messageBytes;
     private int enoughForPart;
+    private long toDrop; // The rest of a response that has a change above the limit.
 
     /**
      * Creates a reader for one response.
@@ -44,7 +45,8 @@ public final class GrpcMessageReader {
 
     /**
      * Creates a reader for a stream of watches. It returns the changes of a long message in parts, while the rest is
-     * under way; see {@link WatchPart}.
+     * under way; see {@link WatchPart}. A change above the limit costs only the rest of its own message; see
+     * {@link WatchResponse#isTooLarge}.
      *
      * @param limit the largest part to accept, in bytes
      */
@@ -60,6 +62,12 @@ public final class GrpcMessageReader {
     public List<byte[]> read(ByteBuffer chunk) throws MalformedMessageException {
         List<byte[]> messages = new ArrayList<>(1);
         while (chunk.hasRemaining()) {
+            if (toDrop > 0) {
+                int count = (int) Math.min(chunk.remaining(), toDrop);
+                chunk.position(chunk.position() + count);
+                toDrop -= count;
+                continue;
+            }
             if (prefixBytes < PREFIX_LENGTH) {
                 prefix = prefix << Byte.SIZE | (chunk.get() & 0xff);
                 prefixBytes++;
@@ -68,15 +76,11 @@ public final class GrpcMessageReader {
                 }
                 startMessage();
             }
-            if (isOfWatches && messageBytes + next(chunk) > limit) {
-                takePart().ifPresent(messages::add);
-            }
             readContent(chunk);
             if (messageBytes == length) {
                 messages.add(message);
-                message = NONE; // A stream can stay open for hours.
-                prefixBytes = 0;
-            } else if (isOfWatches && messageBytes >= enoughForPart) {
+                endMessage();
+            } else if (isOfWatches && messageBytes >= Math.min(enoughForPart, limit)) {
                 takePart().ifPresent(messages::add);
             }
         }
@@ -89,14 +93,25 @@ public final class GrpcMessageReader {
      * @throws MalformedMessageException if a part of a message is missing
      */
     public void end() throws MalformedMessageException {
-        if (prefixBytes > 0) {
+        if (prefixBytes > 0 || toDrop > 0) {
             throw new MalformedMessageException("the response ends inside of a message");
         }
     }
 
-    private Optional<byte[]> takePart() {
+    private void endMessage() {
+        message = NONE; // A stream can stay open for hours.
+        prefixBytes = 0;
+    }
+
+    private Optional<byte[]> takePart() throws MalformedMessageException {
         Optional<WatchPart> found = WatchPart.of(message, messageBytes);
-        if (found.isEmpty()) {
+        if (found.isEmpty() || found.get().length() == 0) {
+            if (messageBytes == limit) {
+                byte[] notice = found.orElseThrow(() -> tooLarge(length)).tooLarge(message);
+                toDrop = length - messageBytes;
+                endMessage();
+                return Optional.of(notice);
+            }
             enoughForPart = 2 * messageBytes; // The next change is long, so there is no use in looking at each chunk.
             return Optional.empty();
         }
@@ -130,17 +145,9 @@ public final class GrpcMessageReader {
         return new MalformedMessageException("the message has " + bytes + " bytes, more than the limit of " + limit);
     }
 
-    /** Returns how many bytes of the chunk belong to the message. */
-    private int next(ByteBuffer chunk) {
-        return (int) Math.min(chunk.remaining(), length - messageBytes);
-    }
-
-    private void readContent(ByteBuffer chunk) throws MalformedMessageException {
-        int count = next(chunk);
+    private void readContent(ByteBuffer chunk) {
+        int count = (int) Math.min(chunk.remaining(), Math.min(length, limit) - messageBytes);
         int needed = messageBytes + count;
-        if (needed > limit) {
-            throw tooLarge(length);
-        }
         if (needed > message.length) {
             // The length is only what the server claims, so the memory grows with what has arrived.
             message = Arrays.copyOf(message, (int) Math.min(length, Math.max(needed, 2L * message.length)));

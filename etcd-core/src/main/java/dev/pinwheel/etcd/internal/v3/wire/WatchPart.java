@@ -17,34 +17,33 @@ record WatchPart(int first, int last) {
     static final int ENOUGH = 256 * 1024;
 
     private static final int CHANGE = 11;
+    private static final byte[] IS_CANCELED = {4 << 3 | ProtoReader.VARINT, 1};
     private static final byte[] IS_FRAGMENT = {7 << 3 | ProtoReader.VARINT, 1};
 
     /**
-     * Takes the complete changes out of a response, except for the last one: the rest has a change, too. Empty if there
-     * are fewer than two.
+     * Takes the changes out of a response, except for the last one that has begun: the rest has a change, too. Empty if
+     * none has begun.
      *
      * @param data begins with what has arrived
      */
     static Optional<WatchPart> of(byte[] data, int arrived) {
         int first = 0; // Where the first change begins.
-        int last = 0; // Where the last complete one begins.
+        int last = -1; // Where the last one begins.
         try {
             ProtoReader reader = new ProtoReader(data, 0, arrived);
             for (int field = 0; reader.next(); field = arrived - reader.remaining()) {
-                boolean isChange = reader.field() == CHANGE;
-                reader.skip();
-                if (isChange) {
+                if (reader.field() == CHANGE) {
+                    first = last < 0 ? field : first;
                     last = field;
-                } else if (last == 0) {
-                    first = arrived - reader.remaining();
-                } else {
+                } else if (last >= 0) {
                     break;
                 }
+                reader.skip();
             }
         } catch (MalformedMessageException incomplete) {
-            // The next field has not arrived yet. If it is malformed, the reader of the whole rest says so.
+            // The field has not arrived completely. If it is malformed, the reader of the whole rest says so.
         }
-        return last > first ? Optional.of(new WatchPart(first, last)) : Optional.empty();
+        return last >= 0 ? Optional.of(new WatchPart(first, last)) : Optional.empty();
     }
 
     /** Returns how much shorter the rest of the response is. */
@@ -58,6 +57,15 @@ record WatchPart(int first, int last) {
                 .put(data, 0, first)
                 .put(IS_FRAGMENT)
                 .put(data, first, last - first)
+                .array();
+    }
+
+    /** Returns a response without changes, which says that they were {@link WatchResponse#isTooLarge() too large}. */
+    byte[] tooLarge(byte[] data) {
+        return ByteBuffer.allocate(first + IS_CANCELED.length + IS_FRAGMENT.length)
+                .put(data, 0, first)
+                .put(IS_CANCELED)
+                .put(IS_FRAGMENT)
                 .array();
     }
 

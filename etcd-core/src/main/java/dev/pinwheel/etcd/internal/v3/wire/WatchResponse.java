@@ -81,6 +81,11 @@ public record WatchResponse(
         }
     }
 
+    /** Returns whether the client has dropped the response, because one of its changes exceeds the body limit. */
+    public boolean isTooLarge() {
+        return isCanceled && isFragment; // etcd never sets both.
+    }
+
     /** Reads a response without gRPC's prefix. */
     public static WatchResponse read(byte[] message) throws MalformedMessageException {
         ProtoReader reader = new ProtoReader(message);

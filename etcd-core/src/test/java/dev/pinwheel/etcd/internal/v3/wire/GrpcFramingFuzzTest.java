@@ -79,7 +79,7 @@ class GrpcFramingFuzzTest {
         assertThat(read.messages()).isEqualTo(expected.messages().subList(0, count));
 
         Read parts = read(GrpcMessageReader.ofWatches(LIMIT), stream, chunk);
-        parts.messages().forEach(part -> assertThat(part.remaining()).isLessThanOrEqualTo(LIMIT + 2));
+        parts.messages().forEach(part -> assertThat(part.remaining()).isLessThanOrEqualTo(LIMIT + 4));
         if (parts.isWhole()) {
             Read whole = cut(stream, Integer.MAX_VALUE);
             assertThat(whole.isWhole()).isTrue();
@@ -122,7 +122,11 @@ class GrpcFramingFuzzTest {
             for (ByteBuffer message : read.messages()) {
                 byte[] bytes = new byte[message.remaining()];
                 message.get(0, bytes);
-                changes.addAll(WatchResponse.read(bytes).changes().read(Namespace.NONE, KeyRange.all()));
+                WatchResponse response = WatchResponse.read(bytes);
+                if (response.isTooLarge()) {
+                    return Optional.empty();
+                }
+                changes.addAll(response.changes().read(Namespace.NONE, KeyRange.all()));
             }
             return Optional.of(changes);
         } catch (MalformedMessageException refused) {

@@ -24,6 +24,26 @@ class WatchPartProperties {
         parts_haveTheChangesOfTheResponse(List.of(300_000, 299_999, 874, 464, 826, 8_569, 293_465, 138_433), 1_490);
     }
 
+    @Example // V1
+    void changesThatEachFitTheLimit_areCut() throws MalformedMessageException {
+        parts_haveTheChangesOfTheResponse(List.of(999_000, 999_000, 10, 999_000), 16_384);
+    }
+
+    @Example // V2
+    void changeAboveTheLimit_costsOnlyItsResponse() throws MalformedMessageException {
+        byte[] large = FakeWatches.puts(7, "a", LIMIT, List.of(2L, 3L));
+        byte[] small = FakeWatches.puts(8, "b", 1, List.of(4L));
+        ByteBuffer stream = ByteBuffer.allocate(large.length + small.length + 2 * GrpcMessageReader.PREFIX_LENGTH);
+        stream.put((byte) 0).putInt(large.length).put(large);
+        stream.put((byte) 0).putInt(small.length).put(small);
+
+        List<byte[]> messages = GrpcMessageReader.ofWatches(LIMIT).read(stream.flip());
+
+        assertThat(messages).hasSize(2).endsWith(small);
+        assertThat(WatchResponse.read(messages.get(0)).id()).isEqualTo(7);
+        assertThat(WatchResponse.read(messages.get(0)).isTooLarge()).isTrue();
+    }
+
     @Property(tries = 200) // V1
     void parts_haveTheChangesOfTheResponse(
             @ForAll @Size(min = 1, max = 12) List<@IntRange(max = 300_000) Integer> values,
