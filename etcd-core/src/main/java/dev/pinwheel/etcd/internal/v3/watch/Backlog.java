@@ -47,10 +47,16 @@ final class Backlog {
         return bytes.get() > LARGE || isFull();
     }
 
-    /** Returns whether this backlog is very large, or all of them together are and this one has a part in it. */
+    /**
+     * Returns whether the watch has to pause. When the memory for all backlogs runs short, the large ones pause first,
+     * and leave the rest to consumers that keep up.
+     */
     boolean isFull() {
         long own = bytes.get();
-        return own > MAX_BYTES || (own > 0 && bytesOfAll.total() > MAX_BYTES_OF_ALL);
+        long total = bytesOfAll.total();
+        return own > MAX_BYTES
+                || (own > LARGE && total > MAX_BYTES_OF_ALL / 2)
+                || (own > 0 && total > MAX_BYTES_OF_ALL);
     }
 
     /** Counts bytes that are under way to the backlog. */

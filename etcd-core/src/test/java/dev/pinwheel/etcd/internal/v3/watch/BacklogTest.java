@@ -45,6 +45,21 @@ class BacklogTest {
         assertThat(backlogs).allMatch(Backlog::isFull);
     }
 
+    @Test // V2.6
+    void limitForAll_pausesThoseThatHoldTheMemory() {
+        List<Backlog> stalled = backlogs.subList(0, 10);
+        for (Backlog backlog : stalled) {
+            while (!backlog.isFull()) {
+                backlog.add(new WatchEvent.Put(entry(), Optional.empty(), POSITION));
+            }
+        }
+        Backlog fast = backlogs.get(10);
+        fast.add(new WatchEvent.Put(KeyValue.of("key", "small"), Optional.empty(), POSITION));
+
+        assertThat(fast.isFull()).isFalse();
+        assertThat(stalled).allMatch(Backlog::isFull);
+    }
+
     private static KeyValue entry() {
         return new KeyValue(Bytes.utf8("key"), VALUE, 2, 2, 1, 0);
     }
