@@ -57,6 +57,14 @@ public interface ClientListener {
     default void watchGap(String range, GapReason reason) {}
 
     /**
+     * Called when a mirror has ended without being closed, for example because the user may no longer read its range.
+     * Its methods throw the reason, and it no longer calls its listeners.
+     *
+     * @param range the mirrored keys, in words for people
+     */
+    default void mirrorEnded(String range, RuntimeException reason) {}
+
+    /**
      * Called when an attempt has failed. The call may continue at another endpoint.
      *
      * <p>This includes members that refuse connections, and the long polls of watches.

@@ -23,7 +23,13 @@ import java.util.function.Consumer;
  * <p>The copy always shows the range as it was at one revision: a transaction appears as a whole. While no endpoint
  * responds, the copy stays as it is, and {@link #age()} grows. If the watch ends, for example because the right to read
  * the range was revoked, every method throws the reason. So a copy that is no longer updated is never mistaken for a
- * current one. Thread-safe.
+ * current one. The client also tells {@link dev.pinwheel.etcd.ClientListener#mirrorEnded}.
+ *
+ * <p>If reads show later changes for 30 s while the copy does not move, the mirror loads the range again, and reports a
+ * gap.
+ *
+ * <p>Once a mirror has a listener, it runs until it or its client is closed, even if the application keeps no reference
+ * to it. Thread-safe.
  */
 public interface Mirror extends AutoCloseable {
 
@@ -74,7 +80,7 @@ public interface Mirror extends AutoCloseable {
      * {@link dev.pinwheel.etcd.ClientListener#callbackFailed}, and their changes are not repeated.
      *
      * @return a future that completes when the mirror is closed, and fails with the reason if its watch ends. Cancel it
-     *     to remove the listener. It does not keep the mirror reachable, so keep the mirror itself
+     *     to remove the listener
      */
     default CompletableFuture<Void> onKeyChanges(Consumer<Changes> listener) {
         throw new UnsupportedOperationException(

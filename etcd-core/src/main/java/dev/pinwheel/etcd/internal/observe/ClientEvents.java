@@ -286,8 +286,27 @@ public final class ClientEvents {
     }
 
     /** Reports that a mirror is no longer updated. Its methods throw the reason, but its listeners are not called. */
-    public void mirrorEnded(String name, RuntimeException reason) {
-        LOG.log(Level.WARNING, name + " has ended, and calls its listeners no more", reason);
+    public void mirrorEnded(String range, RuntimeException reason) {
+        LOG.log(Level.WARNING, "the mirror of " + range + " has ended, and calls its listeners no more", reason);
+        tell(to -> to.mirrorEnded(range, reason));
+    }
+
+    /** Reports the gap of a mirror whose watch has fallen silent. */
+    public void mirrorReloaded(String range) {
+        warn(
+                "the mirror of " + range + " has missed changes, because its watch has stopped delivering them; it goes"
+                        + " on with a snapshot",
+                to -> to.watchGap(range, GapReason.HISTORY_CLEARED));
+    }
+
+    /** Reports that watches go through {@code etcd grpc-proxy}. */
+    public void watchesThroughProxy(URI target) {
+        warn(
+                Targets.describe(target)
+                        + " responds like etcd grpc-proxy. Behind that proxy, watches can lose changes or"
+                        + " fall silent without an exception, and authentication does not work. Connect to the members,"
+                        + " directly or through a load balancer",
+                to -> {});
     }
 
     /** Reports an exception of one of the application's callbacks. */

@@ -9,7 +9,9 @@ import static org.awaitility.Awaitility.await;
 import dev.pinwheel.etcd.DeadlineExceededException;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import dev.pinwheel.etcd.v3.kv.Get;
+import dev.pinwheel.etcd.v3.kv.KeyRange;
 import dev.pinwheel.etcd.v3.kv.Put;
+import dev.pinwheel.etcd.v3.watch.WatchOptions;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -101,6 +103,24 @@ class BlockedCallbacksTest {
             CompletableFuture<?> all = runStages(client, 100, () -> {
                 release.join();
                 subscribe(client.async().kv().scan(Get.prefix("a")), () -> {}).join();
+            });
+            await().atMost(SOON).until(() -> threads.size() >= 64);
+            release.complete(true);
+
+            assertThat(all).succeedsWithin(SOON);
+        }
+    }
+
+    @Test
+    void stagesThatWaitForAWatch_allEnd() {
+        try (EtcdClient client = etcd.builder().maxConcurrentCalls(1).build()) {
+            CompletableFuture<?> all = runStages(client, 100, () -> {
+                release.join();
+                CompletableFuture<Boolean> snapshot = new CompletableFuture<>();
+                var unused = client.async()
+                        .kv()
+                        .watch(KeyRange.key("a"), WatchOptions.fromSnapshot(), event -> snapshot.complete(true));
+                snapshot.join();
             });
             await().atMost(SOON).until(() -> threads.size() >= 64);
             release.complete(true);

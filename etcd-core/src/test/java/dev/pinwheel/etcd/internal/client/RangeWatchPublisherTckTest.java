@@ -53,9 +53,11 @@ class RangeWatchPublisherTckTest {
         /** Sends many events to each watch of a stream. */
         private static void serve(ScriptedStream stream) {
             try {
-                for (long id = 0; ; ) {
-                    Request request = FakeWatches.request(stream.receivedAtAnyTime());
+                while (true) {
+                    byte[] message = stream.receivedAtAnyTime();
+                    Request request = FakeWatches.request(message);
                     if (request.kind() == Request.Kind.CREATE) {
+                        long id = FakeWatches.idOf(message);
                         stream.send(FakeWatches.created(id, request.number()));
                         stream.send(FakeWatches.puts(
                                 id,
@@ -64,7 +66,6 @@ class RangeWatchPublisherTckTest {
                                 LongStream.range(request.number(), request.number() + 5_000)
                                         .boxed()
                                         .toList()));
-                        id++;
                     }
                 }
             } catch (InterruptedException over) {

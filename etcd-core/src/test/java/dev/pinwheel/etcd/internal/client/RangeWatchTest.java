@@ -143,14 +143,12 @@ class RangeWatchTest {
     void responseTooLargeForTheMember_isCutByIt() throws InterruptedException {
         try (Watcher watcher = watch(1)) {
             ScriptedStream server = etcd.transport().stream();
-            server.received(); // Asks for progress.
-            assertThat(FakeWatches.isCut(server.received())).isFalse();
+            assertThat(FakeWatches.isCut(ScriptedWatches.nextMessage(server))).isFalse();
             server.send(FakeWatches.created(FIRST, 9));
             server.end(8, "grpc: trying to send message larger than max (2147483650 vs. 2147483647)");
 
             ScriptedStream other = etcd.transport().stream();
-            other.received();
-            assertThat(FakeWatches.isCut(other.received())).isTrue();
+            assertThat(FakeWatches.isCut(ScriptedWatches.nextMessage(other))).isTrue();
             other.send(FakeWatches.created(FIRST + 1, 9), put(FIRST + 1, 2));
             assertThat(revision(watcher.next())).isEqualTo(2);
         }
@@ -172,17 +170,17 @@ class RangeWatchTest {
     void refusedToken_movesNewWatchesToAnotherStream() throws InterruptedException {
         etcd.then(login -> new Reaction.Grpc(TOKEN, Headers.of("grpc-status", "0")));
         try (Watcher old = watch(1)) {
-            ScriptedStream server = requested(etcd).send(FakeWatches.created(0, 1));
+            ScriptedStream server = requested(etcd).send(FakeWatches.created(FIRST, 1));
             try (Watcher refused = watch(1)) {
                 next(server);
                 server.send(
                         FakeWatches.refused("rpc error: code = Unauthenticated desc = etcdserver: invalid auth token"));
                 ScriptedStream another = requested(etcd);
                 assertThat(another.request().headers().first("Authorization")).contains("token");
-                another.send(FakeWatches.created(0, 1), put(0, 2));
+                another.send(FakeWatches.created(FIRST + 2, 1), put(FIRST + 2, 2));
                 assertThat(revision(refused.next())).isEqualTo(2);
             }
-            server.send(put(0, 3));
+            server.send(put(FIRST, 3));
             assertThat(revision(old.next())).isEqualTo(3);
         }
     }
@@ -292,10 +290,10 @@ class RangeWatchTest {
                         .responseTimeout(Duration.ofMillis(200))
                         .build();
                 Watcher watcher = single.kv().watch(ALL)) {
-            ScriptedStream dead = requested(etcd).send(FakeWatches.created(0, 1));
+            ScriptedStream dead = requested(etcd).send(FakeWatches.created(FIRST, 1));
             etcd.transport().on("a", ScriptedTransport.silence());
             assertTakes(10_200, () -> assertThat(dead.awaitCancelled()).isTrue());
-            requested(etcd).send(FakeWatches.created(0, 1), put(0, 2));
+            requested(etcd).send(FakeWatches.created(FIRST + 1, 1), put(FIRST + 1, 2));
             assertThat(revision(watcher.next())).isEqualTo(2);
         }
     }

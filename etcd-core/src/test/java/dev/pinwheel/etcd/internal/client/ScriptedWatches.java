@@ -1,5 +1,7 @@
 package dev.pinwheel.etcd.internal.client;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.pinwheel.etcd.internal.v3.wire.FakeWatches;
 import dev.pinwheel.etcd.internal.v3.wire.FakeWatches.Request;
 import java.util.List;
@@ -15,10 +17,27 @@ final class ScriptedWatches {
         return server;
     }
 
-    /** Reads the client's next request, apart from those for progress. */
+    /** Reads the client's next request, apart from those for progress. Refuses pings, as a member does. */
     static Request next(ScriptedStream server) throws InterruptedException {
-        Request next = FakeWatches.request(server.received());
-        return next.kind() == Request.Kind.PROGRESS ? next(server) : next;
+        return FakeWatches.request(nextMessage(server));
+    }
+
+    /** Does the same as {@link #next}, but returns the message. */
+    static byte[] nextMessage(ScriptedStream server) throws InterruptedException {
+        byte[] next = nextButProgress(server);
+        return FakeWatches.isPing(next)
+                ? nextMessage(server.send(FakeWatches.refused("mvcc: watcher range is empty")))
+                : next;
+    }
+
+    /** Expects a ping as the next request, and does not answer it. */
+    static void awaitPing(ScriptedStream server) throws InterruptedException {
+        assertThat(FakeWatches.isPing(nextButProgress(server))).isTrue();
+    }
+
+    private static byte[] nextButProgress(ScriptedStream server) throws InterruptedException {
+        byte[] next = server.received();
+        return FakeWatches.request(next).kind() == Request.Kind.PROGRESS ? nextButProgress(server) : next;
     }
 
     /** The key "a" was written at this revision. */

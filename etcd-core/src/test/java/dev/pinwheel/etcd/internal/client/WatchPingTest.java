@@ -50,11 +50,11 @@ class WatchPingTest {
     void memberThatNeedsLongForAResponse_getsMoreTimeOnTheNextStream() throws InterruptedException {
         try (Watcher watcher = client.kv().watch(KeyRange.all(), WatchOptions.after(4))) {
             ScriptedStream first = requested(etcd).send(created(FIRST, 5));
-            assertTakes(10_000, () -> assertThat(ScriptedWatches.next(first)).isEqualTo(PING));
+            assertTakes(10_000, () -> ScriptedWatches.awaitPing(first));
             assertTakes(5_000, () -> assertThat(first.awaitCancelled()).isTrue());
 
             ScriptedStream second = requested(etcd).send(created(FIRST + 1, 5));
-            assertTakes(10_000, () -> assertThat(ScriptedWatches.next(second)).isEqualTo(PING));
+            assertTakes(10_000, () -> ScriptedWatches.awaitPing(second));
             assertThat(next(second)).as("the check of the ping").isEqualTo(PROGRESS);
             assertTakes(
                     5_000,

@@ -73,6 +73,31 @@ class WatchProgressTest {
         }
     }
 
+    @Test // V5
+    void reportForAMirror_leavesOtherWatchesToTheNextCheck() throws InterruptedException {
+        try (Mirror mirror = client.kv().mirror(KeyRange.key("a"));
+                Watcher quiet = client.kv().watch(KeyRange.key("quiet"))) {
+            ScriptedStream server = requested(etcd).send(created(FIRST, 1));
+            next(server);
+            server.send(created(SECOND, 1));
+            for (long revision : List.of(8L, 9L)) {
+                CompletableFuture<Void> awaited =
+                        CompletableFuture.runAsync(() -> mirror.await(at(revision)), VirtualTime::start);
+                assertThat(FakeWatches.request(server.received()).kind()).isEqualTo(Kind.PROGRESS);
+                server.send(progress(-1, revision));
+                join(awaited, SOON);
+            }
+            VirtualTime.settle();
+            assertThat(quiet.position().revision())
+                    .as("the first report is for all")
+                    .isEqualTo(8);
+
+            assertTakes(5_000, () -> assertThat(server.received()).isNotEmpty());
+            server.send(progress(-1, 9));
+            await().until(() -> quiet.position().revision() == 9);
+        }
+    }
+
     @Test // V4
     void compactedWatch_isCancelledAtTheMember() throws InterruptedException {
         try (Watcher watcher = watch(1)) {
@@ -116,10 +141,9 @@ class WatchProgressTest {
     void silentStream_staysOnlyWhileItAnswersPings() throws InterruptedException {
         try (Watcher watcher = watch(4)) {
             ScriptedStream server = requested(etcd).send(created(FIRST, 4));
-            Request ping = new Request(Kind.CREATE, 0);
-            assertTakes(10_000, () -> assertThat(next(server)).isEqualTo(ping));
+            assertTakes(10_000, () -> ScriptedWatches.awaitPing(server));
             server.send(FakeWatches.refused("mvcc: watcher range is empty"));
-            assertTakes(10_000, () -> assertThat(next(server)).isEqualTo(ping));
+            assertTakes(10_000, () -> ScriptedWatches.awaitPing(server));
             assertTakes(5_000, () -> assertThat(server.awaitCancelled()).isTrue());
             requested(etcd).send(created(SECOND, 5), put(SECOND, 5));
             assertThat(nextRevision(watcher)).isEqualTo(5);

@@ -15,7 +15,7 @@ import java.util.function.Supplier;
 final class LocalCopy implements Source.Listener<WatchEvent> {
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
     private final Consumer<Supplier<RuntimeException>> whenEnded;
-    private volatile State state = new State(SortedEntries.NONE, new WatchPosition(ApiVersion.V3, "", 0));
+    private volatile State state = new State(SortedEntries.NONE, new WatchPosition(ApiVersion.V3, "", 0), true);
     private volatile boolean isClosed;
     private volatile Optional<Supplier<RuntimeException>> end = Optional.empty();
 
@@ -26,8 +26,9 @@ final class LocalCopy implements Source.Listener<WatchEvent> {
      * The entries at one moment.
      *
      * @param position that of the last revision that has changed them
+     * @param isSnapshot whether they come from a read, without any change since
      */
-    record State(SortedEntries entries, WatchPosition position) {}
+    record State(SortedEntries entries, WatchPosition position, boolean isSnapshot) {}
 
     /**
      * An empty copy; the first event has all entries.
@@ -81,29 +82,20 @@ final class LocalCopy implements Source.Listener<WatchEvent> {
     public void event(WatchEvent event) {
         if (event instanceof WatchEvent.Snapshot snapshot) {
             incomplete.clear();
-            change(new State(SortedEntries.of(snapshot.entries()), snapshot.position()));
+            change(new State(SortedEntries.of(snapshot.entries()), snapshot.position(), true));
             return;
         }
         incomplete.add(event);
         long revision = revision(event);
         if (event.position().revision() == revision) {
-            SortedEntries changed = state.entries();
-            for (WatchEvent one : incomplete) {
-                changed = apply(one, changed);
-            }
+            SortedEntries changed = state.entries().after(incomplete);
             incomplete.clear();
-            change(new State(changed, event.position()));
+            change(new State(changed, event.position(), false));
         }
     }
 
     private static long revision(WatchEvent event) {
         return event instanceof WatchEvent.Put put ? put.entry().modRevision() : ((WatchEvent.Delete) event).revision();
-    }
-
-    private static SortedEntries apply(WatchEvent event, SortedEntries entries) {
-        return event instanceof WatchEvent.Put put
-                ? entries.with(put.entry())
-                : entries.without(((WatchEvent.Delete) event).keyBytes());
     }
 
     private void change(State next) {

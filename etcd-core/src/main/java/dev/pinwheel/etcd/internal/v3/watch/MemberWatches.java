@@ -59,6 +59,16 @@ final class MemberWatches {
         return next;
     }
 
+    /** Forgets a watch that {@link #next} has returned, and that the member was not asked to create. */
+    synchronized void withdraw(MemberWatch one) {
+        requested.remove(one.id());
+    }
+
+    /** Returns whether one of the watches that wait is {@link Watch#isResumed() resumed}. */
+    synchronized boolean hasResumedWatch() {
+        return waiting.stream().anyMatch(one -> one.watch().isResumed());
+    }
+
     /** Returns whether to send a ping now. There is no need while the member owes a response. */
     synchronized boolean beginPing() {
         boolean isNeeded = !isPinged && requested.isEmpty();
@@ -100,6 +110,11 @@ final class MemberWatches {
             reports.created(id, response.header().revision());
         }
         return one;
+    }
+
+    /** Whether etcd itself is known to respond. Otherwise the requests go one at a time. */
+    synchronized boolean isEtcd() {
+        return server == Server.ETCD;
     }
 
     /** Whether a proxy responds that does not pass everything on. */

@@ -20,7 +20,8 @@ import java.util.function.Supplier;
  *
  * <p>A member that is cut off from the cluster reports progress, too, and knows nothing of newer changes. So the copy
  * is confirmed in two steps: a read with a quorum finds the revision of the store, and then the watch has to reach it.
- * If the member's progress reports stay away, a read compares the range with the copy.
+ * If the member's progress reports stay away, a read compares the range with the copy. If they differ for long, the
+ * mirror loads the range again; see {@link Stall}.
  */
 final class MirrorWatch {
     private static final Duration INTERVAL = Duration.ofSeconds(5);
@@ -30,13 +31,13 @@ final class MirrorWatch {
     /** Reports have stayed away for 300 ms when the pause is so long. A new watch delays them for 100 ms. */
     private static final Duration PAUSE_WITHOUT_REPORTS = FIRST_PAUSE.multipliedBy(16);
 
-    private final String name;
-    private final RangeReader reader;
+    private final WatchedRange range;
     private final Environment environment;
     private final LocalCopy copy = new LocalCopy(this::ended);
     private final Watch watch;
     private final Set<Waiter> waiters = new OrderedSet<>();
     private final AtomicBoolean isComparing = new AtomicBoolean();
+    private final Stall stall = new Stall();
     private volatile long confirmedAt;
     private volatile Optional<Confirmation> confirmation = Optional.empty();
 
@@ -59,14 +60,9 @@ final class MirrorWatch {
         }
     }
 
-    /**
-     * A watch that has not started.
-     *
-     * @param name names the mirror in the log
-     */
-    MirrorWatch(Watches watches, WatchedRange range, String name) {
-        this.name = name;
-        this.reader = range.reader();
+    /** A watch that has not started. */
+    MirrorWatch(Watches watches, WatchedRange range) {
+        this.range = range;
         this.environment = watches.environment();
         this.watch = new Watch(watches, range, WatchOptions.fromSnapshot(), copy, this::moved);
     }
@@ -103,7 +99,7 @@ final class MirrorWatch {
     private void ended(Supplier<RuntimeException> reason) {
         RuntimeException exception = reason.get();
         if (!(exception instanceof CallCancelledException) || WatchExceptions.isInternalError(exception)) {
-            environment.events().mirrorEnded(name, exception);
+            environment.events().mirrorEnded(range.toString(), exception);
         }
         waiters.forEach(this::fail);
     }
@@ -130,7 +126,7 @@ final class MirrorWatch {
         long askedAt = environment.nanoTime();
         WatchPosition before = watch.position();
         Futures.whenDone(
-                reader.start(false).thenCompose(present -> confirm(before, present.position(), askedAt)),
+                range.reader().start(false).thenCompose(present -> confirm(before, present.position(), askedAt)),
                 (done, failure) -> {
                     if (failure != null) {
                         readFailed(failure);
@@ -196,7 +192,7 @@ final class MirrorWatch {
         } else if (!copy.isOpen()) {
             fail(waiter);
         } else {
-            if (!watch.requestProgress() || pause.compareTo(PAUSE_WITHOUT_REPORTS) >= 0) {
+            if (!watch.requestProgress(waiter.revision) || pause.compareTo(PAUSE_WITHOUT_REPORTS) >= 0) {
                 copy.latest().ifPresent(this::compare);
             }
             Duration longer = pause.multipliedBy(2);
@@ -214,7 +210,7 @@ final class MirrorWatch {
         }
         Optional<Confirmation> earlier = confirmation;
         Futures.whenDone(
-                reader.modifiedAfter(now.position().revision()),
+                range.reader().modifiedAfter(now.position().revision()),
                 (found, failure) -> {
                     isComparing.set(false);
                     if (failure != null) {
@@ -225,8 +221,17 @@ final class MirrorWatch {
                     if (found.entries().isEmpty()
                             && found.count() == now.entries().size()) {
                         watch.skipTo(found.position(), () -> copy.isAt(now));
+                    } else if (WatchState.includes(found.position(), now.position())
+                            && stall.isTooLong(now, environment.nanoTime())) {
+                        watch.reload(() -> copy.isAt(now));
                     }
                 },
                 watch::onInternalError);
+    }
+
+    /** Returns the name of the mirror in messages. */
+    @Override
+    public String toString() {
+        return "the mirror of " + range;
     }
 }

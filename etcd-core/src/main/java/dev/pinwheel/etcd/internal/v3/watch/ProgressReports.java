@@ -18,12 +18,20 @@ import java.util.Map;
  *       at some point.
  * </ul>
  *
+ * <p>A report that single watches have asked for goes only to them, so that its cost does not grow with the number of
+ * watches. The others get one after {@link #request()}.
+ *
  * @param <W> names a watch
  */
 final class ProgressReports<W> {
     private static final long NOT_CREATED = Long.MAX_VALUE;
 
     private final Map<W, Known> watches = new LinkedHashMap<>();
+
+    /** The watches that wait for a report which they have asked for. */
+    private final Map<W, Known> asking = new LinkedHashMap<>();
+
+    private boolean isNextForAll = true;
     private long requests;
 
     /** The member had handled at least so many requests when it computed the last report. */
@@ -38,6 +46,7 @@ final class ProgressReports<W> {
         private final long start;
         private long createdAt = NOT_CREATED;
         private long reported;
+        private long awaited;
 
         private Known(long requestsBefore, long start) {
             this.requestsBefore = requestsBefore;
@@ -63,6 +72,7 @@ final class ProgressReports<W> {
 
     synchronized void remove(W watch) {
         watches.remove(watch);
+        asking.remove(watch);
     }
 
     /** A response shows that the member's store has come so far. */
@@ -85,6 +95,21 @@ final class ProgressReports<W> {
      * {@code created}, a report would be mistaken for that of an old member.
      */
     synchronized boolean request() {
+        isNextForAll = true;
+        return count();
+    }
+
+    /** Does the same as {@link #request()} for one watch, which waits for a revision. */
+    synchronized boolean request(W watch, long revision) {
+        Known known = watches.get(watch);
+        if (known != null) {
+            known.awaited = Math.max(known.awaited, revision);
+            asking.put(watch, known);
+        }
+        return count();
+    }
+
+    private boolean count() {
         boolean isUseful = isTrusted && hasCreated;
         if (isUseful) {
             requests++;
@@ -110,21 +135,24 @@ final class ProgressReports<W> {
         }
         storeReached(revision);
         handled++;
+        Map<W, Known> concerned = isNextForAll ? watches : asking;
+        isNextForAll &= asking.isEmpty();
         if (!version.defersReports()) {
-            for (Known known : watches.values()) {
+            for (Known known : concerned.values()) {
                 if (revision > known.createdAt) {
                     handled = Math.max(handled, known.requestsBefore + 1);
                 }
             }
         }
         List<W> confirmed = new ArrayList<>();
-        watches.forEach((watch, known) -> {
+        concerned.forEach((watch, known) -> {
             // Until its created has arrived, the member holds back the changes of a watch.
             if (known.createdAt != NOT_CREATED && handled > known.requestsBefore && revision > known.reported) {
                 known.reported = revision;
                 confirmed.add(watch);
             }
         });
+        asking.values().removeIf(known -> known.reported >= known.awaited);
         return confirmed;
     }
 

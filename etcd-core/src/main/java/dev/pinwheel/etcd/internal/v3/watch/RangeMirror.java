@@ -10,15 +10,15 @@ import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.observe.UnclosedResources;
 import dev.pinwheel.etcd.v3.kv.KeyValue;
 import dev.pinwheel.etcd.v3.watch.Mirror;
+import java.lang.ref.Reference;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
-/** The mirror that users get. Closed by the client if the application forgets to. */
+/** The mirror that users get. If the application forgets to close one that has no listener, the client does. */
 final class RangeMirror implements Mirror {
-    private final String name;
     private final MirrorWatch watch;
     private final LocalCopy copy;
     private final Calls calls;
@@ -28,16 +28,14 @@ final class RangeMirror implements Mirror {
     /**
      * A mirror whose copy is complete.
      *
-     * @param name names the mirror in messages
      * @param calls limit {@link #await}
      */
-    RangeMirror(String name, MirrorWatch watch, Calls calls, UnclosedResources unclosed, Throwable openedHere) {
-        this.name = name;
+    RangeMirror(MirrorWatch watch, Calls calls, UnclosedResources unclosed, Throwable openedHere) {
         this.watch = watch;
         this.copy = watch.copy();
         this.calls = calls;
         this.listeners = new ChangeListeners(copy, calls.callbacks(), calls.events());
-        this.tracking = unclosed.track(this, name, watch::close, openedHere);
+        this.tracking = unclosed.track(this, watch.toString(), watch::close, openedHere);
     }
 
     @Override
@@ -59,12 +57,22 @@ final class RangeMirror implements Mirror {
     @Override
     public void onChange(Consumer<List<KeyValue>> listener) {
         listeners.add(requireNonNull(listener, "listener"));
+        markInUse();
     }
 
     @Override
     public CompletableFuture<Void> onKeyChanges(Consumer<Changes> listener) {
         requireNonNull(listener, "listener");
-        return new KeyListener(copy, listener, calls.callbacks(), calls.runtime(), calls.events()).start();
+        CompletableFuture<Void> end =
+                new KeyListener(copy, listener, calls.callbacks(), calls.runtime(), calls.events()).start();
+        markInUse();
+        return end;
+    }
+
+    /** An application that listens to a mirror need not refer to it. */
+    private void markInUse() {
+        tracking.closed();
+        Reference.reachabilityFence(this);
     }
 
     @Override
@@ -78,7 +86,8 @@ final class RangeMirror implements Mirror {
                     + ", in the v3 API; give that of a response or an event of this client");
         }
         calls.await(BackgroundWork.bounded(
-                "waiting until " + name + " includes " + position, () -> watch.whenReached(position.revision())));
+                "waiting until " + watch + " includes " + position, () -> watch.whenReached(position.revision())));
+        Reference.reachabilityFence(this);
     }
 
     @Override

@@ -3,14 +3,16 @@ package dev.pinwheel.etcd.internal.v3.watch;
 import dev.pinwheel.etcd.Bytes;
 import dev.pinwheel.etcd.v3.kv.KeyValue;
 import dev.pinwheel.etcd.v3.watch.KeyChange;
+import dev.pinwheel.etcd.v3.watch.WatchEvent;
 import java.util.AbstractList;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.RandomAccess;
 
 /**
- * Entries in key order. Immutable: a changed copy shares all blocks but one with the original, so that a change costs
+ * Entries in key order. Immutable: a changed copy shares all unchanged blocks with the original, so that a change costs
  * about the same in a list of 100 and one of 100,000 entries.
  */
 final class SortedEntries extends AbstractList<KeyValue> implements RandomAccess {
@@ -61,51 +63,60 @@ final class SortedEntries extends AbstractList<KeyValue> implements RandomAccess
         if (blocks.length == 0) {
             return Optional.empty();
         }
-        KeyValue[] block = blocks[blockOf(key)];
+        KeyValue[] block = blocks[blockOf(Arrays.asList(blocks), key)];
         int at = search(block, key);
         return at < 0 ? Optional.empty() : Optional.of(block[at]);
     }
 
-    /** Returns a copy with this entry, which replaces that of the same key. */
-    SortedEntries with(KeyValue entry) {
-        if (blocks.length == 0) {
-            return new SortedEntries(new KeyValue[][] {{entry}});
+    /** Returns a copy with these puts and deletions. */
+    SortedEntries after(List<WatchEvent> changes) {
+        List<KeyValue[]> changed = new ArrayList<>(Arrays.asList(blocks));
+        for (WatchEvent change : changes) {
+            if (change instanceof WatchEvent.Put put) {
+                put(changed, put.entry());
+            } else {
+                remove(changed, ((WatchEvent.Delete) change).keyBytes());
+            }
         }
-        int index = blockOf(entry.keyBytes());
-        KeyValue[] block = blocks[index];
-        int at = search(block, entry.keyBytes());
-        if (at >= 0) {
-            KeyValue[] changed = block.clone();
-            changed[at] = entry;
-            return replace(index, changed);
-        }
-        KeyValue[] longer = new KeyValue[block.length + 1];
-        int before = -at - 1;
-        System.arraycopy(block, 0, longer, 0, before);
-        longer[before] = entry;
-        System.arraycopy(block, before, longer, before + 1, block.length - before);
-        return longer.length <= MAX_BLOCK
-                ? replace(index, longer)
-                : replace(
-                        index,
-                        Arrays.copyOf(longer, longer.length / 2),
-                        Arrays.copyOfRange(longer, longer.length / 2, longer.length));
+        return new SortedEntries(changed.toArray(KeyValue[][]::new));
     }
 
-    /** Returns a copy without the entry of a key. */
-    SortedEntries without(Bytes key) {
-        int index = blocks.length == 0 ? -1 : blockOf(key);
-        int at = index < 0 ? -1 : search(blocks[index], key);
+    private static void put(List<KeyValue[]> blocks, KeyValue entry) {
+        if (blocks.isEmpty()) {
+            blocks.add(new KeyValue[] {entry});
+            return;
+        }
+        int index = blockOf(blocks, entry.keyBytes());
+        KeyValue[] block = blocks.get(index);
+        int at = search(block, entry.keyBytes());
+        KeyValue[] changed = Arrays.copyOf(block, at < 0 ? block.length + 1 : block.length);
         if (at < 0) {
-            return this;
+            at = -at - 1;
+            System.arraycopy(block, at, changed, at + 1, block.length - at);
         }
-        KeyValue[] block = blocks[index];
+        changed[at] = entry;
+        if (changed.length <= MAX_BLOCK) {
+            blocks.set(index, changed);
+        } else {
+            blocks.set(index, Arrays.copyOf(changed, changed.length / 2));
+            blocks.add(index + 1, Arrays.copyOfRange(changed, changed.length / 2, changed.length));
+        }
+    }
+
+    private static void remove(List<KeyValue[]> blocks, Bytes key) {
+        int index = blockOf(blocks, key);
+        int at = blocks.isEmpty() ? -1 : search(blocks.get(index), key);
+        if (at < 0) {
+            return;
+        }
+        KeyValue[] block = blocks.get(index);
         if (block.length == 1) {
-            return replace(index);
+            blocks.remove(index);
+        } else {
+            KeyValue[] shorter = Arrays.copyOf(block, block.length - 1);
+            System.arraycopy(block, at + 1, shorter, at, shorter.length - at);
+            blocks.set(index, shorter);
         }
-        KeyValue[] shorter = Arrays.copyOf(block, block.length - 1);
-        System.arraycopy(block, at + 1, shorter, at, shorter.length - at);
-        return replace(index, shorter);
     }
 
     /** Returns the changes that lead from earlier entries to these, the removals first. */
@@ -113,21 +124,13 @@ final class SortedEntries extends AbstractList<KeyValue> implements RandomAccess
         return Difference.between(earlier.blocks, blocks);
     }
 
-    private SortedEntries replace(int index, KeyValue[]... by) {
-        KeyValue[][] changed = new KeyValue[blocks.length - 1 + by.length][];
-        System.arraycopy(blocks, 0, changed, 0, index);
-        System.arraycopy(by, 0, changed, index, by.length);
-        System.arraycopy(blocks, index + 1, changed, index + by.length, blocks.length - index - 1);
-        return new SortedEntries(changed);
-    }
-
     /** The index of the block that has the key, or would have it. */
-    private int blockOf(Bytes key) {
+    private static int blockOf(List<KeyValue[]> blocks, Bytes key) {
         int low = 0;
-        int high = blocks.length - 1;
+        int high = blocks.size() - 1;
         while (low < high) {
             int middle = (low + high + 1) >>> 1;
-            if (blocks[middle][0].keyBytes().compareTo(key) <= 0) {
+            if (blocks.get(middle)[0].keyBytes().compareTo(key) <= 0) {
                 low = middle;
             } else {
                 high = middle - 1;

@@ -3,6 +3,7 @@ package dev.pinwheel.etcd.internal.v3.watch;
 import dev.pinwheel.etcd.EtcdException;
 import dev.pinwheel.etcd.WatchPosition;
 import dev.pinwheel.etcd.internal.engine.Steps;
+import dev.pinwheel.etcd.internal.observe.ClientEvents;
 import dev.pinwheel.etcd.internal.observe.WatchLag;
 import dev.pinwheel.etcd.internal.runtime.Futures;
 import dev.pinwheel.etcd.internal.runtime.Timer;
@@ -16,8 +17,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongPredicate;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Runs one watch: does what its {@link WatchState} decides, and delivers its events as its listener requests them. Has
@@ -39,13 +40,14 @@ final class Watch implements EventSource {
     /** Ends when the watch has read where it starts, or has ended. */
     private final CompletableFuture<Void> firstRead = new CompletableFuture<>();
 
-    private volatile @Nullable WatchStream lastStream;
+    private volatile LongPredicate progressRequests = revision -> true;
 
     // Only steps use the fields below.
     private WatchState state;
     private WatchOptions optionsOfMember;
     private boolean hasBegun;
     private boolean isBehind;
+    private boolean isReloading;
     private boolean opensEarly;
     private boolean skipsPast;
     private Runnable whenSkipped = () -> {};
@@ -114,6 +116,11 @@ final class Watch implements EventSource {
         return Math.max(withoutStream.nanos(), backlog.lag());
     }
 
+    /** Returns whether the application has chosen where the watch starts, which may be long ago. */
+    boolean isResumed() {
+        return options.start().isPresent() && !watches.isInternal(this);
+    }
+
     WatchedRange range() {
         return range;
     }
@@ -124,9 +131,8 @@ final class Watch implements EventSource {
     }
 
     /** Asks the member how far the watch has come; see {@link WatchStream#requestProgress}. */
-    boolean requestProgress() {
-        WatchStream stream = lastStream;
-        return stream == null || stream.requestProgress();
+    boolean requestProgress(long revision) {
+        return progressRequests.test(revision);
     }
 
     /** Skips the changes up to a position, if the listener's copy of the range is still the one of that position. */
@@ -134,6 +140,18 @@ final class Watch implements EventSource {
         steps.add(() -> {
             if (isSame.getAsBoolean()) {
                 advance(state.skippedTo(present));
+            }
+        });
+    }
+
+    /**
+     * Continues with a snapshot, as after a compaction, if the listener's copy of the range has not moved meanwhile.
+     */
+    void reload(BooleanSupplier isSame) {
+        steps.add(() -> {
+            if (isSame.getAsBoolean() && state.task() instanceof WatchTask.Receive) {
+                isReloading = true;
+                advance(state.compacted());
             }
         });
     }
@@ -193,7 +211,7 @@ final class Watch implements EventSource {
             skipsPast = false;
             isBehind = false;
             opensEarly = false;
-            lastStream = stream;
+            progressRequests = revision -> stream.requestProgress(created, revision);
             steps.doing(created, () -> stream.cancel(created));
             stream.create(created);
         }
@@ -209,12 +227,22 @@ final class Watch implements EventSource {
                 (found, failure) -> steps.addIfCurrent(read, () -> {
                     steps.stopCurrent();
                     if (failure == null) {
-                        watches.reportGap(this, task);
+                        reportGap(task);
                         found(found);
                     } else {
                         readFailed(failure);
                     }
                 }));
+    }
+
+    private void reportGap(WatchTask.Read done) {
+        ClientEvents events = watches.environment().events();
+        if (isReloading) {
+            events.mirrorReloaded(range.toString());
+        } else if (done instanceof WatchTask.Resync gap && !watches.isInternal(this)) {
+            events.watchGap(range.toString(), gap.reason(), gap.withEntries());
+        }
+        isReloading = false;
     }
 
     private void found(RangeRead found) {

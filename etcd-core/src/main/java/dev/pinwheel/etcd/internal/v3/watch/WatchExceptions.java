@@ -1,9 +1,13 @@
 package dev.pinwheel.etcd.internal.v3.watch;
 
 import dev.pinwheel.etcd.CallCancelledException;
+import dev.pinwheel.etcd.InvalidResponseException;
 import dev.pinwheel.etcd.Outcome;
 import dev.pinwheel.etcd.RefusedException;
 import dev.pinwheel.etcd.WatchGapException;
+import dev.pinwheel.etcd.internal.failover.Targets;
+import dev.pinwheel.etcd.internal.v3.GrpcStream;
+import java.net.URI;
 
 /** Makes the exceptions with which a watch ends. */
 final class WatchExceptions {
@@ -37,6 +41,15 @@ final class WatchExceptions {
                 "the watch of " + range + " was cancelled, because the client threw " + cause,
                 Outcome.NOT_APPLIED,
                 cause);
+    }
+
+    static GrpcStream.End tooLarge(WatchedRange range, URI target, int bodyLimit) {
+        String message = "the watch of " + range + " has ended, because a change is longer than the body limit of "
+                + bodyLimit + " bytes; raise bodyLimit in the builder, and watch again from the last position";
+        return new GrpcStream.End(
+                GrpcStream.End.Kind.REFUSED,
+                () -> new InvalidResponseException(
+                        message, Targets.endpointOf(target), 200, Outcome.NOT_APPLIED, null));
     }
 
     static RuntimeException gap(WatchedRange range, WatchTask.ReportGap gap) {

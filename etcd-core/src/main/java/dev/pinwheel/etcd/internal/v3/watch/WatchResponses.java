@@ -16,7 +16,7 @@ final class WatchResponses implements GrpcStream.Listener {
     private final WatchGroups groups;
     private final ProgressReports<Long> reports;
     private final boolean isOwn;
-    private final Runnable whenResponded;
+    private final Watches watches;
     private final AtomicBoolean hasResponded = new AtomicBoolean(true);
 
     /**
@@ -30,13 +30,13 @@ final class WatchResponses implements GrpcStream.Listener {
             WatchGroups groups,
             ProgressReports<Long> reports,
             boolean isOwn,
-            Runnable whenResponded) {
+            Watches watches) {
         this.stream = stream;
         this.members = members;
         this.groups = groups;
         this.reports = reports;
         this.isOwn = isOwn;
-        this.whenResponded = whenResponded;
+        this.watches = watches;
     }
 
     /** Returns whether a message has arrived since the last call; on the stream of a slow watch, one with changes. */
@@ -50,7 +50,7 @@ final class WatchResponses implements GrpcStream.Listener {
     }
 
     private void read(byte[] message) {
-        whenResponded.run();
+        watches.streamResponded();
         if (!isOwn) {
             hasResponded.set(true);
         }
@@ -74,6 +74,7 @@ final class WatchResponses implements GrpcStream.Listener {
     }
 
     private void created(WatchResponse response) throws MalformedMessageException {
+        stream.ifOpen(open -> watches.proxy().responded(open.endpoint(), response));
         if (members.endPing()) {
             if (!response.isCanceled()) { // A server that is not etcd may accept the range.
                 stream.cancel(response.id());
@@ -96,7 +97,9 @@ final class WatchResponses implements GrpcStream.Listener {
     }
 
     private void pass(WatchResponse response, int size) {
-        if (response.isCanceled()) {
+        if (response.isTooLarge()) {
+            tooLarge(response.id());
+        } else if (response.isCanceled()) {
             cancelled(response);
         } else if (response.changes().isEmpty() && !response.isFragment()) {
             progressed(response.id(), response.header().revision());
@@ -111,6 +114,16 @@ final class WatchResponses implements GrpcStream.Listener {
     private void progressed(long id, long revision) {
         tell(groups.find(id), one -> one.watch().progressed(one, revision));
         groups.progressed(id, revision).ifPresent(stream::cancel);
+    }
+
+    /** Another attempt would get the same change, so the watches end. */
+    private void tooLarge(long id) {
+        stream.ifOpen(open -> tell(
+                groups.find(id),
+                one -> one.watch()
+                        .ended(
+                                one,
+                                WatchExceptions.tooLarge(one.watch().range(), open.endpoint(), watches.bodyLimit()))));
     }
 
     private void cancelled(WatchResponse response) {

@@ -46,7 +46,7 @@ final class WatchStream {
         this.streams = streams;
         this.isOwn = isOwn;
         this.whenEnded = whenEnded;
-        this.responses = new WatchResponses(this, members, groups, reports, isOwn, watches::streamResponded);
+        this.responses = new WatchResponses(this, members, groups, reports, isOwn, watches);
     }
 
     /** A stream for many watches. The member sends as fast as it can. The first watch opens the stream. */
@@ -100,11 +100,18 @@ final class WatchStream {
     }
 
     private void begin() {
-        if (!hasBegun && members.isEmpty()) {
-            close(); // A member that gets no request does not respond, and would become suspect.
+        if (!hasBegun) {
+            hasBegun = true;
+            createNextOrClose();
         }
-        hasBegun = true;
-        createNext();
+    }
+
+    private void createNextOrClose() {
+        if (members.isEmpty()) {
+            close(); // A member that gets no request does not respond, and would become suspect.
+        } else {
+            createNext();
+        }
     }
 
     /** Sends the requests that have waited for a response to others. */
@@ -113,12 +120,46 @@ final class WatchStream {
     }
 
     private void createNext() {
-        if (hasBegun) {
-            for (MemberWatch one : members.next()) {
-                byte[] request = one.request(version);
-                reports.creating(one.id(), one.start());
-                ifOpen(open -> open.send(request));
+        if (!hasBegun) {
+            return;
+        }
+        if (watches.proxy().isUnknown() && members.hasResumedWatch()) {
+            ping(); // The refusal shows whether the server is a proxy.
+        }
+        for (MemberWatch one : members.next()) {
+            byte[] request = one.request(version);
+            if (watches.proxy().isFound() && !members.isEtcd() && one.hasKnownStart()) {
+                sendUnlessCompacted(one, request);
+            } else {
+                send(one, request);
             }
+        }
+    }
+
+    private void sendUnlessCompacted(MemberWatch one, byte[] request) {
+        ifOpen(open -> watches.proxy()
+                .isCompacted(
+                        open.endpoint(),
+                        one,
+                        isCompacted -> after(Duration.ZERO, () -> {
+                            if (isCompacted) {
+                                members.withdraw(one);
+                                one.watch().compacted(one);
+                                createNextOrClose();
+                            } else {
+                                send(one, request);
+                            }
+                        })));
+    }
+
+    private void send(MemberWatch one, byte[] request) {
+        reports.creating(one.id(), one.start());
+        ifOpen(open -> open.send(request));
+    }
+
+    private void ping() {
+        if (members.beginPing()) {
+            ifOpen(open -> open.send(WatchRequests.ping()));
         }
     }
 
@@ -136,10 +177,13 @@ final class WatchStream {
         requests.execute(() -> ifOpen(open -> open.send(WatchRequests.cancel(id))));
     }
 
-    /** Asks how far the watches have come. Returns false if the member cannot report that. Others may not respond. */
-    boolean requestProgress() {
+    /**
+     * Asks whether a watch has reached a revision. Returns false if the member cannot report that. Others may not
+     * respond.
+     */
+    boolean requestProgress(MemberWatch one, long revision) {
         requests.execute(() -> {
-            if (reports.request()) {
+            if (reports.request(one.id(), revision)) {
                 ifOpen(open -> open.send(WatchRequests.progress()));
             }
         });
@@ -155,9 +199,7 @@ final class WatchStream {
             if (isDeaf || (!isOwn && members.isEmpty()) || !streams.endpoints().contains(open.endpoint())) {
                 close();
             } else if (!hasResponded) {
-                if (members.beginPing()) {
-                    open.send(WatchRequests.ping());
-                }
+                ping();
                 streams.ifUnreachable(open.endpoint(), () -> requests.execute(this::close));
             }
         });

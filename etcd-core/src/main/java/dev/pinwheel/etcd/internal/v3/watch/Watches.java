@@ -42,17 +42,15 @@ public final class Watches implements AutoCloseable {
     /** How servers and proxies refuse to pass on a response. */
     private static final String TOO_LARGE = "message larger than max";
 
-    /** Watches that a proxy has created have lower ids; see {@link MemberWatches}. */
-    private static final long FIRST_ID = 1L << 32;
-
     private final GrpcStreams streams;
 
     private final UnclosedResources unclosed;
     private final WriteGate writes;
+    private final ProxyCheck proxy;
     private final Set<Watch> open = new OrderedSet<>();
     private final Set<Watch> internal = new OrderedSet<>(); // Not in statistics and reports.
     private final WaitingBytes backlogs = new WaitingBytes();
-    private final AtomicLong lastId = new AtomicLong(FIRST_ID);
+    private final AtomicLong lastId = new AtomicLong(ProxyCheck.FIRST_ID);
     private final AtomicReference<@Nullable WatchStream> current = new AtomicReference<>();
     private final Semaphore ownStreams = new Semaphore(OWN_STREAMS);
     private final RevisionReads revisions = new RevisionReads();
@@ -71,6 +69,7 @@ public final class Watches implements AutoCloseable {
         this.streams = streams;
         this.unclosed = unclosed;
         this.writes = writes;
+        this.proxy = new ProxyCheck(streams.options());
     }
 
     /** Opens a watch whose events a thread waits for. */
@@ -113,7 +112,7 @@ public final class Watches implements AutoCloseable {
     /** Returns a publisher that opens a watch for each subscriber. */
     public Flow.Publisher<WatchEvent> publisher(WatchedRange range, WatchOptions options) {
         return new EventPublisher<>(
-                signal -> streams.options().callbacks().execute(signal),
+                streams.options().callbacks(),
                 environment().runtime(),
                 listener -> new Watch(this, range, options, listener, () -> {}));
     }
@@ -133,16 +132,14 @@ public final class Watches implements AutoCloseable {
      * @param calls limit how long the mirror's methods wait
      */
     public Mirror mirror(WatchedRange range, Calls calls) {
-        String name = "the mirror of " + range;
-        MirrorWatch watch = calls.await(new MirrorWatch(this, range, name).opening());
-        return new RangeMirror(name, watch, calls, unclosed, new Throwable("opened here"));
+        MirrorWatch watch = calls.await(new MirrorWatch(this, range).opening());
+        return new RangeMirror(watch, calls, unclosed, new Throwable("opened here"));
     }
 
     /** Does the same as {@link #mirror} without blocking. An early end of the future closes the mirror. */
     public CompletableFuture<Mirror> startMirror(WatchedRange range, Calls calls) {
-        String name = "the mirror of " + range;
         Throwable here = new Throwable("opened here");
-        MirrorWatch watch = new MirrorWatch(this, range, name);
+        MirrorWatch watch = new MirrorWatch(this, range);
         CompletableFuture<MirrorWatch> opening = calls.onEngine().start(watch.opening());
         Futures.whenDone(opening, (opened, failure) -> {
             if (failure != null) {
@@ -150,9 +147,9 @@ public final class Watches implements AutoCloseable {
             }
         });
         return calls.start(BackgroundWork.<MirrorWatch, Mirror, Mirror>acquiring(
-                name,
+                watch.toString(),
                 () -> opening,
-                opened -> new RangeMirror(name, opened, calls, unclosed, here),
+                opened -> new RangeMirror(opened, calls, unclosed, here),
                 Mirror::close,
                 mirror -> mirror));
     }
@@ -172,14 +169,11 @@ public final class Watches implements AutoCloseable {
 
     /** Returns how many nanoseconds each watch of the application is behind. */
     public LongStream lags() {
-        return open.stream().filter(watch -> !internal.contains(watch)).mapToLong(Watch::lag);
+        return open.stream().filter(watch -> !isInternal(watch)).mapToLong(Watch::lag);
     }
 
-    /** Reports a gap, if that was the reason for a read. */
-    void reportGap(Watch watch, WatchTask.Read done) {
-        if (done instanceof WatchTask.Resync gap && !internal.contains(watch)) {
-            environment().events().watchGap(watch.range().toString(), gap.reason(), gap.withEntries());
-        }
+    boolean isInternal(Watch watch) {
+        return internal.contains(watch);
     }
 
     Backlog newBacklog(Source.Listener<WatchEvent> listener) {
@@ -249,6 +243,14 @@ public final class Watches implements AutoCloseable {
     /** Reads the revision of the store. */
     CompletableFuture<RangeRead> readRevision(RangeReader reader) {
         return revisions.start(reader);
+    }
+
+    int bodyLimit() {
+        return streams.messageLimit();
+    }
+
+    ProxyCheck proxy() {
+        return proxy;
     }
 
     PingTimeout pingTimeout() {

@@ -3,6 +3,7 @@ package dev.pinwheel.etcd.internal.v3.watch;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.sun.management.ThreadMXBean;
 import dev.pinwheel.etcd.Bytes;
 import dev.pinwheel.etcd.ClientListener;
 import dev.pinwheel.etcd.WatchPosition;
@@ -10,12 +11,14 @@ import dev.pinwheel.etcd.WatchPosition.ApiVersion;
 import dev.pinwheel.etcd.internal.observe.ClientEvents;
 import dev.pinwheel.etcd.v3.kv.KeyValue;
 import dev.pinwheel.etcd.v3.watch.WatchEvent;
+import java.lang.management.ManagementFactory;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -57,6 +60,23 @@ class LocalCopyTest {
         assertThat(shown()).isEqualTo("b1");
         copy.event(new WatchEvent.Delete(Bytes.utf8("b"), 6, Optional.empty(), position(6)));
         assertThat(shown()).isEqualTo("a6");
+    }
+
+    @Test // V5: Memory measures the work, whatever else the machine does.
+    void manyDeletionsAtOnce_costLittleForEachKey() {
+        int keys = 200_000;
+        List<KeyValue> entries = IntStream.range(keys, 2 * keys)
+                .mapToObj(i -> KeyValue.of("" + i, ""))
+                .toList();
+        copy.event(new WatchEvent.Snapshot(entries, true, position(6)));
+        entries.forEach(entry -> copy.event(new WatchEvent.Delete(entry.keyBytes(), 7, Optional.empty(), position(6))));
+        ThreadMXBean threads = ManagementFactory.getPlatformMXBean(ThreadMXBean.class);
+        long before = threads.getCurrentThreadAllocatedBytes();
+
+        put("a", 7, true);
+
+        assertThat((threads.getCurrentThreadAllocatedBytes() - before) / keys).isLessThan(1_500);
+        assertThat(shown()).isEqualTo("a7");
     }
 
     @Test

@@ -3,10 +3,13 @@ package dev.pinwheel.etcd.internal.v3.watch;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pinwheel.etcd.Bytes;
+import dev.pinwheel.etcd.WatchPosition;
 import dev.pinwheel.etcd.v3.kv.KeyValue;
+import dev.pinwheel.etcd.v3.watch.WatchEvent;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
 import net.jqwik.api.ForAll;
@@ -15,6 +18,7 @@ import net.jqwik.api.constraints.IntRange;
 
 /** The entries of a mirror, against a sorted map. */
 class SortedEntriesProperties {
+    private static final WatchPosition POSITION = new WatchPosition(WatchPosition.ApiVersion.V3, "", 1);
 
     @Property(tries = 100)
     void anyChanges_leaveTheEntriesOfASortedMap(
@@ -30,16 +34,22 @@ class SortedEntriesProperties {
         SortedEntries entries = SortedEntries.of(List.copyOf(model.values()));
         List<KeyValue> before = new ArrayList<>(entries);
         SortedEntries original = entries;
+        List<WatchEvent> revision = new ArrayList<>();
         for (int i = 0; i < 2_000; i++) {
             KeyValue entry = entry(random, keys);
             if (random.nextInt(3) > 0) {
                 model.put(entry.keyBytes(), entry);
-                entries = entries.with(entry);
+                revision.add(new WatchEvent.Put(entry, Optional.empty(), POSITION));
             } else {
                 model.remove(entry.keyBytes());
-                entries = entries.without(entry.keyBytes());
+                revision.add(new WatchEvent.Delete(entry.keyBytes(), 1, Optional.empty(), POSITION));
+            }
+            if (random.nextInt(5) == 0) {
+                entries = entries.after(revision);
+                revision.clear();
             }
         }
+        entries = entries.after(revision);
         assertThat(entries).containsExactlyElementsOf(model.values());
         assertThat(original).as("never changes").containsExactlyElementsOf(before);
         for (int i = 0; i < 100; i++) {

@@ -47,17 +47,20 @@ public final class FakeWatches {
 
     /** Returns whether a request to create a watch lets the member cut long responses. */
     public static boolean isCut(byte[] create) {
+        return numberOf(create, 8) != 0;
+    }
+
+    /** Returns the id that a request to create a watch asks for. */
+    public static long idOf(byte[] create) {
+        return numberOf(create, 7);
+    }
+
+    private static long numberOf(byte[] request, int field) {
         try {
-            ProtoReader reader = new ProtoReader(create);
+            ProtoReader reader = new ProtoReader(request);
             reader.next();
             ProtoReader content = reader.message();
-            while (content.next()) {
-                if (content.field() == 8) {
-                    return content.flag();
-                }
-                content.skip();
-            }
-            return false;
+            return content.next(field) ? content.number() : 0;
         } catch (MalformedMessageException e) {
             throw new AssertionError(e);
         }
@@ -76,6 +79,12 @@ public final class FakeWatches {
     /** How {@code etcd grpc-proxy} refuses a range without keys. */
     public static byte[] refusedWithoutHeader() {
         return message(new ProtoWriter().number(2, -1).flag(3, true).flag(4, true));
+    }
+
+    /** Returns whether a request is a ping, which asks for a range without keys. */
+    public static boolean isPing(byte[] request) {
+        byte[] ping = WatchRequests.ping();
+        return Arrays.equals(request, Arrays.copyOfRange(ping, GrpcMessageReader.PREFIX_LENGTH, ping.length));
     }
 
     /** All watches of the stream, or one with this id, have come so far. */
