@@ -50,7 +50,7 @@ final class DifferentialProperties {
         closers.forEach(Runnable::run);
     }
 
-    /** Has a fixed seed, so that no rare difference fails the default run by chance. */
+    /** Has a fixed seed, so that a rare difference cannot make the default run fail randomly. */
     @Property(tries = 10, seed = "1", edgeCases = EdgeCasesMode.NONE)
     @AddLifecycleHook(SkipWithoutEtcd.class)
     void fixedSequences_getSameResponsesFromBoth(@ForAll("sequences") List<List<Step>> sequences)
