@@ -12,6 +12,7 @@ import dev.pinwheel.etcd.internal.v3.join.KvJoins;
 import dev.pinwheel.etcd.internal.v3.kv.ConflictQueues;
 import dev.pinwheel.etcd.internal.v3.kv.GuardKeys;
 import dev.pinwheel.etcd.internal.v3.kv.KvServices;
+import dev.pinwheel.etcd.internal.v3.kv.LeaseGrants;
 import dev.pinwheel.etcd.internal.v3.lease.KeptLeases;
 import dev.pinwheel.etcd.internal.v3.lease.LeaseServices;
 import dev.pinwheel.etcd.internal.v3.lease.LossNotices;
@@ -63,6 +64,7 @@ record V3Parts(
                 new LockServices(leases, new OpenLocks(calls.events())),
                 new KvServices(
                         kept,
+                        new LeaseGrants(),
                         watches,
                         once,
                         new KvJoins(calls.timer(), engine.settings().bodyLimit()),

@@ -28,6 +28,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The API for keys and values, on a cluster that works. */
 class KvTest {
@@ -177,9 +178,13 @@ class KvTest {
         assertThat(etcd.store().entries()).isEmpty();
     }
 
-    @Test
-    void transact_whoseWorkReadsACompactedRevision_throws() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void transact_whoseWorkReadsACompactedRevision_throws(boolean hasRead) {
         assertThatThrownBy(() -> kv.transact(tx -> {
+                    if (hasRead) {
+                        tx.get("b");
+                    }
                     etcd.then(request ->
                             ScriptedTransport.grpcError(11, "etcdserver: mvcc: required revision has been compacted"));
                     return client.kv().get(Get.key("a").atRevision(1));

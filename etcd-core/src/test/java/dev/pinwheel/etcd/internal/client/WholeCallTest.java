@@ -10,17 +10,20 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import dev.pinwheel.etcd.CallCancelledException;
+import dev.pinwheel.etcd.DeadlineExceededException;
 import dev.pinwheel.etcd.EtcdException;
 import dev.pinwheel.etcd.Outcome;
 import dev.pinwheel.etcd.RefusedException;
 import dev.pinwheel.etcd.RefusedException.Reason;
 import dev.pinwheel.etcd.spi.HttpRequest;
 import dev.pinwheel.etcd.v3.EtcdClient;
+import dev.pinwheel.etcd.v3.kv.AsyncKv;
 import dev.pinwheel.etcd.v3.kv.KeyValue;
 import dev.pinwheel.etcd.v3.kv.Kv;
 import dev.pinwheel.etcd.v3.kv.Put;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -29,6 +32,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Calls of several requests, whose outcome speaks of all of them (E5, K3). */
@@ -97,6 +101,65 @@ class WholeCallTest {
         join(call, SOON);
         assertThat(kv.get("k0").orElseThrow().leaseId())
                 .isNotIn(0L, kv.get("k1").orElseThrow().leaseId());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "8, mvcc: database space exceeded, false",
+        "14, request timed out, false",
+        "8, mvcc: database space exceeded, true"
+    })
+    void putAll_failureOfALaterBatch_keepsItsReason(int code, String reason, boolean isOfGrant) {
+        List<Put> puts = new ArrayList<>(puts(127));
+        puts.add(isOfGrant ? Put.of("last", "1").withTtl(SOON) : Put.of("last", "1"));
+        etcd.then(etcd::answer).then(request -> grpcError(code, "etcdserver: " + reason));
+
+        assertThatThrownBy(() -> kv.putAll(puts)).hasMessageContainingAll("first 127 puts are written", reason);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void burstOfPutsWithTtl_writesDoNotWaitForAllGrants(boolean isOnce) {
+        try (EtcdClient direct = etcd.builder()
+                .transport(network)
+                .callbackExecutor(Runnable::run)
+                .build()) {
+            AsyncKv async =
+                    isOnce ? direct.async().kv().exactlyOnce() : direct.async().kv();
+            network.hold("LeaseGrant");
+            List<CompletableFuture<Put.Result>> burst =
+                    puts(1000).stream().map(put -> async.put(put.withTtl(SOON))).toList();
+            network.release();
+            burst.forEach(put -> join(put, SOON));
+        }
+
+        int unusedLeases = 0;
+        for (HttpRequest request : etcd.transport().sent()) {
+            unusedLeases += request.uri().getPath().endsWith("/LeaseGrant") ? 1 : -1;
+            assertThat(unusedLeases).isLessThan(500);
+        }
+    }
+
+    @Test
+    void grantsThatEndWhileTheyWait_leaveRoomForOthers() {
+        AsyncKv hasty = client.withDeadline(Duration.ofSeconds(1)).async().kv();
+        network.hold("LeaseGrant");
+        List<CompletableFuture<Put.Result>> running = puts(128).stream()
+                .map(put -> client.async().kv().put(put.withTtl(SOON)))
+                .toList();
+        puts(200).forEach(put -> hasty.put(put.withTtl(SOON)).cancel(true));
+
+        assertThatThrownBy(() -> client.withDeadline(Duration.ofSeconds(1))
+                        .kv()
+                        .put(Put.of("a", "1").withTtl(SOON)))
+                .isInstanceOfSatisfying(
+                        DeadlineExceededException.class,
+                        late -> assertThat(late.outcome()).isEqualTo(Outcome.NOT_APPLIED))
+                .hasMessageContaining("earlier grants");
+
+        network.release();
+        running.forEach(put -> join(put, SOON));
+        putAll_withTtls_grantsAllLeasesAtOnce();
     }
 
     @Test

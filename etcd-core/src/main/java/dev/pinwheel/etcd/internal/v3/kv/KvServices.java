@@ -9,12 +9,19 @@ import dev.pinwheel.etcd.v3.kv.Put;
  * What the keys and values of all views of a client share.
  *
  * @param leases grants those of keys with a time to live
+ * @param grants keeps those grants from holding up the writes
  * @param once applies writes exactly once
  * @param joins lets gets and plain puts share transactions
  * @param turns of transactions that have met a conflict
  */
 public record KvServices(
-        KeyLeases leases, Watches watches, OnceWrites once, Joins joins, GuardKeys guards, ConflictQueues turns) {
+        KeyLeases leases,
+        LeaseGrants grants,
+        Watches watches,
+        OnceWrites once,
+        Joins joins,
+        GuardKeys guards,
+        ConflictQueues turns) {
 
     /**
      * Checks that a put does not use a lease that the client has lost.

@@ -59,7 +59,7 @@ public record KvView(
         if (!isOnce && put.ttl().isEmpty()) {
             return isJoined ? services.joins().put(operations, put, Optional.empty()) : operations.put(put);
         }
-        TimedKeys timed = new TimedKeys(services.leases());
+        TimedKeys timed = new TimedKeys(services);
         Put leased = timed.lease(put);
         if (!isOnce) {
             return isJoined
@@ -77,7 +77,7 @@ public record KvView(
         if (isOnce) {
             return tryWrite(ConditionalWrite.putIfAbsent(put));
         }
-        TimedKeys timed = new TimedKeys(services.leases());
+        TimedKeys timed = new TimedKeys(services);
         return timed.afterGrants(timed.using(tryWrite(ConditionalWrite.putIfAbsent(timed.lease(put))), wrote -> wrote));
     }
 
@@ -90,7 +90,7 @@ public record KvView(
     }
 
     Steps<Txn.Result> commit(Txn txn) {
-        TimedKeys timed = new TimedKeys(services.leases());
+        TimedKeys timed = new TimedKeys(services);
         Txn leased = timed.lease(txn);
         return isOnce && !KvOperations.isReadOnly(txn)
                 ? timed.using(leased, services.once().commit(operations, leased, leased, timed.grants()))

@@ -83,7 +83,9 @@ final class PutAll {
                     return Steps.done(true);
                 },
                 failure -> {
-                    if (!Refusals.is(failure, Reason.TOO_LARGE) || batch.size() == 1) {
+                    boolean isTooLarge =
+                            Refusals.is(failure, Reason.TOO_LARGE) && failure.outcome() == Outcome.NOT_APPLIED;
+                    if (!isTooLarge || batch.size() == 1) {
                         throw ofWholeCall(failure, isLast);
                     }
                     int middle = batch.size() / 2;
@@ -94,7 +96,7 @@ final class PutAll {
 
     /** The grants and the transaction have a deadline each (F11). */
     private Steps<Txn.Result> commit(Txn batch) {
-        TimedKeys timed = new TimedKeys(view.services().leases());
+        TimedKeys timed = new TimedKeys(view.services());
         Txn leased = timed.lease(batch);
         Steps<Txn.Result> commit = timed.using(leased, view.commit(leased));
         return withOwnDeadline(timed.grants()).then(granted -> withOwnDeadline(commit));

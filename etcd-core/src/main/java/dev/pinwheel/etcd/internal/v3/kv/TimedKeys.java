@@ -25,11 +25,13 @@ import java.util.function.Predicate;
  */
 final class TimedKeys {
     private final KeyLeases leases;
+    private final LeaseGrants queue;
     private final Map<Long, Duration> needed = new LinkedHashMap<>();
     private final AtomicBoolean isDiscarded = new AtomicBoolean();
 
-    TimedKeys(KeyLeases leases) {
-        this.leases = leases;
+    TimedKeys(KvServices services) {
+        this.leases = services.leases();
+        this.queue = services.grants();
     }
 
     /** Returns the write with the id of its lease, which has to be granted first. */
@@ -73,7 +75,7 @@ final class TimedKeys {
         if (needed.isEmpty()) {
             return Steps.done(true);
         }
-        Steps<Boolean> grants = LeaseGrants.all(needed.entrySet().stream()
+        Steps<Boolean> grants = queue.all(needed.entrySet().stream()
                 .map(lease -> leases.grant(lease.getKey(), lease.getValue()))
                 .toList());
         return options -> {

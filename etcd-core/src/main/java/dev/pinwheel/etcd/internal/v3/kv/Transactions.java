@@ -18,6 +18,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** One call of {@code Kv.transact}: runs the work until its transaction succeeds. For one thread. */
 final class Transactions {
@@ -26,6 +27,9 @@ final class Transactions {
 
     /** The commits that have an unanswered copy, whose conditions may hold again. */
     private final List<UnansweredCommit> open = new ArrayList<>();
+
+    /** The last failure of the transaction's own requests, unlike those of other calls that the work makes. */
+    private @Nullable EtcdException ownFailure;
 
     /** All runs share the deadline of {@code calls}. */
     Transactions(Calls calls, KvView view) {
@@ -47,8 +51,9 @@ final class Transactions {
                     }
                 } catch (RefusedException refused) {
                     if (refused.reason() != Reason.COMPACTED
+                            || !refused.equals(ownFailure)
                             || transaction.firstRead().isEmpty()) {
-                        throw refused; // Also if the work itself has read an old revision.
+                        throw refused; // Also if the work has read an old revision by other means.
                     }
                 } catch (DeadlineExceededException late) {
                     throw pauses.conflicts() == 0 ? late : explained(late, pauses.conflicts());
@@ -65,12 +70,11 @@ final class Transactions {
         try {
             return requests.get();
         } catch (EtcdException failure) {
-            if (open.isEmpty() || failure.outcome() == Outcome.UNKNOWN) {
-                throw failure;
-            }
             String message = "the transaction may still be applied, outcome UNKNOWN: an attempt of an earlier run was"
                     + " not answered, and then: " + RestatedFailures.headline(failure);
-            throw RestatedFailures.of(failure, message, Outcome.UNKNOWN);
+            boolean isOfWholeCall = open.isEmpty() || failure.outcome() == Outcome.UNKNOWN;
+            ownFailure = isOfWholeCall ? failure : RestatedFailures.of(failure, message, Outcome.UNKNOWN);
+            throw ownFailure;
         }
     }
 
@@ -91,7 +95,7 @@ final class Transactions {
     }
 
     private Txn.Result commitRepeatably(BufferedTransaction transaction) {
-        TimedKeys timed = new TimedKeys(view.services().leases());
+        TimedKeys timed = new TimedKeys(view.services());
         transaction.lease(timed);
         ConditionalWrite write = transaction.repeatable().orElseThrow();
         Predicate<Answer> isOpen = answer -> answer.isRepeated() && transaction.hasReadMissingKey();

@@ -7,6 +7,7 @@ import dev.pinwheel.etcd.v3.kv.Delete;
 import dev.pinwheel.etcd.v3.kv.Get;
 import dev.pinwheel.etcd.v3.kv.Header;
 import dev.pinwheel.etcd.v3.kv.KeyRange;
+import dev.pinwheel.etcd.v3.kv.KeyValue;
 import dev.pinwheel.etcd.v3.kv.Operation;
 import dev.pinwheel.etcd.v3.kv.OperationResult;
 import dev.pinwheel.etcd.v3.kv.Put;
@@ -83,7 +84,9 @@ record LostResult(List<Operation> branch, Header header, boolean succeeded) {
                     : Optional.empty();
         } else if (branch.get(index) instanceof Delete delete) {
             Get deleted = Get.range(delete.range()).atRevision(before);
-            return Optional.of(delete.returnsPrevious() ? deleted : deleted.countOnly());
+            Get counted =
+                    isWritten(delete.range(), branch.subList(0, index)) ? deleted.keysOnly() : deleted.countOnly();
+            return Optional.of(delete.returnsPrevious() ? deleted : counted);
         }
         Get get = (Get) branch.get(index);
         boolean isAfter = isWritten(get.range(), branch.subList(0, index));
@@ -95,18 +98,23 @@ record LostResult(List<Operation> branch, Header header, boolean succeeded) {
         List<OperationResult> results = new ArrayList<>();
         for (int i = 0; i < branch.size(); i++) {
             Optional<Get.Result> read = read(i).map(get -> (Get.Result) reads.remove());
-            results.add(result(branch.get(i), read));
+            results.add(result(branch.get(i), branch.subList(0, i), read));
         }
         return new Txn.Result(header, succeeded, results);
     }
 
-    private OperationResult result(Operation operation, Optional<Get.Result> read) {
+    private OperationResult result(Operation operation, List<Operation> earlier, Optional<Get.Result> read) {
         if (operation instanceof Put) {
             return new Put.Result(header, read.flatMap(Get.Result::first));
         }
         Get.Result found = read.orElseThrow();
-        if (operation instanceof Delete) {
-            return new Delete.Result(header, found.count(), found.entries());
+        if (operation instanceof Delete delete) {
+            // If two deletions overlap, a key counts only for the first.
+            List<KeyValue> own = found.entries().stream()
+                    .filter(entry -> !isWritten(KeyRange.key(entry.keyBytes()), earlier))
+                    .toList();
+            long count = found.count() - (found.entries().size() - own.size());
+            return new Delete.Result(header, count, delete.returnsPrevious() ? own : List.of());
         }
         boolean isPast = ((Get) operation).revision() > 0;
         return new Get.Result(
