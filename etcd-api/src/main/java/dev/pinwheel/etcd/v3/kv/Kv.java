@@ -205,7 +205,8 @@ public interface Kv {
      *
      * <p>The outcome is also {@code UNKNOWN} in rare cases after a lost response. If etcd's history cannot show the
      * result of an applied write, {@code wasApplied()} gives true. If the client's keys below {@code pinwheel/} were
-     * deleted and the history was compacted, or if they were copied to another cluster, {@code wasApplied()} fails.
+     * deleted and the history was compacted, or if they were copied to another cluster, {@code wasApplied()} fails. The
+     * client deletes such a key itself if the database is full.
      *
      * <p>The promise does not hold behind a proxy that repeats requests, or in a process that was cloned with its
      * memory. After a crash of this process, its last write may still arrive. After a move to a restored or another

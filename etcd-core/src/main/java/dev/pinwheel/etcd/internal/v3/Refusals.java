@@ -5,6 +5,7 @@ import dev.pinwheel.etcd.RefusedException;
 import dev.pinwheel.etcd.RefusedException.Reason;
 import dev.pinwheel.etcd.internal.failover.CallKind;
 import dev.pinwheel.etcd.internal.protocol.Request;
+import dev.pinwheel.etcd.internal.protocol.RequestBody;
 import dev.pinwheel.etcd.internal.protocol.Response;
 import java.net.URI;
 import java.util.Map;
@@ -12,6 +13,13 @@ import org.jspecify.annotations.Nullable;
 
 /** Makes the exceptions for refused requests. */
 public final class Refusals {
+    /** The two sizes follow. A proxy says this about etcd's response, too. */
+    private static final String OVER_LIMIT = "received message larger than max";
+
+    private static final String FIX_OF_RESPONSE =
+            "; the request has another size, so a proxy has probably refused etcd's"
+                    + " response: ask for less at once, or raise the proxy's limit, such as --max-recv-bytes of etcd grpc-proxy";
+
     private static final Map<String, Reason> BY_TEXT = Map.of(
             "authentication failed, invalid user ID or password", Reason.WRONG_PASSWORD,
             "permission denied", Reason.PERMISSION_DENIED,
@@ -63,11 +71,13 @@ public final class Refusals {
     /** Explains why a call was refused, and whether etcd may have applied the write all the same. */
     static RefusedException of(Request request, Response response, GrpcStatus status) {
         Reason reason = reason(status);
-        // etcd applies a write, and then refuses it if the quota was reached meanwhile.
+        boolean isAboutResponse = status.reason().contains(OVER_LIMIT) && !namesSizeOf(request, status);
+        // etcd also applies a write, and then refuses it, if the quota was reached meanwhile.
         boolean isInDoubt = request.kind().isWrite()
                 && request.kind() != CallKind.EXACTLY_ONCE
-                && (response.isRepeated() || reason == Reason.OUT_OF_SPACE);
-        String text = describe(request, response.endpoint(), status, reason);
+                && (response.isRepeated() || isAboutResponse || reason == Reason.OUT_OF_SPACE);
+        String text = describe(request, response.endpoint(), status)
+                + (isAboutResponse ? FIX_OF_RESPONSE : fix(status, reason));
         return isInDoubt
                 ? new RefusedException(
                         reason, text + "; outcome UNKNOWN: the write may have been applied", Outcome.UNKNOWN)
@@ -77,11 +87,17 @@ public final class Refusals {
     /** Explains why a stream was refused. */
     static RefusedException of(Request stream, URI endpoint, GrpcStatus status) {
         Reason reason = reason(status);
-        return new RefusedException(reason, describe(stream, endpoint, status, reason));
+        return new RefusedException(reason, describe(stream, endpoint, status) + fix(status, reason));
     }
 
-    private static String describe(Request request, URI endpoint, GrpcStatus status, Reason reason) {
-        return endpoint + " refused " + request + ": " + status.describe() + fix(status, reason);
+    private static String describe(Request request, URI endpoint, GrpcStatus status) {
+        return endpoint + " refused " + request + ": " + status.describe();
+    }
+
+    private static boolean namesSizeOf(Request request, GrpcStatus status) {
+        RequestBody body = request.body();
+        return body != null
+                && status.reason().contains("(" + (body.bytes().length - GrpcCalls.PREFIX_LENGTH) + " vs. ");
     }
 
     private static Reason reason(GrpcStatus status) {
@@ -90,7 +106,7 @@ public final class Refusals {
         if (known != null) {
             return known;
         }
-        if (text.contains("received message larger than max")) {
+        if (text.contains(OVER_LIMIT)) {
             return Reason.TOO_LARGE;
         }
         if (text.endsWith("not found") || text.endsWith("does not exist") || text.contains("is not granted")) {

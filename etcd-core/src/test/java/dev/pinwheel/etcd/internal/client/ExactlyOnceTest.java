@@ -11,6 +11,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import dev.pinwheel.etcd.Bytes;
 import dev.pinwheel.etcd.ClusterException;
 import dev.pinwheel.etcd.DeadlineExceededException;
 import dev.pinwheel.etcd.EtcdException;
@@ -28,6 +29,7 @@ import dev.pinwheel.etcd.v3.kv.Kv;
 import dev.pinwheel.etcd.v3.kv.Put;
 import dev.pinwheel.etcd.v3.kv.Txn;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -151,6 +153,57 @@ class ExactlyOnceTest {
         assertThat(kv.get("a").orElseThrow().version()).isEqualTo(1);
     }
 
+    @Test // K7
+    void responseTooLargeForAProxy_writeIsKnownToBeApplied() {
+        thenApplyAndFail(etcd, 8, "grpc: received message larger than max (5000000 vs. 4194304)");
+        assertThat(once.delete(Delete.key("before").returnPrevious()).deleted()).isEqualTo(1);
+
+        etcd.then(request -> grpcError(3, "etcdserver: request is too large"));
+        RefusedException refused = catchThrowableOfType(RefusedException.class, () -> once.put("a", "1"));
+        assertThat(refused.outcome()).isEqualTo(Outcome.NOT_APPLIED);
+    }
+
+    @Test // K7
+    void falseRefusal_doesNotLoseTheNextWrite() {
+        thenApplyAndFail(etcd, 7, "RBAC: access denied");
+        assertThatThrownBy(() -> once.put("a", "1")).isInstanceOf(RefusedException.class);
+        once.put("b", "1");
+        assertThat(etcd.store().entries()).containsKey("b");
+    }
+
+    @Test
+    void overlappingDeletions_withALostResponse_countEachKeyOnce() {
+        List.of("a1", "a2", "b1", "c1").forEach(key -> kv.put(key, "1"));
+        etcd.thenLoseResponse();
+
+        Txn.Result result = once.commit(Txn.when()
+                .then(
+                        Delete.key("a1"),
+                        Delete.prefix("a"),
+                        Delete.range(new KeyRange(Bytes.utf8("a"), Bytes.utf8("b2")))
+                                .returnPrevious()));
+
+        assertThat(result.results())
+                .map(deletion -> ((Delete.Result) deletion).deleted())
+                .containsExactly(1L, 1L, 1L);
+        assertThat(((Delete.Result) result.results().get(1)).previous()).isEmpty();
+        assertThat(((Delete.Result) result.results().get(2)).previous())
+                .map(KeyValue::key)
+                .containsExactly("b1");
+    }
+
+    @Test
+    void guardThatTheClientHasDeleted_isNotBlamedOnTheUser() {
+        etcd.then(request -> grpcError(8, FULL))
+                .thenLoseResponse()
+                .then(etcd::answer)
+                .then(request -> grpcError(11, "etcdserver: mvcc: required revision has been compacted"));
+
+        assertThatThrownBy(() -> once.put("a", "1"))
+                .hasMessageContainingAll("outcome UNKNOWN", "the client had to delete its guard", "lack of space")
+                .hasMessageNotContaining("do not delete");
+    }
+
     @Test
     void fullDisk_writeIsRefusedAndNextOneWritten() {
         etcd.then(request -> grpcError(8, FULL));
@@ -181,7 +234,9 @@ class ExactlyOnceTest {
         EtcdException failed = catchThrowableOfType(
                 EtcdException.class, () -> once.put(Put.of("a", "1").withTtl(Duration.ofSeconds(60))));
         assertThat(failed.outcome()).isEqualTo(Outcome.NOT_APPLIED);
-        assertThat(failed).hasMessageContaining("lease was not granted");
+        assertThat(failed)
+                .hasMessageContainingAll("lease was not granted", code == 8 ? "space exceeded" : "timed out")
+                .hasMessageNotContaining("UNKNOWN");
     }
 
     @Test

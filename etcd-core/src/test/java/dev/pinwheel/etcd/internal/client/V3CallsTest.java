@@ -223,7 +223,7 @@ class V3CallsTest {
     @CsvSource({
         "3, user name is empty, PERMISSION_DENIED, 'give credentials(user, password) in the builder'",
         "3, request is too large, TOO_LARGE, '--max-request-bytes'",
-        "8, grpc: received message larger than max (9 vs. 2), TOO_LARGE, '--max-request-bytes'",
+        "8, grpc: received message larger than max (6 vs. 2), TOO_LARGE, '--max-request-bytes'",
         "8, mvcc: database space exceeded, OUT_OF_SPACE, 'disarm'",
         "7, permission denied, PERMISSION_DENIED, 'grant'",
     })
@@ -237,6 +237,7 @@ class V3CallsTest {
     @ParameterizedTest // K2
     @CsvSource({
         "8, etcdserver: mvcc: database space exceeded, true",
+        "8, grpc: received message larger than max (5000000 vs. 4194304), true",
         "8, grpc: trying to send message larger than max (9 vs. 2), false",
         "10, aborted, false",
         "13, stream terminated by RST_STREAM, false",

@@ -97,9 +97,7 @@ final class GuardHistory implements Source.Listener<WatchEvent> {
 
     /** The guard's revision has existed. So only another cluster or a restored one can call it a future revision. */
     private static boolean isMissing(Throwable failure) {
-        return Refusals.is(failure, Reason.COMPACTED)
-                || (Refusals.is(failure, Reason.OTHER)
-                        && String.valueOf(failure.getMessage()).contains("required revision is a future revision"));
+        return Refusals.is(failure, Reason.COMPACTED) || Refusals.isFutureRevision(failure);
     }
 
     private void watch(Watches watches) {

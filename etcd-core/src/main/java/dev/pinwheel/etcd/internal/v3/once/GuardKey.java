@@ -6,5 +6,6 @@ import dev.pinwheel.etcd.internal.v3.lease.KeptLease;
  * A guard that exists, as far as the client knows.
  *
  * @param revision that of its last change
+ * @param needsReset see {@link WriteTask.NotApplied}
  */
-record GuardKey(String name, long revision, KeptLease lease) {}
+record GuardKey(String name, long revision, KeptLease lease, boolean needsReset) {}

@@ -45,10 +45,10 @@ final class OnceFailures {
     /** A request has failed. */
     void add(Request request, EtcdException failure) {
         last = failure;
-        if (failure instanceof RefusedException refused
-                && (request == Request.WRITE || request == Request.MAKE_GUARD)) {
+        boolean isOfGuard = request == Request.MAKE_GUARD || request == Request.RESET_GUARD;
+        if (failure instanceof RefusedException refused && (isOfGuard || request == Request.WRITE)) {
             refusal = refused;
-            isGuardRefused = request == Request.MAKE_GUARD;
+            isGuardRefused = isOfGuard;
         }
     }
 
@@ -77,7 +77,7 @@ final class OnceFailures {
         return isGuardRefused ? refusedGuard() : failing(refusal);
     }
 
-    /** etcd has refused to make a guard, which the caller's own keys have nothing to do with. */
+    /** etcd has refused to make or reset a guard, which the caller's own keys have nothing to do with. */
     private DeferredResult refusedGuard() {
         RefusedException refused = refusal;
         if (refused != null && refused.outcome() == Outcome.UNKNOWN) {
@@ -184,12 +184,25 @@ final class OnceFailures {
                 : " was cancelled, because " + cancellation;
     }
 
+    /**
+     * Explains why the client cannot find out whether the write was applied.
+     *
+     * @param isOwnDeletion whether the client has asked etcd to delete the guard
+     */
+    String whyUnknown(String guard, boolean isOwnDeletion) {
+        String history = ", and the cluster has compacted the revisions that would show the outcome, or the client has"
+                + " moved to another cluster";
+        return isOwnDeletion
+                ? "the client had to delete its guard " + guard
+                        + ", because etcd refused to write it, usually for lack of" + " space; the response was lost"
+                        + history + "; read the keys of the write to find out"
+                : "its guard " + guard + " was deleted" + history + "; do not delete keys below "
+                        + guards.prefix().utf8();
+    }
+
     /** The client cannot find out whether the write was applied. */
-    DeferredResult unknown(CompletableFuture<Boolean> wasApplied, String guard) {
-        String text = subject + " may have been applied, outcome UNKNOWN: its guard " + guard
-                + " was deleted, and the cluster has compacted the revisions that would show it, or the client has"
-                + " moved to another cluster; do not delete keys below "
-                + guards.prefix().utf8();
+    DeferredResult unknown(CompletableFuture<Boolean> wasApplied, String why) {
+        String text = subject + " may have been applied, outcome UNKNOWN: " + why;
         return () -> {
             throw new ClusterException(text, wasApplied);
         };

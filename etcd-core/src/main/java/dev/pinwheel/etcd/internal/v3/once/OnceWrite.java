@@ -97,7 +97,7 @@ final class OnceWrite implements PendingWrite {
     private void begin(Optional<GuardKey> taken) {
         if (!hasEnded) {
             hasBegun = true;
-            state = WriteState.begin(guard.take(taken));
+            state = guard.take(taken);
             next();
         } else {
             client.pool().release(taken); // The caller has not waited so long.
@@ -136,7 +136,7 @@ final class OnceWrite implements PendingWrite {
                 isUnderWay = true;
                 yield calls.start(options -> write.start(options.on(work, caller)));
             }
-            case FENCE -> calls.start(requests.fence(guard.name(), state.guard()));
+            case RESET_GUARD, FENCE -> calls.start(requests.fence(guard.name(), state.guard()));
             case DELETE_GUARD -> calls.start(requests.delete(guard.name(), state.guard()));
             case READ_HISTORY -> GuardHistory.read(calls, client.watches(), guard.name(), state.guard());
         };
@@ -265,7 +265,7 @@ final class OnceWrite implements PendingWrite {
     /** Ends the write. {@code revision} is that of the guard's last change, or 0 if no other write can use it. */
     private void release(long revision) {
         hasEnded = true;
-        guard.release(revision);
+        guard.release(revision, state.task() instanceof NotApplied end && end.needsReset());
         client.ended(this);
     }
 

@@ -13,7 +13,7 @@ import java.util.Optional;
 /**
  * How a request has ended.
  *
- * @param isRepeated whether an earlier copy of the request may have been applied
+ * @param isRepeated whether a copy of the request may have been applied, although the answer does not say so
  * @param result what the caller's operations have returned
  * @param reads what the client's own reads have returned: the guard, and then the locks
  * @param failure why there is no result
@@ -32,7 +32,9 @@ record RequestResult(
     static RequestResult refused(RefusedException refused, boolean isRepeated) {
         GuardFinding answer =
                 refused.reason() == Reason.OUT_OF_SPACE ? GuardFinding.Plain.OUT_OF_SPACE : GuardFinding.Plain.REFUSED;
-        return new RequestResult(answer, isRepeated, Optional.empty(), List.of(), Optional.of(refused));
+        // A proxy also says "too large" if etcd has applied the request, and the response is above the proxy's limit.
+        boolean mayBeApplied = isRepeated || refused.reason() == Reason.TOO_LARGE;
+        return new RequestResult(answer, mayBeApplied, Optional.empty(), List.of(), Optional.of(refused));
     }
 
     /** The engine has found no answer. */

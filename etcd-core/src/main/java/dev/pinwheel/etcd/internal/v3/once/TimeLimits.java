@@ -41,7 +41,7 @@ record TimeLimits(Optional<Deadline> deadline) {
      */
     Calls calls(Calls calls, Request request, int repetitions) {
         return switch (request) {
-            case MAKE_GUARD, WRITE ->
+            case MAKE_GUARD, RESET_GUARD, WRITE ->
                 deadline.map(until -> calls.within(atLeastShortest(timeToWrite(until))))
                         .orElse(calls);
             case FENCE, DELETE_GUARD ->

@@ -25,15 +25,18 @@ final class WriteGuard {
         pool.take(receiver);
     }
 
-    /** Uses what the pool has given. Returns the revision of the guard, or 0 if the write has to make one. */
-    long take(Optional<GuardKey> given) {
+    /** Uses what the pool has given. Returns the state in which the write begins. */
+    WriteState take(Optional<GuardKey> given) {
         isTaken = true;
         waiting = null;
         given.ifPresent(guard -> {
             name = guard.name();
             lease = guard.lease();
         });
-        return given.map(GuardKey::revision).orElse(0L);
+        long revision = given.map(GuardKey::revision).orElse(0L);
+        return given.filter(GuardKey::needsReset).isPresent()
+                ? WriteState.beginAfterRefusal(revision)
+                : WriteState.begin(revision);
     }
 
     /** Returns the name; empty if the write has yet to choose one. */
@@ -65,14 +68,14 @@ final class WriteGuard {
     }
 
     /** Ends the use. {@code revision} is that of the guard's last change, or 0 if the guard was lost. */
-    void release(long revision) {
+    void release(long revision, boolean needsReset) {
         if (waiting != null) {
             pool.leave(waiting);
         } else if (isTaken) {
             isTaken = false;
             pool.release(
                     revision > 0 && lease != null
-                            ? Optional.of(new GuardKey(name, revision, lease))
+                            ? Optional.of(new GuardKey(name, revision, lease, needsReset))
                             : Optional.empty());
         }
     }

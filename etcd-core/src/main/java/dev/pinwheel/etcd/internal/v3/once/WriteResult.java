@@ -23,6 +23,7 @@ final class WriteResult {
     private Optional<Txn.Result> answer = Optional.empty(); // The last one to a copy of the write.
     private List<OperationResult> lockReads = List.of(); // Of that answer.
     private boolean isAnswered; // Whether that copy is the one that was applied.
+    private boolean isOwnDeletion; // Whether the client may have deleted the guard itself.
 
     WriteResult(OnceRequests requests, OnceFailures failures) {
         this.requests = requests;
@@ -45,6 +46,8 @@ final class WriteResult {
             lockReads = reply.reads();
         }
         isAnswered = asked == Request.WRITE && reply.answer() instanceof GuardFinding.Changed;
+        isOwnDeletion |= asked == Request.DELETE_GUARD
+                && (reply.isRepeated() || reply.answer() == GuardFinding.Plain.UNANSWERED);
     }
 
     /** The transaction was applied. If its answer was lost, reads the result from the history. */
@@ -99,11 +102,10 @@ final class WriteResult {
 
     /** The client cannot find out whether the write was applied, because the history of its guard is missing. */
     void unknown(String guard) {
+        String why = failures.whyUnknown(guard, isOwnDeletion);
         settled.completeExceptionally(
-                new IllegalStateException("this client cannot find out whether the write was applied: its guard "
-                        + guard + " was deleted, and the cluster has compacted the revisions that would show it,"
-                        + " or the client has moved to another cluster"));
-        forCaller.complete(failures.unknown(settled, guard));
+                new IllegalStateException("this client cannot find out whether the write was applied: " + why));
+        forCaller.complete(failures.unknown(settled, why));
     }
 
     /** The write cannot go on, for example because the client was closed. */

@@ -24,6 +24,11 @@ record WriteState(WriteTask task, long guard, boolean isOpen, Cause cause) {
         return writeWith(guard);
     }
 
+    /** A write that begins with a guard whose last write was refused. */
+    static WriteState beginAfterRefusal(long guard) {
+        return new WriteState(Request.RESET_GUARD, guard, false, Cause.NONE);
+    }
+
     private static WriteState writeWith(long guard) {
         return new WriteState(guard == 0 ? Request.MAKE_GUARD : Request.WRITE, guard, false, Cause.NONE);
     }
@@ -58,7 +63,7 @@ record WriteState(WriteTask task, long guard, boolean isOpen, Cause cause) {
     }
 
     private WriteState changed(Changed changed) {
-        if (task == Request.MAKE_GUARD) {
+        if (task == Request.MAKE_GUARD || task == Request.RESET_GUARD) {
             return writeWith(changed.revision());
         }
         long next = changed.mark() == GuardMark.MISSING ? 0 : changed.revision();
@@ -70,7 +75,8 @@ record WriteState(WriteTask task, long guard, boolean isOpen, Cause cause) {
         if (task == Request.MAKE_GUARD && found.mark() == GuardMark.MADE) {
             return writeWith(revision); // By an earlier copy of the same request.
         } else if (revision > guard && found.mark() != GuardMark.MADE) {
-            return settled(revision, found.mark(), revision);
+            // Even the first attempt of a write can find its own mark, because a proxy may have repeated it.
+            return task == Request.RESET_GUARD ? writeWith(revision) : settled(revision, found.mark(), revision);
         } else if (revision == guard && task == Request.READ_HISTORY) {
             return new WriteState(Request.FENCE, guard, true, cause); // A restore has brought the guard back.
         } else if (revision == guard) {
@@ -85,7 +91,7 @@ record WriteState(WriteTask task, long guard, boolean isOpen, Cause cause) {
 
     private WriteState refused() {
         return switch ((Request) task) {
-            case MAKE_GUARD, WRITE -> without(Cause.REFUSED);
+            case MAKE_GUARD, RESET_GUARD, WRITE -> without(Cause.REFUSED);
             case FENCE -> new WriteState(Request.DELETE_GUARD, guard, isOpen, cause);
             case DELETE_GUARD -> new WriteState(Request.FENCE, guard, isOpen, cause);
             case READ_HISTORY -> this;
@@ -99,7 +105,8 @@ record WriteState(WriteTask task, long guard, boolean isOpen, Cause cause) {
 
     /** Ends the write without applying it. While a copy may still be applied, a fence has to come first. */
     private WriteState without(Cause why) {
-        return isOpen ? new WriteState(Request.FENCE, guard, true, why) : end(new NotApplied(why), guard);
+        boolean needsReset = guard > 0 && (why == Cause.REFUSED || task == Request.RESET_GUARD);
+        return isOpen ? new WriteState(Request.FENCE, guard, true, why) : end(new NotApplied(why, needsReset), guard);
     }
 
     /** The first change of the guard after the revision that the client knew decides about all copies. */
@@ -111,7 +118,7 @@ record WriteState(WriteTask task, long guard, boolean isOpen, Cause cause) {
 
     /** No copy was applied, and none can be any more. If the caller still waits, the write begins again. */
     private WriteState notApplied(long next) {
-        return cause == Cause.NONE ? writeWith(next) : end(new NotApplied(cause), next);
+        return cause == Cause.NONE ? writeWith(next) : end(new NotApplied(cause, false), next);
     }
 
     private WriteState end(WriteTask end, long next) {

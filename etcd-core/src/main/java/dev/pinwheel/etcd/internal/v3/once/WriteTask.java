@@ -7,6 +7,8 @@ sealed interface WriteTask {
     enum Request implements WriteTask {
         /** Makes a guard with a new name. */
         MAKE_GUARD,
+        /** Changes a guard whose last write was refused, so that a false refusal cannot mislead the next write. */
+        RESET_GUARD,
         /** Sends the write, which also changes the guard. */
         WRITE,
         /** Changes the guard, so that no copy of the write can be applied any more. */
@@ -20,8 +22,12 @@ sealed interface WriteTask {
     /** The write was applied. */
     record Applied(long revision, boolean isOtherwise) implements WriteTask {}
 
-    /** The write was not applied, and never will be. */
-    record NotApplied(Cause cause) implements WriteTask {}
+    /**
+     * The write was not applied, and never will be.
+     *
+     * @param needsReset whether the next write has to reset the guard, because only a refusal says that it is unchanged
+     */
+    record NotApplied(Cause cause, boolean needsReset) implements WriteTask {}
 
     /**
      * The client cannot find out whether the write was applied, because the cluster has compacted the history that

@@ -28,6 +28,7 @@ class ModelCheckTest {
     private static final Set<Disaster> REFUSED_FENCE = EnumSet.of(Disaster.FENCE_REFUSED, Disaster.COMPACTED);
 
     private static final Set<Disaster> FULL = EnumSet.of(Disaster.OUT_OF_SPACE, Disaster.COMPACTED);
+    private static final Set<Disaster> PROXY = EnumSet.of(Disaster.FALSE_REFUSAL, Disaster.REPEATED_BY_PROXY);
 
     private final Fingerprint.Seen seen = new Fingerprint.Seen();
     private final Deque<ModelWorld.Step> path = new ArrayDeque<>();
@@ -47,7 +48,8 @@ class ModelCheckTest {
                 + explore(new Setup(Rules.ALL, List.of(Kind.CONDITIONAL), 2, LOSS))
                 + explore(new Setup(Rules.ALL, List.of(Kind.CONDITIONAL, Kind.PLAIN), 2, Set.of()))
                 + explore(new Setup(Rules.ALL, List.of(Kind.BOTH_BRANCHES_WRITE), 2, REFUSED_FENCE))
-                + explore(new Setup(Rules.ALL, List.of(Kind.PLAIN, Kind.PLAIN), 2, FULL));
+                + explore(new Setup(Rules.ALL, List.of(Kind.PLAIN, Kind.PLAIN), 2, FULL))
+                + explore(new Setup(Rules.ALL, List.of(Kind.PLAIN, Kind.PLAIN), 2, PROXY));
         System.out.println("exactly-once writes: explored " + states + " states");
         assertThat(states).isGreaterThan(50_000);
     }
@@ -58,7 +60,7 @@ class ModelCheckTest {
     void twoWritesOfEachKind(Kind first) {
         long states = 0;
         for (Kind second : Kind.values()) {
-            for (Set<Disaster> disasters : List.of(LOSS, RESTORE, REFUSED_FENCE, FULL)) {
+            for (Set<Disaster> disasters : List.of(LOSS, RESTORE, REFUSED_FENCE, FULL, PROXY)) {
                 states += explore(new Setup(Rules.ALL, List.of(first, second), 2, disasters));
             }
         }
@@ -69,7 +71,7 @@ class ModelCheckTest {
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "ALL")
     void protocolWithoutOneRule_isFoundWrong(Rules rules) {
-        assertThat(Stream.of(LOSS, RESTORE, FULL)
+        assertThat(Stream.of(PROXY, LOSS, RESTORE, FULL)
                         .flatMap(disasters ->
                                 violation(new Setup(rules, List.of(Kind.CONDITIONAL, Kind.PLAIN), 2, disasters)))
                         .findFirst())

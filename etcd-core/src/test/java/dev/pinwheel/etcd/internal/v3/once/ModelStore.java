@@ -58,7 +58,7 @@ record ModelStore(int revision, List<List<Change>> guards, int compacted, boolea
                 yield guard == 0 ? change(copy, made, rules) : found(copy, rules);
             }
             case WRITE -> write(copy, isSame, rules);
-            case FENCE -> {
+            case RESET_GUARD, FENCE -> {
                 if (rules == Rules.FENCE_ONLY_READS && isSame) {
                     yield new Processed(this, new Changed(guard, GuardMark.FENCED));
                 }

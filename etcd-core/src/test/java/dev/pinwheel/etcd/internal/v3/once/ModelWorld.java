@@ -5,6 +5,7 @@ import dev.pinwheel.etcd.internal.v3.once.ModelStore.Copy;
 import dev.pinwheel.etcd.internal.v3.once.ModelStore.Effect;
 import dev.pinwheel.etcd.internal.v3.once.ModelStore.Kind;
 import dev.pinwheel.etcd.internal.v3.once.WriteTask.Applied;
+import dev.pinwheel.etcd.internal.v3.once.WriteTask.NotApplied;
 import dev.pinwheel.etcd.internal.v3.once.WriteTask.Request;
 import dev.pinwheel.etcd.internal.v3.once.WriteTask.Unknown;
 import java.util.ArrayList;
@@ -51,6 +52,10 @@ record ModelWorld(
         RESTORED,
         WRITTEN_BY_OTHERS,
         FENCE_REFUSED,
+        /** A write is refused, and yet applied at any time. Only the result of that write may be wrong. */
+        FALSE_REFUSAL,
+        /** A proxy sends a write twice, and passes only the second response on. */
+        REPEATED_BY_PROXY,
         /** Happens as often as it can. */
         OUT_OF_SPACE
     }
@@ -122,14 +127,13 @@ record ModelWorld(
                 new Step(copy, processed.answer()),
                 with(processed.store(), late).answered(processed.answer(), setup));
         if (sent + 1 < setup.copies()) {
-            List<Copy> more = new ArrayList<>(late);
-            if (request != Request.READ_HISTORY) {
-                more.add(copy);
-                more.sort(ORDER);
-            }
+            List<Copy> more = request == Request.READ_HISTORY ? late : lateWith(copy);
             steps.accept(new Step(copy, Plain.UNANSWERED), with(store, more).answered(Plain.UNANSWERED, setup));
         }
         if (request == Request.WRITE) {
+            steps.accept(new Step(copy, Plain.REFUSED), answered(Plain.REFUSED, setup));
+            behindProxy(copy, setup, steps);
+        } else if (request == Request.RESET_GUARD && setup.disasters().contains(Disaster.FALSE_REFUSAL)) {
             steps.accept(new Step(copy, Plain.REFUSED), answered(Plain.REFUSED, setup));
         } else if (request == Request.FENCE
                 && setup.disasters().contains(Disaster.FENCE_REFUSED)
@@ -152,6 +156,28 @@ record ModelWorld(
         }
     }
 
+    private void behindProxy(Copy copy, Setup setup, BiConsumer<Step, ModelWorld> steps) {
+        if (setup.disasters().contains(Disaster.FALSE_REFUSAL) && !past.contains(Disaster.FALSE_REFUSAL)) {
+            steps.accept(
+                    new Step(copy, Disaster.FALSE_REFUSAL),
+                    after(Disaster.FALSE_REFUSAL).with(store, lateWith(copy)).answered(Plain.REFUSED, setup));
+        }
+        if (setup.disasters().contains(Disaster.REPEATED_BY_PROXY) && !past.contains(Disaster.REPEATED_BY_PROXY)) {
+            ModelStore.Processed second =
+                    store.process(copy, setup.rules()).store().process(copy, setup.rules());
+            steps.accept(
+                    new Step(copy, Disaster.REPEATED_BY_PROXY),
+                    after(Disaster.REPEATED_BY_PROXY).with(second.store(), late).answered(second.answer(), setup));
+        }
+    }
+
+    private List<Copy> lateWith(Copy copy) {
+        List<Copy> more = new ArrayList<>(late);
+        more.add(copy);
+        more.sort(ORDER);
+        return more;
+    }
+
     private ModelWorld answered(GuardFinding answer, Setup setup) {
         return moved(setup.rules().after(client, answer), setup);
     }
@@ -164,7 +190,11 @@ record ModelWorld(
         }
         List<WriteTask> more = new ArrayList<>(told);
         more.add(next.task());
-        return with(WriteState.begin(next.guard()), next.guard() == 0 ? newName(setup) : name, 0, more);
+        boolean needsReset = next.task() instanceof NotApplied end
+                && end.needsReset()
+                && setup.rules() != Rules.NO_RESET_AFTER_A_REFUSAL;
+        WriteState following = needsReset ? WriteState.beginAfterRefusal(next.guard()) : WriteState.begin(next.guard());
+        return with(following, next.guard() == 0 ? newName(setup) : name, 0, more);
     }
 
     private int newName(Setup setup) {
@@ -185,7 +215,7 @@ record ModelWorld(
             case COMPACTED, BACKED_UP -> true;
             case RESTORED -> backup.isPresent();
             case WRITTEN_BY_OTHERS -> past.contains(Disaster.RESTORED);
-            case FENCE_REFUSED, OUT_OF_SPACE -> false; // Are part of a request.
+            case FENCE_REFUSED, FALSE_REFUSAL, REPEATED_BY_PROXY, OUT_OF_SPACE -> false; // Are part of a request.
         };
     }
 
@@ -197,9 +227,10 @@ record ModelWorld(
             case COMPACTED -> store.compact();
             case RESTORED -> backup.orElseThrow();
             case WRITTEN_BY_OTHERS -> store.grow(OTHER_WRITES);
-            case BACKED_UP, FENCE_REFUSED, OUT_OF_SPACE -> store;
+            case BACKED_UP, FENCE_REFUSED, FALSE_REFUSAL, REPEATED_BY_PROXY, OUT_OF_SPACE -> store;
         };
         boolean isRestored = disaster == Disaster.RESTORED; // All members were stopped, so nothing is under way.
+        int firstVouched = disaster == Disaster.FALSE_REFUSAL ? told.size() + 1 : vouched;
         return new ModelWorld(
                 next,
                 disaster == Disaster.BACKED_UP ? Optional.of(store) : backup,
@@ -208,7 +239,7 @@ record ModelWorld(
                 name,
                 sent,
                 told,
-                isRestored ? told.size() : vouched,
+                isRestored ? told.size() : firstVouched,
                 more);
     }
 

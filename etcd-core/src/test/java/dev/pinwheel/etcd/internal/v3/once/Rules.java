@@ -11,6 +11,8 @@ enum Rules {
     FENCE_ONLY_READS,
     OUT_OF_SPACE_MEANS_NOT_APPLIED,
     NO_FENCE_AFTER_A_REFUSAL,
+    NO_RESET_AFTER_A_REFUSAL,
+    FIRST_ATTEMPT_IGNORES_A_MARK,
     LOST_GUARD_MEANS_NOT_APPLIED,
     VERSIONS_INSTEAD_OF_REVISIONS,
     NEW_GUARD_LOOKS_LIKE_A_WRITE,
@@ -23,6 +25,13 @@ enum Rules {
         }
         if (this == OUT_OF_SPACE_MEANS_NOT_APPLIED && answer == Plain.OUT_OF_SPACE) {
             return state.after(Plain.REFUSED);
+        }
+        if (this == FIRST_ATTEMPT_IGNORES_A_MARK
+                && state.task() == Request.WRITE
+                && !state.isOpen()
+                && answer instanceof Found found
+                && found.revision() > state.guard()) {
+            return WriteState.beginAfterRefusal(state.guard()).after(answer);
         }
         WriteState next = state.after(answer);
         return this == LOST_GUARD_MEANS_NOT_APPLIED && next.task() == Request.READ_HISTORY

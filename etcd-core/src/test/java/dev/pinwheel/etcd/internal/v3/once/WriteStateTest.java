@@ -19,6 +19,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** The decisions after single answers. {@link ModelCheckTest} shows that they are right together. */
 class WriteStateTest {
     private static final WriteState SENT = WriteState.begin(5);
+    private static final WriteState RESET = WriteState.beginAfterRefusal(5);
     private static final WriteState OPEN = SENT.after(Plain.UNANSWERED);
     private static final WriteState FENCED = OPEN.givenUp();
     private static final WriteState FULL = SENT.after(Plain.OUT_OF_SPACE);
@@ -28,21 +29,25 @@ class WriteStateTest {
         return Stream.of(
                 Arguments.of(WriteState.begin(0), new Changed(5, GuardMark.MADE), Request.WRITE),
                 Arguments.of(SENT, new Changed(6, GuardMark.APPLIED), new Applied(6, false)),
-                Arguments.of(SENT, new Found(9, 5, GuardMark.APPLIED), new NotApplied(Cause.CONDITIONS)),
+                Arguments.of(SENT, new Found(9, 5, GuardMark.APPLIED), new NotApplied(Cause.CONDITIONS, false)),
                 Arguments.of(OPEN, new Found(9, 5, GuardMark.APPLIED), Request.FENCE),
                 Arguments.of(OPEN, new Found(9, 7, GuardMark.APPLIED_OTHERWISE), new Applied(7, true)),
                 Arguments.of(SENT, new Found(9, 0, GuardMark.MISSING), Request.MAKE_GUARD),
                 Arguments.of(OPEN, new Found(9, 7, GuardMark.MADE), Request.READ_HISTORY),
                 Arguments.of(OPEN, new Found(3, 2, GuardMark.APPLIED), Request.MAKE_GUARD),
-                Arguments.of(SENT, Plain.REFUSED, new NotApplied(Cause.REFUSED)),
+                Arguments.of(SENT, Plain.REFUSED, new NotApplied(Cause.REFUSED, true)),
+                Arguments.of(SENT, new Found(9, 7, GuardMark.APPLIED), new Applied(7, false)),
+                Arguments.of(RESET, new Found(9, 7, GuardMark.APPLIED), Request.WRITE),
+                Arguments.of(RESET, new Changed(7, GuardMark.FENCED), Request.WRITE),
+                Arguments.of(RESET, Plain.OUT_OF_SPACE, new NotApplied(Cause.REFUSED, true)),
                 Arguments.of(OPEN, Plain.REFUSED, Request.FENCE),
-                Arguments.of(FENCED, new Changed(8, GuardMark.FENCED), new NotApplied(Cause.GIVEN_UP)),
-                Arguments.of(FENCED, new Found(9, 8, GuardMark.FENCED), new NotApplied(Cause.GIVEN_UP)),
+                Arguments.of(FENCED, new Changed(8, GuardMark.FENCED), new NotApplied(Cause.GIVEN_UP, false)),
+                Arguments.of(FENCED, new Found(9, 8, GuardMark.FENCED), new NotApplied(Cause.GIVEN_UP, false)),
                 Arguments.of(FENCED, Plain.REFUSED, Request.DELETE_GUARD),
                 Arguments.of(SENT, Plain.OUT_OF_SPACE, Request.DELETE_GUARD),
-                Arguments.of(FULL, new Changed(8, GuardMark.MISSING), new NotApplied(Cause.REFUSED)),
+                Arguments.of(FULL, new Changed(8, GuardMark.MISSING), new NotApplied(Cause.REFUSED, false)),
                 Arguments.of(FULL, new Found(9, 8, GuardMark.APPLIED), new Applied(8, false)),
-                Arguments.of(WriteState.begin(0), Plain.OUT_OF_SPACE, new NotApplied(Cause.REFUSED)),
+                Arguments.of(WriteState.begin(0), Plain.OUT_OF_SPACE, new NotApplied(Cause.REFUSED, false)),
                 Arguments.of(LOST, new FirstChange(6, GuardMark.APPLIED), new Applied(6, false)),
                 Arguments.of(LOST, new FirstChange(6, GuardMark.MISSING), Request.MAKE_GUARD),
                 Arguments.of(LOST, new Found(9, 5, GuardMark.MADE), Request.FENCE),
