@@ -217,7 +217,7 @@ public interface Kv {
      * than etcd accepts, and up to three less if both of its branches write, or a lock guards it. Each further lock
      * takes one more.
      *
-     * @param options such as {@link OnceOption#JOIN_PUTS}, which makes many writers faster
+     * @param options none is needed; for many writers, add {@link #joined}
      */
     @CheckReturnValue
     Kv exactlyOnce(OnceOption... options);
@@ -256,8 +256,8 @@ public interface Kv {
      * <p>All joined views of a client share their requests, but only calls with the same namespace, the same locks and
      * similar deadlines go together. Gets and puts never do. A put that returns the previous entry keeps its place in
      * the order, and goes alone. All other methods work as usual, and do not wait for puts. With {@link #exactlyOnce},
-     * puts are joined as with {@link OnceOption#JOIN_PUTS}. Such puts and plain ones do not wait for each other, even
-     * if they have the same key.
+     * puts are joined, too, and each takes effect once. Such puts and plain ones do not wait for each other, even if
+     * they have the same key.
      *
      * <p>The default implementation returns this object, which joins nothing. A wrapper should pass the call on.
      */

@@ -16,7 +16,6 @@ import dev.pinwheel.etcd.spi.HttpRequest;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import dev.pinwheel.etcd.v3.kv.AsyncKv;
 import dev.pinwheel.etcd.v3.kv.Kv;
-import dev.pinwheel.etcd.v3.kv.OnceOption;
 import dev.pinwheel.etcd.v3.kv.Put;
 import dev.pinwheel.etcd.v3.lock.Lock;
 import java.io.IOException;
@@ -143,7 +142,7 @@ class BrokenWriteStepTest {
 
     @Test
     void inTheQueueOfJoinedPuts_endsThoseThatWait() {
-        AsyncKv joined = client.async().kv().exactlyOnce(OnceOption.JOIN_PUTS);
+        AsyncKv joined = client.async().kv().exactlyOnce().joined();
         network.hold("Txn");
         for (int i = 0; i < 3; i++) {
             var unused = joined.put("busy" + i, "1");

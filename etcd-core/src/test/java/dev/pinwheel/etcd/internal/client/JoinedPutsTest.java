@@ -31,6 +31,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Exactly-once puts that share transactions. */
+@SuppressWarnings("deprecation") // The other tests join puts with joined().
 class JoinedPutsTest {
     private final ScriptedEtcd etcd = new ScriptedEtcd();
     private final EtcdClient client =

@@ -15,7 +15,6 @@ import dev.pinwheel.etcd.Outcome;
 import dev.pinwheel.etcd.internal.client.ScriptedTransport.Reaction;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import dev.pinwheel.etcd.v3.kv.Kv;
-import dev.pinwheel.etcd.v3.kv.OnceOption;
 import dev.pinwheel.etcd.v3.kv.Put;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -50,9 +49,8 @@ class WaitingThreadTest {
     @CsvSource({"true, true", "true, false", "false, true", "false, false"})
     void interruptedOnceWrite_isSettledWithoutItsCaller(boolean callerRuns, boolean isJoined) {
         try (EtcdClient client = client(callerRuns)) {
-            Kv once = isJoined
-                    ? client.kv().exactlyOnce(OnceOption.JOIN_PUTS)
-                    : client.kv().exactlyOnce();
+            Kv once =
+                    isJoined ? client.kv().exactlyOnce().joined() : client.kv().exactlyOnce();
             once.put("guard", "is made");
             int before = transport.callers().size();
             Thread caller = Thread.currentThread();
@@ -132,9 +130,8 @@ class WaitingThreadTest {
     void interruptBeforeThePermit_onceWriteIsNotApplied(boolean callerRuns, boolean isJoined) {
         EtcdClient.Builder builder = etcd.builder().maxConcurrentCalls(1).responseTimeout(ScriptedClients.LONG);
         try (EtcdClient client = (callerRuns ? builder.transport(transport) : builder).build()) {
-            Kv once = isJoined
-                    ? client.kv().exactlyOnce(OnceOption.JOIN_PUTS)
-                    : client.kv().exactlyOnce();
+            Kv once =
+                    isJoined ? client.kv().exactlyOnce().joined() : client.kv().exactlyOnce();
             once.put("guard", "is made");
             etcd.then(request -> ScriptedTransport.silence());
             CompletableFuture<?> withPermit = client.async().kv().get("a");

@@ -14,7 +14,6 @@ import dev.pinwheel.etcd.spi.HttpRequest;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import dev.pinwheel.etcd.v3.kv.AsyncKv;
 import dev.pinwheel.etcd.v3.kv.Kv;
-import dev.pinwheel.etcd.v3.kv.OnceOption;
 import dev.pinwheel.etcd.v3.kv.Put;
 import java.time.Duration;
 import java.util.List;
@@ -36,7 +35,7 @@ class WriteOrderTest {
     private final HeldRequests network = new HeldRequests(etcd.transport());
     private final EtcdClient client =
             etcd.builder().transport(network).responseTimeout(SOON).build();
-    private final AsyncKv joined = client.async().kv().exactlyOnce(OnceOption.JOIN_PUTS);
+    private final AsyncKv joined = client.async().kv().exactlyOnce().joined();
 
     @BeforeEach
     void makeGuard() {
@@ -141,7 +140,7 @@ class WriteOrderTest {
     void backlogWhoseTimeIsUp_endsWithTrueOutcomes(boolean isJoined) {
         etcd.transport().onAny(request -> silence());
         AsyncKv hasty = client.withDeadline(Duration.ofMillis(1500)).async().kv();
-        AsyncKv once = isJoined ? hasty.exactlyOnce(OnceOption.JOIN_PUTS) : hasty.exactlyOnce();
+        AsyncKv once = isJoined ? hasty.exactlyOnce().joined() : hasty.exactlyOnce();
         List<CompletableFuture<Throwable>> ends = IntStream.range(0, 5000)
                 .mapToObj(i -> once.put("k" + i, "1").handle((written, failure) -> failure))
                 .toList();

@@ -33,6 +33,7 @@ public record KvView(
         return new KvView(services, operations.guardedBy(Guard.of(lock)), isOnce, joinsPuts, isJoined);
     }
 
+    @SuppressWarnings("deprecation") // Applications still give the option.
     KvView exactlyOnce(OnceOption... options) {
         return new KvView(services, operations, true, List.of(options).contains(OnceOption.JOIN_PUTS), isJoined);
     }

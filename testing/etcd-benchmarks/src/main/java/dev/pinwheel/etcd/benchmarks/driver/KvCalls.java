@@ -11,7 +11,6 @@ import dev.pinwheel.etcd.v3.EtcdClient;
 import dev.pinwheel.etcd.v3.kv.Get;
 import dev.pinwheel.etcd.v3.kv.KeyRange;
 import dev.pinwheel.etcd.v3.kv.Kv;
-import dev.pinwheel.etcd.v3.kv.OnceOption;
 import dev.pinwheel.etcd.v3.kv.Put;
 import dev.pinwheel.etcd.v3.lease.Lease;
 import dev.pinwheel.etcd.v3.lock.Lock;
@@ -70,7 +69,7 @@ interface KvCalls extends WatchLoad.Client, AutoCloseable {
                     client,
                     setup.view(client.kv()),
                     client.kv().exactlyOnce(),
-                    client.kv().exactlyOnce(OnceOption.JOIN_PUTS),
+                    client.kv().exactlyOnce().joined(),
                     new ArrayList<>());
         }
 

@@ -129,6 +129,7 @@ final class Actor {
         return view.joined() ? kv.joined() : kv;
     }
 
+    @SuppressWarnings("deprecation") // Applications still give the option.
     private OnceOption[] onceOptions() {
         return view.writes() == View.Writes.JOINED ? new OnceOption[] {OnceOption.JOIN_PUTS} : new OnceOption[0];
     }

@@ -10,7 +10,6 @@ import dev.pinwheel.etcd.tests.simulation.world.WorldOptions;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import dev.pinwheel.etcd.v3.kv.Get;
 import dev.pinwheel.etcd.v3.kv.Kv;
-import dev.pinwheel.etcd.v3.kv.OnceOption;
 import dev.pinwheel.etcd.v3.kv.Put;
 import dev.pinwheel.etcd.v3.lease.ExclusiveKey;
 import dev.pinwheel.etcd.v3.lease.Leases.Registration;
@@ -39,7 +38,7 @@ class SessionsTest {
             Kv kv = switch (writes) {
                 case PLAIN -> guarded;
                 case ONCE -> guarded.exactlyOnce();
-                case JOINED -> guarded.exactlyOnce(OnceOption.JOIN_PUTS);
+                case JOINED -> guarded.exactlyOnce().joined();
             };
             kv.put("data", "1");
             world.network().cutOff("holder");

@@ -22,7 +22,6 @@ import dev.pinwheel.etcd.v3.kv.Get;
 import dev.pinwheel.etcd.v3.kv.KeyRange;
 import dev.pinwheel.etcd.v3.kv.KeyValue;
 import dev.pinwheel.etcd.v3.kv.Kv;
-import dev.pinwheel.etcd.v3.kv.OnceOption;
 import dev.pinwheel.etcd.v3.kv.Put;
 import dev.pinwheel.etcd.v3.kv.Scan;
 import dev.pinwheel.etcd.v3.kv.Txn;
@@ -71,7 +70,8 @@ class CallObserverTest {
     @Test
     void callsOnKeys_areOneObservationEach() {
         Put timed = Put.of("a", SECRET).withTtl(TTL);
-        for (Kv kv : List.of(etcd.kv(), etcd.kv().exactlyOnce(), etcd.kv().exactlyOnce(OnceOption.JOIN_PUTS))) {
+        for (Kv kv : List.of(
+                etcd.kv(), etcd.kv().exactlyOnce(), etcd.kv().exactlyOnce().joined())) {
             once("KV/Put", () -> kv.put("a", SECRET));
             once("KV/Put", () -> kv.put(timed));
             KeyValue read = once("KV/Range", () -> kv.get("a")).orElseThrow();
@@ -84,7 +84,8 @@ class CallObserverTest {
                             txn -> txn.put("b", txn.get("a").orElseThrow().value())));
             once("KV/DeleteRange", () -> kv.delete("a"));
         }
-        for (AsyncKv kv : List.of(etcd.async().kv(), etcd.async().kv().exactlyOnce(OnceOption.JOIN_PUTS))) {
+        for (AsyncKv kv :
+                List.of(etcd.async().kv(), etcd.async().kv().exactlyOnce().joined())) {
             once("KV/Put", () -> kv.put(timed).join());
             once("KV/Range", () -> kv.get("a").join());
             once("KV/Txn", () -> kv.putIfAbsent(timed).join());

@@ -19,7 +19,6 @@ import dev.pinwheel.etcd.v3.kv.Get;
 import dev.pinwheel.etcd.v3.kv.KeyRange;
 import dev.pinwheel.etcd.v3.kv.KeyValue;
 import dev.pinwheel.etcd.v3.kv.Kv;
-import dev.pinwheel.etcd.v3.kv.OnceOption;
 import dev.pinwheel.etcd.v3.kv.Put;
 import dev.pinwheel.etcd.v3.kv.Txn;
 import dev.pinwheel.etcd.v3.lease.Lease;
@@ -135,7 +134,7 @@ class ExactlyOnceOnRealEtcdTest {
     @Test
     void joinedPuts_keepTheirLockLeaseAndNamespace() {
         EtcdClient team = client.withNamespace("team/");
-        AsyncKv joined = team.async().kv().exactlyOnce(OnceOption.JOIN_PUTS);
+        AsyncKv joined = team.async().kv().exactlyOnce().joined();
         Lock lock = team.locks().acquire("editor");
         AsyncKv guarded = joined.guardedBy(lock);
         try (Lease lease = client.leases().grant(Duration.ofMinutes(1))) {

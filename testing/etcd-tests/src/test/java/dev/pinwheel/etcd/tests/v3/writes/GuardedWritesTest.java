@@ -11,7 +11,6 @@ import dev.pinwheel.etcd.v3.kv.Condition;
 import dev.pinwheel.etcd.v3.kv.Delete;
 import dev.pinwheel.etcd.v3.kv.Get;
 import dev.pinwheel.etcd.v3.kv.Kv;
-import dev.pinwheel.etcd.v3.kv.OnceOption;
 import dev.pinwheel.etcd.v3.kv.Put;
 import dev.pinwheel.etcd.v3.kv.Txn;
 import dev.pinwheel.etcd.v3.lock.Lock;
@@ -65,7 +64,7 @@ class GuardedWritesTest {
         Kv kv = client.withNamespace("team/").kv();
         return mode.equals("plain")
                 ? kv
-                : mode.equals("once") ? kv.exactlyOnce() : kv.exactlyOnce(OnceOption.JOIN_PUTS);
+                : mode.equals("once") ? kv.exactlyOnce() : kv.exactlyOnce().joined();
     }
 
     private void assertRefused(Kv guarded, String lost, Function<Kv, Object> write) {

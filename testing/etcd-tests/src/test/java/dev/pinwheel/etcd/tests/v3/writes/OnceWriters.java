@@ -11,7 +11,6 @@ import dev.pinwheel.etcd.v3.kv.Condition;
 import dev.pinwheel.etcd.v3.kv.Get;
 import dev.pinwheel.etcd.v3.kv.KeyValue;
 import dev.pinwheel.etcd.v3.kv.Kv;
-import dev.pinwheel.etcd.v3.kv.OnceOption;
 import dev.pinwheel.etcd.v3.kv.Put;
 import dev.pinwheel.etcd.v3.kv.Txn;
 import java.net.URI;
@@ -90,7 +89,7 @@ final class OnceWriters {
                                 : ToldWrites.NOT_APPLIED);
             case 2 -> told.write(step, value, () -> eitherBranch(once, value));
             case 3 -> told.write(step, value, () -> increment(once, value));
-            case 4 -> joined(limited.async().kv().exactlyOnce(OnceOption.JOIN_PUTS), step, value);
+            case 4 -> joined(limited.async().kv().exactlyOnce().joined(), step, value);
             default -> {
                 limited.async().kv().exactlyOnce().put(shared, value).cancel(true);
                 told.cancelled(step, value);
