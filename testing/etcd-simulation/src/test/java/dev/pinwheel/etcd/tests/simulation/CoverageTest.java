@@ -1,11 +1,20 @@
 package dev.pinwheel.etcd.tests.simulation;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import dev.pinwheel.etcd.ClientListener;
 import dev.pinwheel.etcd.recipes.Recipes;
+import dev.pinwheel.etcd.tests.simulation.Script.At;
+import dev.pinwheel.etcd.tests.simulation.Script.AtRequest;
+import dev.pinwheel.etcd.tests.simulation.Script.Disturb;
+import dev.pinwheel.etcd.tests.simulation.Script.Step;
+import dev.pinwheel.etcd.tests.simulation.world.Day;
+import dev.pinwheel.etcd.tests.simulation.world.Hindrance;
+import dev.pinwheel.etcd.tests.simulation.world.Mishap;
+import dev.pinwheel.etcd.tests.simulation.world.WorldOptions;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
@@ -18,10 +27,16 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/** Each public method of the v3 API is called by a usage, or has a reason here why it is not. */
+/**
+ * Each public method of the v3 API is called by a usage, or has a reason here why it is not. Each kind of day and each
+ * fault is drawn, and those that need the right moment do happen.
+ */
 class CoverageTest {
 
     private static final String ADMINISTRATION = "the world does not serve administration";
@@ -80,6 +95,71 @@ class CoverageTest {
                         .filter(name -> !unused.contains(name))
                         .toList(),
                 "these need no reason");
+    }
+
+    @Test
+    void ciSample_drawsEachDayAndFaultThatIsOn() {
+        List<Script> scripts =
+                LongStream.range(1001, 1201).mapToObj(RandomScripts::of).toList();
+
+        assertThat(scripts.stream()
+                        .flatMap(script -> script.world().days().stream())
+                        .distinct())
+                .containsExactlyInAnyOrderElementsOf(Stream.of(Day.values())
+                        .filter(day -> !SwitchedOff.has(day))
+                        .toList());
+        assertThat(scripts.stream()
+                        .flatMap(script -> script.steps().stream())
+                        .flatMap(step ->
+                                step.action() instanceof Disturb disturb ? Stream.of(disturb.fault()) : Stream.empty())
+                        .distinct())
+                .containsExactlyInAnyOrderElementsOf(Stream.of(Fault.values())
+                        .filter(fault -> !SwitchedOff.has(fault))
+                        .toList());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "LEAST_RIGHTS, ROLE_AWAY, get, DENIAL",
+        "SIMPLE_TOKENS, COMPACT, get, EXPIRED_TOKEN",
+        "SIGNED_TOKENS, COMPACT, get, EXPIRED_TOKEN",
+        "SLOW_LOGINS, COMPACT, get, SLOW_LOGIN",
+        "NARROW_LINKS, COMPACT, putAllAndScan, BUSY_LINK",
+        "DISTANT, CUT_LARGE_MESSAGES, largeValues, CUT_MESSAGE"
+    })
+    void hindrance_reachesAClient(Day day, Fault fault, String usage, Hindrance.Kind expected) {
+        Run.Result result = play(Set.of(day), usage, new Step(new At(0), "a", new Disturb(fault, 4)));
+
+        assertThat(result.trace().hindrances()).extracting(Hindrance::kind).contains(expected);
+    }
+
+    /** The second request of an acquisition creates the key, and it is sent again because its response is lost. */
+    @ParameterizedTest
+    @CsvSource({
+        "OTHERS_DELETE_ITS_KEY, acquire, 2, others: delete app/queues/lock/",
+        "OTHERS_REVOKE_ITS_LEASE, acquire, 2, others: revoke ",
+        "OTHERS_OVERWRITE_HELD_KEY, acquire, 2, others: put app/queues/lock/",
+        "OTHERS_PUT_ITS_KEY, put, 0, others: put app/data/"
+    })
+    void aimedFault_hitsTheKeyOfItsRequest(Fault fault, String usage, int request, String commit) {
+        Run.Result result = play(
+                Set.of(),
+                usage,
+                new Step(new AtRequest(1), "a", new Script.Hit(Mishap.RESPONSE_LOST, 0)),
+                new Step(new AtRequest(request), "a", new Disturb(fault, 0)));
+
+        assertThat(result.trace().lines()).anyMatch(line -> line.contains(commit));
+    }
+
+    @Test
+    void idleClient_isJudged() {
+        assertThat(play(Set.of(), "watch").judgement().counts()).containsEntry("idle clients", 1L);
+    }
+
+    private static Run.Result play(Set<Day> days, String usage, Step... others) {
+        Step use = new Step(new At(1), "a", new Script.Use(Usage.named(usage), View.PLAIN, 0));
+        List<Step> steps = Stream.concat(Stream.of(others), Stream.of(use)).toList();
+        return Run.of(new Script(WorldOptions.of(1), steps).on(days));
     }
 
     /** Collects the methods of an interface, and of all that its methods lead to. */

@@ -1,6 +1,7 @@
 package dev.pinwheel.etcd.tests.simulation;
 
 import dev.pinwheel.etcd.tests.simulation.world.Cluster;
+import dev.pinwheel.etcd.tests.simulation.world.Day;
 import dev.pinwheel.etcd.tests.simulation.world.World;
 import java.time.Duration;
 import java.util.Collection;
@@ -35,6 +36,16 @@ public enum Fault {
     FULL_DISK((world, at) -> at.member(
             world, (cluster, member) -> cluster.fillDisk(true), (cluster, member) -> cluster.fillDisk(false))),
     EXPIRE_TOKENS((world, at) -> world.cluster().expireTokens()),
+    /** The user of a client loses its role for a while. Only a day with least rights has roles. */
+    ROLE_AWAY((world, at) -> {
+        if (world.options().has(Day.LEAST_RIGHTS)) {
+            world.cluster().setRole(at.client, false);
+            at.later(() -> world.cluster().setRole(at.client, true));
+            Duration now = world.now();
+            at.run.journal.hadTrouble = true;
+            at.run.journal.disturb(Disturbance.Kind.NO_RIGHTS, at.client, now, now.plus(at.duration()));
+        }
+    }),
     COMPACT_EAGERLY((world, at) -> world.cluster().compactEagerly(at.duration())),
     COMPACT((world, at) -> world.cluster().compact()),
 
@@ -43,6 +54,7 @@ public enum Fault {
     GO_AWAY((world, at) -> world.network().goAway(at.client)),
     ROTATE_CONNECTIONS((world, at) -> world.network().rotateConnections(at.duration())),
     SLOW_NETWORK((world, at) -> world.network().slowDown(Duration.ofMillis(90))),
+    CUT_LARGE_MESSAGES((world, at) -> world.network().cutLargeMessages(at.duration())),
     CUT_OFF_CLIENT((world, at) -> {
         world.network().cutOff(at.client);
         at.later(() -> world.network().reconnect(at.client));
@@ -58,6 +70,11 @@ public enum Fault {
     OTHERS_PUT_BELOW_ELECTION(
             (world, at) -> world.cluster().put(View.ROOT + Keys.belowElection(at.variant), at.newValue())),
     OTHERS_REVOKE((world, at) -> at.one(world.remains().leases()).ifPresent(world.cluster()::revoke)),
+    OTHERS_OVERWRITE_HELD_KEY(AimedFaults::overwriteHeldKey),
+    /** A key of the client's latest request, which has not arrived yet if it has triggered the fault. */
+    OTHERS_DELETE_ITS_KEY(AimedFaults::deleteItsKey),
+    OTHERS_PUT_ITS_KEY(AimedFaults::putItsKey),
+    OTHERS_REVOKE_ITS_LEASE(AimedFaults::revokeItsLease),
 
     PAUSE(at -> at.run.pause(at.client, at.duration())),
     CANCEL(at -> at.one(at.run.actorsOf(at.client)).ifPresent(actor -> actor.cancel(future -> future.cancel(true)))),
@@ -100,7 +117,7 @@ public enum Fault {
         simulation.accept(world, at);
     }
 
-    /** Returns whether this excuses a call that fails. */
+    /** Returns whether this troubles the clients wherever it happens. Some others note it themselves when they do. */
     boolean isTrouble() {
         return !Set.of(
                         SLOW_DISK,
@@ -114,6 +131,12 @@ public enum Fault {
                         OTHERS_REGISTER,
                         OTHERS_DELETE,
                         OTHERS_REVOKE,
+                        OTHERS_OVERWRITE_HELD_KEY,
+                        OTHERS_DELETE_ITS_KEY,
+                        OTHERS_PUT_ITS_KEY,
+                        OTHERS_REVOKE_ITS_LEASE,
+                        ROLE_AWAY,
+                        CUT_LARGE_MESSAGES,
                         CANCEL,
                         TIME_OUT,
                         CLOSE_CLIENT)

@@ -2,10 +2,12 @@ package dev.pinwheel.etcd.tests.simulation;
 
 import dev.pinwheel.etcd.tests.simulation.Script.At;
 import dev.pinwheel.etcd.tests.simulation.Script.Step;
+import dev.pinwheel.etcd.tests.simulation.world.Day;
 import dev.pinwheel.etcd.tests.simulation.world.Mishap;
 import dev.pinwheel.etcd.tests.simulation.world.WorldOptions;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
 
@@ -18,8 +20,33 @@ public final class RandomScripts {
     private static final List<String> CLIENTS = List.of("a", "b", "c");
 
     /** What races with a call even while the cluster works. Each seed has these. */
-    private static final List<Fault> RACES =
-            List.of(Fault.CANCEL, Fault.TIME_OUT, Fault.OTHERS_PUT, Fault.OTHERS_DELETE, Fault.COMPACT);
+    private static final List<Fault> RACES = List.of(
+            Fault.CANCEL,
+            Fault.TIME_OUT,
+            Fault.OTHERS_PUT,
+            Fault.OTHERS_DELETE,
+            Fault.COMPACT,
+            Fault.OTHERS_DELETE_ITS_KEY,
+            Fault.OTHERS_PUT_ITS_KEY,
+            Fault.OTHERS_OVERWRITE_HELD_KEY);
+
+    /** What leaves a client in doubt about a request, so that its next requests belong to the same operation. */
+    static final List<Mishap> DOUBTS = List.of(
+            Mishap.RESPONSE_LOST,
+            Mishap.RESPONSE_LOST,
+            Mishap.TIMEOUT_APPLIED,
+            Mishap.REQUEST_LOST,
+            Mishap.LATE_AFTER_RESET,
+            Mishap.HELD);
+
+    /** What changes the response to a request that is under way. */
+    static final List<Fault> AIMED = List.of(
+            Fault.OTHERS_DELETE_ITS_KEY,
+            Fault.OTHERS_DELETE_ITS_KEY,
+            Fault.OTHERS_PUT_ITS_KEY,
+            Fault.OTHERS_REVOKE_ITS_LEASE,
+            Fault.COMPACT,
+            Fault.RELEASE_HELD_REQUESTS);
 
     private final SplittableRandom random;
     private final List<Step> steps = new ArrayList<>();
@@ -35,19 +62,25 @@ public final class RandomScripts {
     private String client = CLIENTS.get(0);
     private int millis;
 
-    private RandomScripts(long seed, Focus focus) {
+    private RandomScripts(long seed, Focus focus, Set<Day> days) {
         random = new SplittableRandom(seed);
         boolean hasTrouble = random.nextInt(4) != 0;
         List<Usage> light = usages(focus, false);
         usages = light.isEmpty() ? List.of(Usage.named("put")) : some(light, 1, 8);
         loads = usages(focus, true);
         needsLoad = light.isEmpty();
-        faults = some(
+        faults = new ArrayList<>(some(
                 Stream.of(Fault.values())
                         .filter(fault -> hasTrouble || !fault.isTrouble())
                         .toList(),
                 2,
-                14);
+                14));
+        if (hasTrouble && days.contains(Day.LEAST_RIGHTS)) {
+            faults.addAll(List.of(Fault.ROLE_AWAY, Fault.ROLE_AWAY));
+        }
+        if (hasTrouble && days.contains(Day.LONG_ELECTIONS)) {
+            faults.addAll(List.of(Fault.STOP_MEMBER, Fault.FREEZE_MEMBER));
+        }
         mishaps = hasTrouble ? some(Mishap.all(), 2, 8) : List.of();
         longestPause = one(List.of(100, 1500, 1500, 4000));
     }
@@ -57,7 +90,8 @@ public final class RandomScripts {
     }
 
     static Script of(long seed, Focus focus) {
-        return new Script(WorldOptions.random(seed), new RandomScripts(seed, focus).draw());
+        Set<Day> days = focus.daysOf(seed);
+        return new Script(WorldOptions.random(seed), new RandomScripts(seed, focus, days).draw()).on(days);
     }
 
     private List<Step> draw() {
@@ -72,10 +106,7 @@ public final class RandomScripts {
             millis += random.nextInt(random.nextInt(3) == 0 ? longestPause : 6);
             client = random.nextBoolean() ? client : one(CLIENTS);
             if (i == load && !loads.isEmpty()) {
-                if (random.nextInt(3) == 0) {
-                    add(new Script.Disturb(Fault.SLOW_NETWORK, 0));
-                }
-                use(one(loads));
+                load();
             } else if (random.nextInt(3) == 0) {
                 disturb();
             } else {
@@ -86,7 +117,24 @@ public final class RandomScripts {
                 }
             }
         }
+        steps.removeIf(step -> step.action() instanceof Script.Disturb disturb && SwitchedOff.has(disturb.fault()));
         return List.copyOf(steps);
+    }
+
+    /** Often lets watches follow the load, on connections that break within large messages. */
+    private void load() {
+        if (random.nextInt(3) == 0) {
+            add(new Script.Disturb(Fault.SLOW_NETWORK, 0));
+        }
+        if (!mishaps.isEmpty() && random.nextBoolean()) {
+            for (int i = 0; i < 4; i++) { // One in three watches all keys.
+                Script.Use watch = new Script.Use(Usage.named("watch"), View.PLAIN, random.nextInt(1000));
+                steps.add(new Step(new At(millis), one(CLIENTS), watch));
+            }
+            add(new Script.Disturb(Fault.CUT_LARGE_MESSAGES, random.nextInt(1000)));
+            millis += 100;
+        }
+        use(one(loads));
     }
 
     /** A fault that waits for a request comes in the middle of a call. */
@@ -99,6 +147,27 @@ public final class RandomScripts {
     private void use(Usage usage) {
         View view = one(usage.views());
         int guards = random.nextInt(3) == 0 ? view.guards() : 0;
+        if (!mishaps.isEmpty() && random.nextInt(4) == 0) {
+            hitOneOperation(newRequest(guards));
+        } else {
+            hitAnyRequests(guards);
+        }
+        add(new Script.Use(usage, view.withGuards(guards), random.nextInt(1000)));
+    }
+
+    /** Hits up to three requests in a row, and changes what one or two of the later ones are about. */
+    private void hitOneOperation(int first) {
+        int hits = List.of(1, 1, 2, 3).get(random.nextInt(4));
+        for (int i = 0; i < hits; i++) {
+            add(new Script.Hit(i == 0 || random.nextBoolean() ? one(DOUBTS) : one(mishaps), first + i));
+        }
+        for (int count = random.nextInt(1, 3); count > 0; count--) {
+            Script.Trigger trigger = new Script.AtRequestAfter(millis, first + 1 + random.nextInt(hits));
+            steps.add(new Step(trigger, client, new Script.Disturb(one(AIMED), random.nextInt(1000))));
+        }
+    }
+
+    private void hitAnyRequests(int guards) {
         int request = newRequest(guards);
         while (!mishaps.isEmpty() && random.nextBoolean()) {
             request = newRequest(guards);
@@ -109,7 +178,6 @@ public final class RandomScripts {
             Script.Trigger trigger = new Script.AtRequestAfter(millis, request + random.nextInt(3) / 2);
             steps.add(new Step(trigger, client, new Script.Disturb(fault, random.nextInt(1000))));
         }
-        add(new Script.Use(usage, view.withGuards(guards), random.nextInt(1000)));
     }
 
     /** Returns the number of a request of a usage. Each lock adds some before it. */

@@ -73,6 +73,7 @@ public final class Run {
             Trace trace = World.run(script.world(), world -> {
                 runs.add(new Run(new SimulatedStage(world), script));
                 runs.get(0).play();
+                Hindrances.record(world, runs.get(0).journal);
                 runs.get(0).journal.uncaught.addAll(log.failures());
             });
             Run run = runs.get(0);

@@ -1,9 +1,11 @@
 package dev.pinwheel.etcd.tests.simulation;
 
+import dev.pinwheel.etcd.tests.simulation.world.Day;
 import dev.pinwheel.etcd.tests.simulation.world.Mishap;
 import dev.pinwheel.etcd.tests.simulation.world.WorldOptions;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -74,6 +76,24 @@ public record Script(WorldOptions world, List<Step> steps) {
         public String toString() {
             return trigger + ", " + client + ": " + action;
         }
+    }
+
+    /** Returns this script on other days. With least rights, an application stays within its namespace. */
+    Script on(Set<Day> days) {
+        return new Script(
+                world.withDays(days),
+                days.contains(Day.LEAST_RIGHTS)
+                        ? steps.stream().map(Script::inNamespace).toList()
+                        : steps);
+    }
+
+    private static Step inNamespace(Step step) {
+        if (step.action() instanceof Use use) {
+            View old = use.view();
+            View view = new View(old.futures(), true, old.guards(), old.writes(), old.joined());
+            return new Step(step.trigger(), step.client(), new Use(use.usage(), view, use.variant()));
+        }
+        return step;
     }
 
     Script with(Step step) {

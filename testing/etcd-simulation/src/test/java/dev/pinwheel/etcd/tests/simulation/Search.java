@@ -36,13 +36,15 @@ final class Search {
         List<Run.Result> results = new ArrayList<>();
         Judge.Judgement judgement = judge(script, results::add);
         count(results, judgement);
-        judgement.violations().stream().findFirst().map(Judge.Violation::rule).ifPresent(rule -> {
+        judgement.violations().stream().findFirst().ifPresent(violation -> {
+            String rule = violation.rule();
             if (addFailure(rule, replay)) {
                 String report = report(script, rule, replay);
                 reports.add(report);
                 System.out.println(report); // A long search shows it at once.
             } else {
-                System.out.println("again: " + rule + ", with " + replay);
+                System.out.println("again: " + rule + ", with " + replay + "\n    "
+                        + violation.evidence().lines().findFirst().orElse(""));
             }
         });
         return results.stream().findFirst();

@@ -7,7 +7,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Queue;
 import java.util.Set;
@@ -21,7 +20,8 @@ record SearchOptions(
         Duration time, long firstSeed, OptionalLong histories, int threads, Focus focus, boolean stopsAtViolation) {
 
     private static final long DEFAULT_MINUTES = 30;
-    private static final Set<String> WITH_VALUE = Set.of("--seconds", "--histories", "--seed", "--threads", "--usages");
+    private static final Set<String> WITH_VALUE =
+            Set.of("--seconds", "--histories", "--seed", "--threads", "--usages", "--days");
 
     static SearchOptions parse(String... arguments) {
         Map<String, String> values = new HashMap<>();
@@ -46,7 +46,9 @@ record SearchOptions(
                 values.containsKey("--seed") ? Long.parseLong(values.get("--seed")) : firstSeed,
                 count(values, "--histories"),
                 (int) count(values, "--threads").orElse(Runtime.getRuntime().availableProcessors()),
-                Optional.ofNullable(values.get("--usages")).map(Focus::new).orElse(Focus.EVERYTHING),
+                Focus.parse(
+                        values.getOrDefault("--usages", Focus.EVERYTHING.usagePattern()),
+                        values.getOrDefault("--days", "")),
                 stops);
     }
 

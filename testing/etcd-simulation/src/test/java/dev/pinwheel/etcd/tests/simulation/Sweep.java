@@ -46,17 +46,30 @@ record Sweep(Usage usage, int view, int variant) {
         new Sweep(Usage.named(parts[0]), Integer.parseInt(parts[1]), Integer.parseInt(parts[2])).run(search, numbers);
     }
 
-    /** Runs the case without a fault and some others, a third of them pairs. Returns how many single ones exist. */
+    /** Runs the case without a fault and some others, half of them pairs. Returns how many single ones exist. */
     int sample(Search search, int count, RandomGenerator random) {
         int cases = run(search);
         for (int i = 0; i < count && cases > 0; i++) {
-            if (random.nextInt(3) == 0) {
+            int choice = random.nextInt(6);
+            if (choice == 0) {
                 run(search, random.nextInt(cases), random.nextInt(PAIRS));
+            } else if (choice <= 2) {
+                run(search, aimed(random.nextInt(cases / KINDS), random));
             } else {
                 run(search, random.nextInt(cases));
             }
         }
         return cases;
+    }
+
+    /** Returns a pair that leaves a request in doubt, and then changes what the next one is about. */
+    private static int[] aimed(int request, RandomGenerator random) {
+        Mishap mishap = RandomScripts.DOUBTS.get(random.nextInt(RandomScripts.DOUBTS.size()));
+        Fault fault = RandomScripts.AIMED.get(random.nextInt(RandomScripts.AIMED.size()));
+        return new int[] {
+            request * KINDS + Mishap.all().indexOf(mishap),
+            KINDS + Mishap.all().size() + List.of(Fault.values()).indexOf(fault)
+        };
     }
 
     /** Runs a case, and returns how many disturbances its requests allow. */
@@ -84,15 +97,16 @@ record Sweep(Usage usage, int view, int variant) {
             request += number / KINDS;
             steps.add(new Step(new Script.AtRequest(request), CLIENT, action(number)));
         }
-        return new Script(WorldOptions.random(variant), List.copyOf(steps));
+        return new Script(WorldOptions.random(variant), List.copyOf(steps)).on(Focus.EVERYTHING.daysOf(variant));
     }
 
     private Script.Action action(int number) {
         int kind = number % KINDS;
-        return kind < Mishap.all().size()
-                ? new Script.Hit(Mishap.all().get(kind), 0)
-                : new Script.Disturb(
-                        List.of(Fault.values()).get(kind - Mishap.all().size()), variant + number);
+        if (kind < Mishap.all().size()) {
+            return new Script.Hit(Mishap.all().get(kind), 0);
+        }
+        Fault fault = Fault.values()[kind - Mishap.all().size()];
+        return new Script.Disturb(SwitchedOff.has(fault) ? Fault.OTHERS_DELETE_ITS_KEY : fault, variant + number);
     }
 
     /** Some keys exist before, others change them meanwhile, and a second client competes for what the first holds. */

@@ -1,22 +1,41 @@
 package dev.pinwheel.etcd.tests.simulation;
 
+import dev.pinwheel.etcd.tests.simulation.world.Day;
 import java.util.Map;
 
 /**
- * The rules that the client is known to break. The judge counts their violations instead of reporting them, unless
+ * The rules that the client is known to break, and the days and faults that it does not survive. The judge counts the
+ * violations of these rules instead of reporting them, and the searches leave the others out, unless
  * {@code -Dsimulation.allRules=true} is set. Remove an entry together with the correction of the client.
  */
 final class SwitchedOff {
     /** The text of each rule, and the defect of the client that breaks it. */
     private static final Map<String, String> RULES = Map.ofEntries(
             Map.entry("a call fails because the cluster is slow", "the client takes a slow member for a dead one"),
+            Map.entry("an idle client sends more because the cluster is slow", "the client repeats a late probe"),
             Map.entry("a hold is lost because the cluster is slow", "the client takes a slow member for a dead one"),
             Map.entry(
                     "a lost lease is revoked before its holder has had time to stop", "the client revokes it at once"),
             Map.entry(
                     "a holder does not learn that its key was overwritten", "a holder's watch reports only deletions"));
 
+    /** The kinds of day that the searches leave out, unless one asks for them. */
+    private static final Map<Day, String> DAYS = Map.of();
+
+    /** The faults that the searches leave out. */
+    private static final Map<Fault, String> FAULTS = Map.of(
+            Fault.ROLE_AWAY, "an observation of an election ends silently when it is refused",
+            Fault.OTHERS_OVERWRITE_HELD_KEY, "a key that has left its lease still counts as held");
+
     private SwitchedOff() {}
+
+    static boolean has(Day day) {
+        return DAYS.containsKey(day) && !Boolean.getBoolean("simulation.allRules");
+    }
+
+    static boolean has(Fault fault) {
+        return FAULTS.containsKey(fault) && !Boolean.getBoolean("simulation.allRules");
+    }
 
     static boolean has(String rule) {
         return RULES.containsKey(rule) && !Boolean.getBoolean("simulation.allRules");

@@ -23,6 +23,7 @@ import java.util.stream.IntStream;
 public final class Cluster {
 
     private static final long MIN_LEASE_SECONDS = 2;
+    private static final Duration TIME_OF_A_LOGIN = Duration.ofMillis(800);
 
     private final long id;
     private final WorldOptions options;
@@ -31,9 +32,11 @@ public final class Cluster {
     private final History history;
     private final List<Member> members;
     private final Raft raft;
+    private final Roles roles;
     private final Tokens tokens;
     private final List<Consumer<Member>> stopListeners = new ArrayList<>();
     private boolean isDiskFull;
+    private boolean hasSlowLogins;
     private Duration syncTime = Duration.ZERO;
 
     Cluster(long id, WorldOptions options, Scheduler scheduler, Dice dice) {
@@ -46,7 +49,10 @@ public final class Cluster {
                 .mapToObj(index -> new Member(index, scheduler, newStore()))
                 .toList();
         this.raft = new Raft(scheduler, dice.split(), history, members);
-        this.tokens = new Tokens(options.needsLogin());
+        this.roles = new Roles(history);
+        this.tokens = new Tokens(options, scheduler, roles);
+        this.hasSlowLogins = options.has(Day.SLOW_LOGINS);
+        raft.splitVotes(options.has(Day.LONG_ELECTIONS) && options.members() > 1);
     }
 
     public int size() {
@@ -164,6 +170,12 @@ public final class Cluster {
         tokens.expire(member);
     }
 
+    /** Takes the role from the user of a client, or grants it again. That has no effect on root. */
+    public void setRole(String client, boolean isGranted) {
+        scheduler.trace().add(client + (isGranted ? " has its role" : " loses its role"));
+        roles.setRole(client, isGranted);
+    }
+
     /** Commits a write of another program at once, even without a quorum. */
     public Commit execute(StoreRequest<?> operation) {
         return raft.commit(new Cause.Others(), withChosenValues(operation));
@@ -204,6 +216,9 @@ public final class Cluster {
 
     void heal() {
         isDiskFull = false;
+        hasSlowLogins = false;
+        raft.splitVotes(false);
+        roles.grantAll();
         syncTime = Duration.ZERO;
         for (Member member : members) {
             member.lag = Duration.ZERO;
@@ -219,6 +234,23 @@ public final class Cluster {
 
     void onStop(Consumer<Member> listener) {
         stopListeners.add(listener);
+    }
+
+    /** Lets a member check the password of a client, and then runs an action. Nothing cancels that work. */
+    void checkPassword(Member member, String client, Runnable action) {
+        if (hasSlowLogins) {
+            Duration end = member.compute(TIME_OF_A_LOGIN, action);
+            scheduler.trace().add(new Hindrance(Hindrance.Kind.SLOW_LOGIN, client, scheduler.now(), end));
+        } else {
+            action.run();
+        }
+    }
+
+    /** Notes that a member has refused a request. */
+    void noteRefusal(Hindrance.Kind kind, Request request) {
+        if (!request.isProbe()) {
+            scheduler.trace().add(new Hindrance(kind, request.client(), scheduler.now(), scheduler.now()));
+        }
     }
 
     /** Chooses the id of a lease by the seed, where the store would choose any. */
@@ -252,6 +284,10 @@ public final class Cluster {
 
     Raft raft() {
         return raft;
+    }
+
+    Roles roles() {
+        return roles;
     }
 
     Tokens tokens() {

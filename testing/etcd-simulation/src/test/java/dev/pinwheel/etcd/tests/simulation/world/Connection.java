@@ -13,15 +13,27 @@ final class Connection {
     private final Member member;
     private final Set<Relay> relays = new LinkedHashSet<>();
     private final Queue<Runnable> stalled = new ArrayDeque<>();
+    private final Link upstream;
+    private final Link downstream;
     private boolean isSilent;
     private boolean isForgotten;
     private boolean hasLostMember;
     private boolean acceptsExchanges = true;
 
-    Connection(String client, Cluster cluster, Member member) {
+    Connection(Network network, String client, Cluster cluster, Member member) {
         this.cluster = cluster;
         this.client = client;
         this.member = member;
+        this.upstream = new Link(network, client, false);
+        this.downstream = new Link(network, client, true);
+    }
+
+    Link upstream() {
+        return upstream;
+    }
+
+    Link downstream() {
+        return downstream;
     }
 
     String client() {

@@ -40,12 +40,15 @@ final class KeepAliveCall extends ServerCall {
     }
 
     private void renewNext() {
-        Optional<GrpcStatus> refusal = tokenRefusal().filter(status -> isAtLeast(EtcdVersion.V3_5));
+        Request request = renewals.element();
+        long id = request.message().number(1);
+        Optional<GrpcStatus> refusal = isAtLeast(EtcdVersion.V3_5)
+                ? refusal(request, user -> cluster.roles().allowsLease(user, id))
+                : Optional.empty();
         if (refusal.isPresent()) {
             end(refusal.get());
             return;
         }
-        Request request = renewals.element();
         boolean reachesLeader = cluster.raft().reachesLeader(member);
         if (!reachesLeader) {
             after(REQUEST_TIMEOUT, () -> {
@@ -56,7 +59,7 @@ final class KeepAliveCall extends ServerCall {
         }
         // A renewal that was forwarded to a lost leader gets no answer.
         if (reachesLeader || member.knownLeader.isEmpty()) {
-            withLeader(() -> renew(request.message().number(1)));
+            withLeader(() -> renew(id));
         }
     }
 

@@ -25,6 +25,7 @@ final class Member {
     private boolean isFrozen;
     private int applied;
     private long compacted;
+    private long busyUntil;
 
     // Raft and Cluster set these.
     boolean isCutOff;
@@ -97,6 +98,13 @@ final class Member {
         });
     }
 
+    /** Runs a task after the earlier work of the processor and this much more. Returns when that is. */
+    Duration compute(Duration time, Runnable task) {
+        busyUntil = Math.max(busyUntil, scheduler.nanos()) + time.toNanos();
+        after(Duration.ofNanos(busyUntil - scheduler.nanos()), task);
+        return Duration.ofNanos(busyUntil);
+    }
+
     void add(ServerCall call) {
         calls.add(call);
     }
@@ -125,6 +133,7 @@ final class Member {
         isRunning = false;
         isFrozen = false;
         starts++;
+        busyUntil = 0;
         knownLeader = Optional.empty();
         frozenWork.clear();
         List.copyOf(calls).forEach(ServerCall::close);

@@ -16,6 +16,10 @@ import java.util.function.Predicate;
 
 /** The connections between clients and members, and what can happen to them. */
 public final class Network {
+    private static final int LARGE_MESSAGE = 200_000;
+
+    private static final List<Integer> MEGABITS = List.of(3, 12, 50);
+
     private final Scheduler scheduler;
     private final Dice dice;
     private final Cluster cluster;
@@ -30,6 +34,9 @@ public final class Network {
     private long lastArrival;
     private long rotatesUntil;
     private Duration distance = Duration.ZERO;
+    private Duration latency = Duration.ZERO;
+    private Duration timeOfAByte = Duration.ZERO;
+    private long cutsUntil;
     private boolean haveMembersMoved;
     private boolean hasHealed;
     private boolean losesAbortedRequests;
@@ -39,6 +46,15 @@ public final class Network {
         this.dice = dice;
         this.cluster = cluster;
         cluster.onStop(this::resetConnectionsTo);
+        WorldOptions options = cluster.options();
+        if (options.has(Day.SLOW_RESPONSES)) {
+            latency = dice.millis(150, 300);
+        } else if (options.has(Day.DISTANT)) {
+            latency = dice.millis(20, 40);
+        }
+        if (options.has(Day.NARROW_LINKS)) {
+            timeOfAByte = Duration.ofNanos(8_000 / dice.oneOf(MEGABITS));
+        }
     }
 
     /**
@@ -86,6 +102,12 @@ public final class Network {
     public void slowDown(Duration time) {
         scheduler.trace().add("requests take " + time + " more");
         distance = time;
+    }
+
+    /** Breaks the connection within one in three large responses, for some time. */
+    public void cutLargeMessages(Duration time) {
+        scheduler.trace().add("large messages are cut for " + time);
+        cutsUntil = scheduler.nanos() + time.toNanos();
     }
 
     /** Gives the members behind a balancer new addresses, so that only the balancer leads to them. */
@@ -143,6 +165,20 @@ public final class Network {
         return distance;
     }
 
+    /** Returns what the day adds to each direction. */
+    Duration latency() {
+        return latency;
+    }
+
+    /** Returns zero if the bandwidth has no limit. */
+    Duration timeOfAByte() {
+        return timeOfAByte;
+    }
+
+    boolean cuts(byte[] message) {
+        return message.length >= LARGE_MESSAGE && scheduler.nanos() < cutsUntil && dice.oneIn(3);
+    }
+
     boolean isCutOff(String client) {
         return cutOff.contains(client);
     }
@@ -156,7 +192,7 @@ public final class Network {
                 .map(member -> clusterAt(member).members().get(member.index()))
                 .filter(Member::isRunning)
                 .findFirst()
-                .map(member -> new Connection(client, clusterAt(member), member));
+                .map(member -> new Connection(this, client, clusterAt(member), member));
         connections.removeIf(old ->
                 !old.acceptsExchanges() && !old.isSilent() && old.relays().isEmpty());
         connection.ifPresent(connections::add);
@@ -227,6 +263,9 @@ public final class Network {
         cutOff.clear();
         hasHealed = true;
         distance = Duration.ZERO;
+        latency = Duration.ZERO;
+        timeOfAByte = Duration.ZERO;
+        cutsUntil = 0;
         strangers.removeIf(member -> !cluster.members().get(member).isGivenUp);
         change(
                 connection -> !connection.isForgotten()

@@ -23,6 +23,7 @@ final class Raft {
     private Runnable afterUpdate = () -> {};
     private long term = 1;
     private int restores;
+    private boolean splitsVotes;
     private boolean isElectionDue;
 
     /**
@@ -101,6 +102,11 @@ final class Raft {
         afterUpdate = action;
     }
 
+    /** Lets the elections after the loss of a leader take several rounds, or one. */
+    void splitVotes(boolean isOn) {
+        splitsVotes = isOn;
+    }
+
     /** Ends the term. The next one begins after a short election. */
     void depose() {
         leader = Optional.empty();
@@ -123,7 +129,7 @@ final class Raft {
         boolean keepsLead = members.size() == 1 && leader.isPresent(); // No other member misses it.
         if (leader().isEmpty() && !isElectionDue && !keepsLead) {
             isElectionDue = true;
-            scheduler.after(dice.millis(1_000, 2_000), () -> {
+            scheduler.after(splitsVotes ? dice.millis(5_000, 10_000) : dice.millis(1_000, 2_000), () -> {
                 isElectionDue = false;
                 elect();
             });

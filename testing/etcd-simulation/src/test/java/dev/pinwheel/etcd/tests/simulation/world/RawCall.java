@@ -41,7 +41,16 @@ final class RawCall implements ResponseListener {
     }
 
     static RawCall unary(World world, int member, String method, Content message) {
-        return start(transport(world), request(member, method).body(frame(message)));
+        return unary(transport(world), member, method, message);
+    }
+
+    static RawCall unary(Transport transport, int member, String method, Content message) {
+        return start(transport, request(member, method).body(frame(message)));
+    }
+
+    static RawCall withToken(World world, int member, String token, String method, Content message) {
+        Headers headers = Headers.of("hasleader", "true", "token", token);
+        return start(transport(world), request(member, method).headers(headers).body(frame(message)));
     }
 
     static RawCall stream(World world, int member, String method) {

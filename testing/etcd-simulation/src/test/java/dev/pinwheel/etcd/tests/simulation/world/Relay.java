@@ -45,7 +45,7 @@ final class Relay implements ServerCall.Output {
         this.call = ServerCall.of(method, cluster, member, exchange.request().headers(), this);
         connection.add(this);
         if (exchange.request().hasOpenBody()) {
-            toMember(Duration.ZERO, call::open);
+            toMember(0, Duration.ZERO, call::open);
         }
     }
 
@@ -56,10 +56,10 @@ final class Relay implements ServerCall.Output {
             rest.get();
             byte[] message = new byte[rest.getInt()];
             rest.get(message);
-            send(network.record(connection, method, message));
+            send(network.record(connection, method, message), message.length);
         }
         if (isLast && !isCut && exchange.request().hasOpenBody()) {
-            toMember(Duration.ZERO, call::finish);
+            toMember(0, Duration.ZERO, call::finish);
         }
     }
 
@@ -67,7 +67,11 @@ final class Relay implements ServerCall.Output {
     void close() {
         isCut = true;
         connection.remove(this);
-        toMember(Duration.ZERO, call::close);
+        connection.downstream().drop(wire);
+        if (losesRequests) {
+            connection.upstream().drop(wire);
+        }
+        toMember(0, Duration.ZERO, call::close);
     }
 
     /** The client has aborted the exchange. Its transport may not have written the request yet. */
@@ -89,6 +93,13 @@ final class Relay implements ServerCall.Output {
 
     @Override
     public void message(byte[] message, String description) {
+        if (!isCut && network.cuts(message)) {
+            instead = Symptom.HALF_RESPONSE;
+            scheduler
+                    .trace()
+                    .add(new Hindrance(
+                            Hindrance.Kind.CUT_MESSAGE, connection.client(), scheduler.now(), scheduler.now()));
+        }
         if (instead == Symptom.HALF_RESPONSE && !isCut) {
             wire.halfOf(message);
         }
@@ -104,7 +115,7 @@ final class Relay implements ServerCall.Output {
         }
     }
 
-    private void send(Request request) {
+    private void send(Request request, int bytes) {
         requests.add(request);
         wire.name("#" + requests.get(0).number());
         Mishap mishap = network.mishapOf(request);
@@ -119,10 +130,10 @@ final class Relay implements ServerCall.Output {
         };
         switch (mishap.arrival()) {
             case NEVER -> {}
-            case IN_TIME -> toMember(Duration.ZERO, arrival);
-            case LATE -> toMember(dice.lateness(), arrival);
+            case IN_TIME -> toMember(bytes, Duration.ZERO, arrival);
+            case LATE -> toMember(bytes, dice.lateness(), arrival);
             case BEFORE_SYMPTOM ->
-                toMember(Duration.ZERO, () -> {
+                toMember(bytes, Duration.ZERO, () -> {
                     instead = mishap.symptom();
                     arrival.run();
                 });
@@ -238,8 +249,8 @@ final class Relay implements ServerCall.Output {
         wire.toClient(description, () -> exchange.endWithoutStatus(httpStatus));
     }
 
-    private void toMember(Duration delay, Runnable arrival) {
-        wire.toMember(delay, () -> (losesRequests ? (Runnable) call::close : arrival).run());
+    private void toMember(int bytes, Duration delay, Runnable arrival) {
+        wire.toMember(bytes, delay, () -> (losesRequests ? (Runnable) call::close : arrival).run());
     }
 
     private Request last() {

@@ -2,14 +2,20 @@ package dev.pinwheel.etcd.tests.simulation.world;
 
 import dev.pinwheel.etcd.embedded.api.v3.KvCodec;
 import dev.pinwheel.etcd.embedded.state.Bytes;
+import dev.pinwheel.etcd.embedded.state.v3.Comparison;
+import dev.pinwheel.etcd.embedded.state.v3.DeleteRange;
 import dev.pinwheel.etcd.embedded.state.v3.LeaseGrant;
 import dev.pinwheel.etcd.embedded.state.v3.LeaseRevocation;
+import dev.pinwheel.etcd.embedded.state.v3.Put;
 import dev.pinwheel.etcd.embedded.state.v3.Range;
 import dev.pinwheel.etcd.embedded.state.v3.RequestException;
 import dev.pinwheel.etcd.embedded.state.v3.StoreRequest;
+import dev.pinwheel.etcd.embedded.state.v3.Transaction;
 import dev.pinwheel.etcd.embedded.wire.proto.ProtoMessage;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * A unary request, or one message of a client on a stream.
@@ -35,6 +41,46 @@ public record Request(
     public boolean isProbe() {
         return method.equals("Cluster/MemberList")
                 || (operation.orElse(null) instanceof Range range && range.key().equals(Bytes.utf8("health")));
+    }
+
+    /** Returns the keys that this request names. A range counts as its first key. */
+    public List<Bytes> keys() {
+        if (method.equals("Watch/Watch")) {
+            return message.has(1) ? List.of(message.message(1).bytes(1)) : List.of();
+        }
+        return parts().flatMap(Request::keysOf).distinct().toList();
+    }
+
+    /** Returns the leases that this request renews, asks about, or attaches a key to. */
+    public List<Long> leases() {
+        if (method.equals("Lease/LeaseKeepAlive") || method.equals("Lease/LeaseTimeToLive")) {
+            return List.of(message.number(1));
+        }
+        return parts().flatMap(
+                        part -> part instanceof Put put && put.lease() != 0 ? Stream.of(put.lease()) : Stream.empty())
+                .toList();
+    }
+
+    private Stream<StoreRequest<?>> parts() {
+        return operation.stream().flatMap(Request::withSteps);
+    }
+
+    private static Stream<StoreRequest<?>> withSteps(StoreRequest<?> operation) {
+        Stream<StoreRequest<?>> steps = operation instanceof Transaction txn
+                ? Stream.concat(txn.success().stream(), txn.failure().stream()).flatMap(Request::withSteps)
+                : Stream.empty();
+        return Stream.concat(Stream.of(operation), steps);
+    }
+
+    private static Stream<Bytes> keysOf(StoreRequest<?> operation) {
+        if (operation instanceof Put put) {
+            return Stream.of(put.key());
+        } else if (operation instanceof Range range) {
+            return Stream.of(range.key());
+        } else if (operation instanceof DeleteRange deletion) {
+            return Stream.of(deletion.key());
+        }
+        return operation instanceof Transaction txn ? txn.comparisons().stream().map(Comparison::key) : Stream.empty();
     }
 
     @Override

@@ -1,5 +1,6 @@
 package dev.pinwheel.etcd.tests.simulation.world;
 
+import dev.pinwheel.etcd.embedded.api.v3.status.EtcdError;
 import dev.pinwheel.etcd.embedded.state.v3.RequestError;
 import dev.pinwheel.etcd.embedded.version.EtcdVersion;
 import dev.pinwheel.etcd.embedded.wire.grpc.GrpcStatus;
@@ -11,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 
 /** A member's side of one call or stream. */
 abstract class ServerCall {
@@ -101,8 +103,22 @@ abstract class ServerCall {
         end(new GrpcStatus(isAtLeast(EtcdVersion.V3_6) ? 9 : 14, "etcdserver: rpc not supported for learner"));
     }
 
-    final Optional<GrpcStatus> tokenRefusal() {
-        return cluster.tokens().refusal(member, headers);
+    /** Checks the token, and then the rights of its user. */
+    final Optional<GrpcStatus> refusal(Request request, Predicate<String> isAllowed) {
+        Tokens tokens = cluster.tokens();
+        Optional<GrpcStatus> refusal = tokens.refusal(member, headers);
+        boolean isForKeys =
+                request.method().startsWith("KV/") || request.method().startsWith("Watch/");
+        if (refusal.isEmpty() && isForKeys && tokens.hasOldRevision(headers)) {
+            refusal = Optional.of(Tokens.OLD_REVISION);
+        }
+        if (refusal.isPresent() && headers.first("token").isPresent()) {
+            cluster.noteRefusal(Hindrance.Kind.EXPIRED_TOKEN, request);
+        } else if (refusal.isEmpty() && !isAllowed.test(tokens.userOf(headers))) {
+            cluster.noteRefusal(Hindrance.Kind.DENIAL, request);
+            return Optional.of(EtcdError.PERMISSION_DENIED.exception().status());
+        }
+        return refusal;
     }
 
     final boolean isAtLeast(EtcdVersion version) {

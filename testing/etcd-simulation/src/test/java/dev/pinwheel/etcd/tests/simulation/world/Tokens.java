@@ -3,44 +3,88 @@ package dev.pinwheel.etcd.tests.simulation.world;
 import dev.pinwheel.etcd.embedded.api.v3.status.EtcdError;
 import dev.pinwheel.etcd.embedded.wire.grpc.GrpcStatus;
 import dev.pinwheel.etcd.spi.Headers;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/** The tokens that the members accept. There is one user, who may do everything. */
+/** The tokens that the members accept, and their users. */
 final class Tokens {
-    private static final String PREFIX = "token.";
+    static final GrpcStatus OLD_REVISION = new GrpcStatus(3, "etcdserver: revision of auth store is old");
 
-    private final boolean areNeeded;
+    private static final Duration MAX_IDLE_TIME = Duration.ofSeconds(3);
+    private static final Duration LIFE_OF_A_JWT = Duration.ofSeconds(8);
+
+    private final WorldOptions options;
+    private final Scheduler scheduler;
+    private final Roles roles;
+    private final Map<String, Token> issued = new HashMap<>();
     private final Map<Integer, Integer> expiredByMember = new HashMap<>();
-    private int issued;
 
-    Tokens(boolean areNeeded) {
-        this.areNeeded = areNeeded;
+    /** A token with its last use on each member. */
+    private record Token(int number, String user, int revision, Duration time, Map<Integer, Duration> uses) {}
+
+    Tokens(WorldOptions options, Scheduler scheduler, Roles roles) {
+        this.options = options;
+        this.scheduler = scheduler;
+        this.roles = roles;
     }
 
-    String issue() {
-        return PREFIX + ++issued;
+    String issue(String user) {
+        Token token = new Token(issued.size() + 1, user, roles.revision(), scheduler.now(), new HashMap<>());
+        String text = "token." + token.number();
+        issued.put(text, token);
+        return text;
     }
 
     /** Lets all tokens that exist now expire on one member. */
     void expire(int member) {
-        expiredByMember.put(member, issued);
+        expiredByMember.put(member, issued.size());
     }
 
+    /** Returns the user of a call; root where it has no token. */
+    String userOf(Headers headers) {
+        return tokenOf(headers).map(Token::user).orElse(Roles.ROOT);
+    }
+
+    /** Checks the token of a call. That counts as a use of it. */
     Optional<GrpcStatus> refusal(Member member, Headers headers) {
-        if (!areNeeded) {
+        if (!options.needsLogin()) {
             return Optional.empty();
         }
-        Optional<String> token = headers.first("token");
-        if (token.isEmpty()) {
+        if (headers.first("token").isEmpty()) {
             return Optional.of(EtcdError.USER_NAME_EMPTY.exception().status());
         }
-        boolean isValid = token.get().startsWith(PREFIX)
-                && Integer.parseInt(token.get().substring(PREFIX.length()))
-                        > expiredByMember.getOrDefault(member.index(), 0);
-        return isValid
+        Optional<Token> valid = tokenOf(headers)
+                .filter(token -> token.number() > expiredByMember.getOrDefault(member.index(), 0))
+                .filter(token -> !isTooOld(token, member));
+        valid.ifPresent(token -> token.uses().put(member.index(), scheduler.now()));
+        return valid.isPresent()
                 ? Optional.empty()
                 : Optional.of(EtcdError.INVALID_TOKEN.exception().status());
+    }
+
+    /** Returns whether roles have changed since a JWT was signed. Only requests for keys are refused for that. */
+    boolean hasOldRevision(Headers headers) {
+        return options.has(Day.SIGNED_TOKENS)
+                && tokenOf(headers)
+                        .filter(token -> token.revision() < roles.revision())
+                        .isPresent();
+    }
+
+    private boolean isTooOld(Token token, Member member) {
+        if (options.has(Day.SIGNED_TOKENS)) {
+            return hasPassed(token.time().plus(LIFE_OF_A_JWT));
+        }
+        Duration lastUse = token.uses().getOrDefault(member.index(), token.time());
+        return options.has(Day.SIMPLE_TOKENS) && hasPassed(lastUse.plus(MAX_IDLE_TIME));
+    }
+
+    private boolean hasPassed(Duration time) {
+        return scheduler.now().compareTo(time) > 0;
+    }
+
+    private Optional<Token> tokenOf(Headers headers) {
+        return headers.first("token").map(issued::get);
     }
 }

@@ -9,6 +9,7 @@ import java.util.function.Supplier;
 public final class Trace {
     private final Supplier<Duration> clock;
     private final List<Line> lines = new ArrayList<>();
+    private final List<Hindrance> hindrances = new ArrayList<>();
     private long digest;
     private boolean isClosed;
 
@@ -29,6 +30,18 @@ public final class Trace {
             lines.add(new Line(clock.get(), text));
             mix(text.hashCode());
         }
+    }
+
+    void add(Hindrance hindrance) {
+        if (!isClosed) {
+            hindrances.add(hindrance);
+            add(hindrance.client() + " has met " + hindrance.kind() + " from "
+                    + hindrance.from().toMillis() + " to " + hindrance.to().toMillis() + " ms");
+        }
+    }
+
+    public List<Hindrance> hindrances() {
+        return List.copyOf(hindrances);
     }
 
     /** Returns the lines, each with its virtual time in seconds. */

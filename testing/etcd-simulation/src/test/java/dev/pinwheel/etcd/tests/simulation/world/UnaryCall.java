@@ -21,6 +21,7 @@ import java.util.stream.Stream;
 
 /** Answers a call with one request and one response. */
 final class UnaryCall extends ServerCall {
+    private boolean isCurrent;
 
     UnaryCall(Cluster cluster, Member member, Headers headers, Output output) {
         super(cluster, member, headers, output);
@@ -38,22 +39,38 @@ final class UnaryCall extends ServerCall {
     @Override
     void handle(Request request) {
         boolean isStatus = request.method().equals("Maintenance/Status");
-        // 3.5 stands for 3.5.9, which tells its status to anyone.
-        boolean checksToken = !request.method().equals("Auth/Authenticate")
-                && (request.method().startsWith("KV/") || isAtLeast(isStatus ? EtcdVersion.V3_6 : EtcdVersion.V3_5));
-        Optional<GrpcStatus> refusal = tokenRefusal().filter(status -> checksToken);
         boolean servesLearner = isStatus
                 || (request.method().equals("KV/Range")
                         && request.operation().orElseThrow().isSerializable());
         if (member.isLearner && !servesLearner) {
             refuseAsLearner();
-        } else if (refusal.isPresent()) {
-            end(refusal.get());
         } else if (request.operation().isPresent()) {
             execute(request, request.operation().get());
         } else {
-            answer(request);
+            ifPermitted(request, () -> answer(request));
         }
+    }
+
+    private void ifPermitted(Request request, Runnable action) {
+        // 3.5 stands for 3.5.9, which tells its status to anyone.
+        EtcdVersion firstToCheck = request.method().equals("Maintenance/Status") ? EtcdVersion.V3_6 : EtcdVersion.V3_5;
+        boolean checksToken = !request.method().equals("Auth/Authenticate")
+                && (request.method().startsWith("KV/")
+                        || request.method().equals("Lease/LeaseRevoke")
+                        || isAtLeast(firstToCheck));
+        Optional<GrpcStatus> refusal = checksToken ? refusal(request, user -> allows(user, request)) : Optional.empty();
+        refusal.ifPresentOrElse(this::end, action);
+    }
+
+    private boolean allows(String user, Request request) {
+        Roles roles = cluster.roles();
+        ProtoMessage message = request.message();
+        return switch (request.method()) {
+            case "Lease/LeaseTimeToLive" -> !message.flag(2) || roles.allowsLease(user, message.number(1));
+            case "Lease/LeaseLeases" ->
+                cluster.history().leases().stream().allMatch(lease -> roles.allowsLease(user, lease.id()));
+            default -> request.operation().stream().allMatch(operation -> roles.allows(user, operation));
+        };
     }
 
     private void execute(Request request, StoreRequest<?> operation) {
@@ -64,11 +81,11 @@ final class UnaryCall extends ServerCall {
             return;
         }
         if (operation.isWrite()) {
-            write(request, cluster.withChosenValues(operation));
+            ifPermitted(request, () -> write(request, cluster.withChosenValues(operation)));
         } else if (operation.isSerializable()) {
-            read(operation);
+            ifPermitted(request, () -> read(operation));
         } else {
-            whenCurrent(() -> read(operation));
+            whenCurrent(() -> ifPermitted(request, () -> read(operation)));
         }
     }
 
@@ -114,11 +131,18 @@ final class UnaryCall extends ServerCall {
     /** Waits until the member has applied all that was committed when it asked the leader. */
     private void whenCurrent(Runnable action) {
         long term = member.term;
-        after(REQUEST_TIMEOUT, () -> fail(RequestError.TIMEOUT));
+        after(REQUEST_TIMEOUT, () -> {
+            if (!isCurrent) {
+                fail(RequestError.TIMEOUT);
+            }
+        });
         withLeader(() -> {
             int size = cluster.history().size();
             if (member.term == term) {
-                when(() -> member.applied() >= size, action);
+                when(() -> member.applied() >= size, () -> {
+                    isCurrent = true;
+                    action.run();
+                });
             } else {
                 fail(RequestError.LEADER_CHANGED);
             }
@@ -146,14 +170,17 @@ final class UnaryCall extends ServerCall {
             case "Maintenance/Status" -> respond(this::status);
             case "Auth/Authenticate" -> {
                 if (cluster.options().needsLogin()) {
-                    whenCurrent(() ->
-                            respond(fields -> fields.text(2, cluster.tokens().issue())));
+                    whenCurrent(() -> cluster.checkPassword(member, request.client(), () -> logIn(message)));
                 } else {
                     end(EtcdError.AUTH_NOT_ENABLED.exception().status());
                 }
             }
             default -> end(new GrpcStatus(GrpcStatus.UNIMPLEMENTED, "unknown method " + request.method()));
         }
+    }
+
+    private void logIn(ProtoMessage message) {
+        respond(fields -> fields.text(2, cluster.tokens().issue(message.text(1))));
     }
 
     private void timeToLive(ProtoWriter fields, long id, boolean wantsKeys) {

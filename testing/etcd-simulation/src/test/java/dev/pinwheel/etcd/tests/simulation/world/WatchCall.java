@@ -24,7 +24,7 @@ final class WatchCall extends ServerCall {
     private final boolean isRough;
     private final WatchSender sender;
     private final Map<Long, MemberWatch> watches = new LinkedHashMap<>();
-    private final Queue<ProtoMessage> requests = new ArrayDeque<>();
+    private final Queue<Request> requests = new ArrayDeque<>();
     private long nextId;
     private boolean isCreating;
     private boolean owesProgress;
@@ -39,7 +39,7 @@ final class WatchCall extends ServerCall {
 
     @Override
     void handle(Request request) {
-        requests.add(request.message());
+        requests.add(request);
         handleRequests();
     }
 
@@ -62,20 +62,26 @@ final class WatchCall extends ServerCall {
 
     private void handleRequests() {
         while (!isCreating && !requests.isEmpty()) {
-            ProtoMessage message = requests.remove();
+            Request request = requests.remove();
+            ProtoMessage message = request.message();
             switch (message.oneOf(1, 3)) {
-                case 1 -> create(message.message(1));
+                case 1 -> create(request, message.message(1));
                 case 2 -> cancel(message.message(2).number(1));
                 default -> reportProgress();
             }
         }
     }
 
-    private void create(ProtoMessage request) {
-        Optional<GrpcStatus> refusal = tokenRefusal();
+    private void create(Request sent, ProtoMessage request) {
+        Optional<GrpcStatus> refusal =
+                refusal(sent, user -> cluster.roles().allows(user, MemberWatch.interval(request)));
         long wanted = request.number(7);
         if (refusal.isPresent()) {
-            String code = refusal.get().code() == 3 ? "InvalidArgument" : "Unauthenticated";
+            String code = switch (refusal.get().code()) {
+                case 3 -> "InvalidArgument";
+                case 7 -> "PermissionDenied";
+                default -> "Unauthenticated";
+            };
             refuse("rpc error: code = " + code + " desc = " + refusal.get().message());
         } else if (MemberWatch.interval(request).isEmpty()) {
             refuse("mvcc: watcher range is empty");

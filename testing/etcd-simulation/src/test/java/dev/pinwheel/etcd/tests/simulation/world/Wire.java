@@ -8,6 +8,9 @@ import java.util.Arrays;
 final class Wire {
     private static final int PREFIX_LENGTH = 5;
 
+    /** How much of a message arrives at once on a narrow link. */
+    private static final int PIECE = 32_768;
+
     private final Network network;
     private final Scheduler scheduler;
     private final Dice dice;
@@ -31,13 +34,14 @@ final class Wire {
         name = other;
     }
 
-    void toMember(Duration delay, Runnable arrival) {
-        lastToMember = Math.max(
-                lastToMember,
-                scheduler.nanos()
-                        + dice.latency().plus(delay).plus(network.distance()).toNanos());
-        network.arriveAt(
-                lastToMember, () -> connection.carry(() -> connection.member().run(arrival)));
+    void toMember(int bytes, Duration delay, Runnable arrival) {
+        connection.upstream().send(this, bytes, () -> {
+            Duration way = dice.latency().plus(delay).plus(network.distance()).plus(network.latency());
+            lastToMember = Math.max(lastToMember, scheduler.nanos() + way.toNanos());
+            network.arriveAt(
+                    lastToMember,
+                    () -> connection.carry(() -> connection.member().run(arrival)));
+        });
     }
 
     void delayResponse(Duration delay) {
@@ -50,19 +54,32 @@ final class Wire {
         byte[] framed = frame(message);
         int cut = dice.oneIn(4) ? dice.below(framed.length) : 0;
         if (cut > 0) {
-            toClient("", () -> exchange.data(Arrays.copyOf(framed, cut)));
+            data(framed, 0, cut, "");
         }
-        toClient(description, () -> exchange.data(Arrays.copyOfRange(framed, cut, framed.length)));
+        data(framed, cut, framed.length, description);
     }
 
     void halfOf(byte[] message) {
         byte[] framed = frame(message);
-        toClient("half a message", () -> exchange.data(Arrays.copyOf(framed, framed.length / 2)));
+        data(framed, 0, framed.length / 2, "half a message");
     }
 
     /** Delivers something to the client. The trace has no line for an empty description. */
     void toClient(String description, Runnable arrival) {
-        delayResponse(dice.latency());
+        connection.downstream().send(this, 0, () -> deliver(description, arrival));
+    }
+
+    private void data(byte[] framed, int start, int end, String description) {
+        int size = network.timeOfAByte().isZero() ? framed.length : PIECE;
+        for (int from = start; from < end; from += size) {
+            byte[] piece = Arrays.copyOfRange(framed, from, Math.min(end, from + size));
+            String line = from + size < end ? "" : description;
+            connection.downstream().send(this, piece.length, () -> deliver(line, () -> exchange.data(piece)));
+        }
+    }
+
+    private void deliver(String description, Runnable arrival) {
+        delayResponse(dice.latency().plus(network.latency()));
         scheduler.at(
                 lastToClient,
                 () -> connection.carry(() -> {

@@ -100,7 +100,7 @@ public final class World {
                 .endpoints(options.access().endpoints(options.members()))
                 .transport(participant.transports());
         if (options.needsLogin()) {
-            builder.credentials("root", "simulated");
+            builder.credentials(options.has(Day.LEAST_RIGHTS) ? name : Roles.ROOT, "simulated");
         }
         settings.accept(builder);
         EtcdClient client = builder.build();

@@ -1,7 +1,10 @@
 package dev.pinwheel.etcd.tests.simulation.world;
 
 import dev.pinwheel.etcd.embedded.version.EtcdVersion;
+import java.util.Collections;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 
 /**
  * What a world is like.
@@ -11,6 +14,7 @@ import java.util.List;
  * @param hasRoughWatches whether watches fall behind, their streams stall, and progress is reported every 2 s
  * @param callerRuns whether the transport declares {@code CALLER_RUNS}
  * @param needsLogin whether the members want a token. The clients of the world have the password
+ * @param days some of them make the members want a token
  */
 public record WorldOptions(
         long seed,
@@ -19,20 +23,23 @@ public record WorldOptions(
         EtcdVersion version,
         boolean hasRoughWatches,
         boolean callerRuns,
-        boolean needsLogin) {
+        boolean needsLogin,
+        Set<Day> days) {
 
     public WorldOptions {
         if (members != 1 && members != 3) {
             throw new IllegalArgumentException("members is " + members + "; give 1 or 3");
         }
+        days = Collections.unmodifiableSet(new TreeSet<>(days));
+        needsLogin |= days.stream().anyMatch(Day::needsLogin);
     }
 
     /** Returns three members of etcd 3.6 with an endpoint each, and everything else off. */
     public static WorldOptions of(long seed) {
-        return new WorldOptions(seed, 3, Access.MEMBERS, EtcdVersion.V3_6, false, false, false);
+        return new WorldOptions(seed, 3, Access.MEMBERS, EtcdVersion.V3_6, false, false, false, Set.of());
     }
 
-    /** Lets the seed decide all options. */
+    /** Lets the seed decide all options but the days. */
     public static WorldOptions random(long seed) {
         Dice dice = new Dice(~seed);
         return new WorldOptions(
@@ -42,7 +49,12 @@ public record WorldOptions(
                 dice.oneOf(List.of(EtcdVersion.values())),
                 dice.oneIn(2),
                 dice.oneIn(2),
-                dice.oneIn(4));
+                dice.oneIn(4),
+                Set.of());
+    }
+
+    public boolean has(Day day) {
+        return days.contains(day);
     }
 
     String release() {
@@ -50,26 +62,30 @@ public record WorldOptions(
     }
 
     public WorldOptions withMembers(int count) {
-        return new WorldOptions(seed, count, access, version, hasRoughWatches, callerRuns, needsLogin);
+        return new WorldOptions(seed, count, access, version, hasRoughWatches, callerRuns, needsLogin, days);
     }
 
     public WorldOptions withAccess(Access other) {
-        return new WorldOptions(seed, members, other, version, hasRoughWatches, callerRuns, needsLogin);
+        return new WorldOptions(seed, members, other, version, hasRoughWatches, callerRuns, needsLogin, days);
     }
 
     public WorldOptions withVersion(EtcdVersion other) {
-        return new WorldOptions(seed, members, access, other, hasRoughWatches, callerRuns, needsLogin);
+        return new WorldOptions(seed, members, access, other, hasRoughWatches, callerRuns, needsLogin, days);
     }
 
     public WorldOptions withRoughWatches(boolean isOn) {
-        return new WorldOptions(seed, members, access, version, isOn, callerRuns, needsLogin);
+        return new WorldOptions(seed, members, access, version, isOn, callerRuns, needsLogin, days);
     }
 
     public WorldOptions withCallerRuns(boolean isOn) {
-        return new WorldOptions(seed, members, access, version, hasRoughWatches, isOn, needsLogin);
+        return new WorldOptions(seed, members, access, version, hasRoughWatches, isOn, needsLogin, days);
+    }
+
+    public WorldOptions withDays(Set<Day> others) {
+        return new WorldOptions(seed, members, access, version, hasRoughWatches, callerRuns, needsLogin, others);
     }
 
     public WorldOptions withLogin(boolean isOn) {
-        return new WorldOptions(seed, members, access, version, hasRoughWatches, callerRuns, isOn);
+        return new WorldOptions(seed, members, access, version, hasRoughWatches, callerRuns, isOn, days);
     }
 }

@@ -1,0 +1,77 @@
+package dev.pinwheel.etcd.tests.simulation;
+
+import static dev.pinwheel.etcd.tests.simulation.Judge.Promise.EVERYTHING_ENDS;
+
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Checks that a client sends little while nothing happens, probes and logins included. Nothing happens in the last
+ * seconds of a script whose cluster has had no fault, however slow it is.
+ */
+final class IdleRules {
+
+    /** A request of a client, or a message on one of its streams. */
+    record Sent(String client, String method, Duration time) {}
+
+    /** How long the work of a call or of a change in the store may go on in the background. */
+    private static final Duration AFTER_EFFECTS = Duration.ofSeconds(2);
+
+    private static final Duration SHORTEST_REST = Duration.ofSeconds(2);
+
+    /**
+     * The streams of watches and of leases can use two members. Each gets a probe, and the watches ask for progress.
+     */
+    private static final int IN_A_SECOND = 3;
+
+    /** A new token, a new stream, and the watches on it. */
+    private static final int ONCE = 6;
+
+    private IdleRules() {}
+
+    static void check(Judge judge) {
+        Journal journal = judge.journal;
+        if (!journal.healed.hasCome()
+                || !journal.disturbances.stream().allMatch(one -> one.kind() == Disturbance.Kind.SLOW)) {
+            return;
+        }
+        Duration to = journal.healed.time();
+        Duration from = lastActivity(judge, to).plus(AFTER_EFFECTS);
+        if (to.minus(from).compareTo(SHORTEST_REST) >= 0) {
+            journal.requests.keySet().stream().sorted().forEach(client -> check(judge, client, from, to));
+        }
+    }
+
+    /** Renewals are left out, because their number depends on the leases. */
+    private static void check(Judge judge, String client, Duration from, Duration to) {
+        Map<String, Long> byMethod = judge.journal.notes(Sent.class).stream()
+                .filter(sent -> sent.client().equals(client) && !sent.method().equals("Lease/LeaseKeepAlive"))
+                .filter(sent -> sent.time().compareTo(from) >= 0 && sent.time().compareTo(to) < 0)
+                .collect(Collectors.groupingBy(Sent::method, TreeMap::new, Collectors.counting()));
+        long count = byMethod.values().stream().mapToLong(Long::longValue).sum();
+        judge.count("idle clients");
+        judge.require(
+                count <= ONCE + IN_A_SECOND * to.minus(from).toMillis() / 1000,
+                EVERYTHING_ENDS,
+                judge.journal.disturbances.isEmpty()
+                        ? "an idle client sends many requests"
+                        : "an idle client sends more because the cluster is slow",
+                client + " sends " + byMethod + " from " + from + " to " + to);
+    }
+
+    private static Duration lastActivity(Judge judge, Duration until) {
+        List<Duration> times = Stream.of(
+                        Stream.of(Duration.ZERO),
+                        judge.journal.calls.stream().flatMap(call -> Stream.of(call.start.time(), call.end.time())),
+                        judge.past.entries().stream().map(Past.Entry::time))
+                .flatMap(stream -> stream)
+                .filter(time -> time.compareTo(until) < 0)
+                .toList();
+        return Collections.max(times);
+    }
+}

@@ -1,0 +1,21 @@
+package dev.pinwheel.etcd.tests.simulation.world;
+
+import java.time.Duration;
+
+/** Something that the world has done to a client at a time that no script names. */
+public record Hindrance(Kind kind, String client, Duration from, Duration to) {
+
+    /** What the client has met. */
+    public enum Kind {
+        /** A member has worked on its login, or on those before it. */
+        SLOW_LOGIN,
+        /** One direction of a connection has carried data without a break. */
+        BUSY_LINK,
+        /** A connection has broken within a large message. */
+        CUT_MESSAGE,
+        /** A member has refused a token that was too old. */
+        EXPIRED_TOKEN,
+        /** A member has refused a request that the role does not allow. Probes do not count. */
+        DENIAL
+    }
+}

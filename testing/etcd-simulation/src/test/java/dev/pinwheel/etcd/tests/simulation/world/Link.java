@@ -1,0 +1,74 @@
+package dev.pinwheel.etcd.tests.simulation.world;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+/** One direction of a connection, which sends one piece after the other at the network's bandwidth. */
+final class Link {
+    /** Shorter messages fit into a packet, and take no time. */
+    private static final int PACKET = 1400;
+
+    private final Network network;
+    private final String client;
+    private final boolean interleaves;
+    private final List<Piece> waiting = new ArrayList<>();
+    private boolean isBusy;
+    private Duration busySince = Duration.ZERO;
+
+    private record Piece(Wire wire, int bytes, Runnable departure) {}
+
+    /** Creates a link. If it interleaves, its exchanges take turns, as they do in a member's HTTP/2 server. */
+    Link(Network network, String client, boolean interleaves) {
+        this.network = network;
+        this.client = client;
+        this.interleaves = interleaves;
+    }
+
+    /** Runs the departure when the last byte has left. The pieces of one wire keep their order. */
+    void send(Wire wire, int bytes, Runnable departure) {
+        if (!isBusy && timeOf(bytes).isZero()) {
+            departure.run();
+            return;
+        }
+        waiting.add(new Piece(wire, bytes, departure));
+        if (!isBusy) {
+            isBusy = true;
+            busySince = network.scheduler().now();
+            sendNext();
+        }
+    }
+
+    /** Forgets the pieces of a wire that have not begun to leave. */
+    void drop(Wire wire) {
+        waiting.removeIf(piece -> piece.wire().equals(wire));
+    }
+
+    private void sendNext() {
+        Scheduler scheduler = network.scheduler();
+        if (waiting.isEmpty()) {
+            isBusy = false;
+            scheduler.trace().add(new Hindrance(Hindrance.Kind.BUSY_LINK, client, busySince, scheduler.now()));
+            return;
+        }
+        Piece piece = waiting.remove(0);
+        network.arriveAt(scheduler.nanos() + timeOf(piece.bytes()).toNanos(), () -> {
+            piece.departure().run();
+            if (interleaves) {
+                moveToEnd(piece.wire());
+            }
+            sendNext();
+        });
+    }
+
+    private void moveToEnd(Wire wire) {
+        List<Piece> rest =
+                waiting.stream().filter(piece -> piece.wire().equals(wire)).toList();
+        drop(wire);
+        waiting.addAll(rest);
+    }
+
+    private Duration timeOf(int bytes) {
+        return bytes < PACKET ? Duration.ZERO : network.timeOfAByte().multipliedBy(bytes);
+    }
+}

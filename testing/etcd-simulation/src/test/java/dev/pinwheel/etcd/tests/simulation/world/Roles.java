@@ -1,0 +1,79 @@
+package dev.pinwheel.etcd.tests.simulation.world;
+
+import dev.pinwheel.etcd.embedded.state.Bytes;
+import dev.pinwheel.etcd.embedded.state.v3.Compaction;
+import dev.pinwheel.etcd.embedded.state.v3.DeleteRange;
+import dev.pinwheel.etcd.embedded.state.v3.Interval;
+import dev.pinwheel.etcd.embedded.state.v3.LeaseRevocation;
+import dev.pinwheel.etcd.embedded.state.v3.Put;
+import dev.pinwheel.etcd.embedded.state.v3.Range;
+import dev.pinwheel.etcd.embedded.state.v3.StoreRequest;
+import dev.pinwheel.etcd.embedded.state.v3.Transaction;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** What the users may do. Root may do everything, and each other user may read and write two prefixes. */
+final class Roles {
+    static final String ROOT = "root";
+
+    /** The keys of the applications, and those that the guide to exactly-once writes asks for. */
+    private static final List<Interval> GRANTED = List.of(prefix("app"), prefix("pinwheel"));
+
+    private final History history;
+    private final Set<String> withoutRole = new HashSet<>();
+    private int revision;
+
+    Roles(History history) {
+        this.history = history;
+    }
+
+    /** Returns a number that grows with each change of a user's role. */
+    int revision() {
+        return revision;
+    }
+
+    void setRole(String user, boolean isGranted) {
+        if (isGranted ? withoutRole.remove(user) : withoutRole.add(user)) {
+            revision++;
+        }
+    }
+
+    void grantAll() {
+        List.copyOf(withoutRole).forEach(user -> setRole(user, true));
+    }
+
+    /** Checks all comparisons and both branches of a transaction, whichever is taken. */
+    boolean allows(String user, StoreRequest<?> operation) {
+        if (operation instanceof Put put) {
+            return allows(user, Interval.of(put.key(), Bytes.EMPTY)) && allowsLease(user, put.lease());
+        } else if (operation instanceof Range range) {
+            return allows(user, Interval.of(range.key(), range.rangeEnd()));
+        } else if (operation instanceof DeleteRange deletion) {
+            return allows(user, Interval.of(deletion.key(), deletion.rangeEnd()));
+        } else if (operation instanceof Transaction txn) {
+            return txn.comparisons().stream().allMatch(one -> allows(user, Interval.of(one.key(), one.rangeEnd())))
+                    && Stream.concat(txn.success().stream(), txn.failure().stream())
+                            .allMatch(step -> allows(user, step));
+        } else if (operation instanceof LeaseRevocation revocation) {
+            return allowsLease(user, revocation.id());
+        }
+        return user.equals(ROOT) || !(operation instanceof Compaction);
+    }
+
+    boolean allows(String user, Interval keys) {
+        return user.equals(ROOT) || (!withoutRole.contains(user) && keys.isCoveredBy(GRANTED));
+    }
+
+    /** A lease needs the right to each of its keys. So one without keys needs none. */
+    boolean allowsLease(String user, long lease) {
+        return lease == 0
+                || user.equals(ROOT)
+                || history.keysOf(lease).stream().allMatch(key -> allows(user, Interval.of(key, Bytes.EMPTY)));
+    }
+
+    private static Interval prefix(String directory) {
+        return Interval.of(Bytes.utf8(directory + "/"), Bytes.utf8(directory + "0"));
+    }
+}
