@@ -162,6 +162,18 @@ class WholeCallTest {
         putAll_withTtls_grantsAllLeasesAtOnce();
     }
 
+    @ParameterizedTest // K8
+    @ValueSource(strings = {"/LeaseGrant", "/Put"})
+    void joinedPutWithTtl_withoutAResponse_usesItsWholeDeadline(String method) {
+        etcd.transport().onAny(request -> request.uri().getPath().endsWith(method) ? silence() : etcd.answer(request));
+        Kv joined = client.withDeadline(Duration.ofSeconds(5)).kv().joined();
+
+        assertThatThrownBy(() -> joined.put(Put.of("a", "1").withTtl(SOON)))
+                .isInstanceOf(DeadlineExceededException.class)
+                .hasMessageContaining(method.equals("/Put") ? "outcome UNKNOWN" : "lease was not granted");
+        assertThat(VirtualTime.elapsed()).hasSeconds(5);
+    }
+
     @Test
     void putAll_withRefusedLease_revokesTheOthers() {
         etcd.then(etcd::answer).then(request -> grpcError(8, "etcdserver: mvcc: database space exceeded"));
