@@ -53,6 +53,9 @@ final class Actor {
     private final boolean cancelsStages;
     private boolean isCancelled;
 
+    /** The latest call of the actor's own thread. */
+    private Optional<Call> latest = Optional.empty();
+
     Actor(Run run, String client, EtcdClient root, Script.Use use) {
         this.run = run;
         this.journal = run.journal;
@@ -101,10 +104,13 @@ final class Actor {
             call.wasCancelled = true;
             call.cancelled = run.now();
         });
-        futures.stream()
-                .filter(future -> !future.isDone())
-                .findFirst()
-                .ifPresentOrElse(ending, () -> thread.ifPresent(Thread::interrupt));
+        futures.stream().filter(future -> !future.isDone()).findFirst().ifPresentOrElse(ending, this::interrupt);
+    }
+
+    private void interrupt() {
+        latest.filter(call -> !call.end.hasCome() && !call.interrupted.hasCome())
+                .ifPresent(call -> call.interrupted = run.now());
+        thread.ifPresent(Thread::interrupt);
     }
 
     EtcdClient etcd() {
@@ -151,6 +157,9 @@ final class Actor {
                 .toList();
         journal.calls.add(call);
         calls.add(call);
+        if (thread.equals(Optional.of(Thread.currentThread()))) {
+            latest = Optional.of(call);
+        }
         return call;
     }
 
@@ -193,6 +202,7 @@ final class Actor {
     void finish(Call call, Optional<Throwable> failure) {
         call.end = run.now();
         call.failure = failure;
+        call.hasKeptInterrupt = Thread.currentThread().isInterrupted();
         call.wasApplied =
                 failure.filter(EtcdException.class::isInstance).map(thrown -> ((EtcdException) thrown).wasApplied());
         run.stage.note("call " + call);

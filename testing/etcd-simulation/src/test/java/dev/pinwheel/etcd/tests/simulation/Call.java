@@ -56,6 +56,11 @@ final class Call {
     /** When the application has cancelled the call while it ran. */
     Moment cancelled = Moment.NEVER;
 
+    /** When the application has interrupted the thread that waited in the call. */
+    Moment interrupted = Moment.NEVER;
+
+    boolean hasKeptInterrupt;
+
     /** Whether {@code tryAcquire} has returned without the lock. */
     boolean hasGivenUp;
 

@@ -18,6 +18,9 @@ final class EndRules {
 
     private static final int FIRST_PAGE = 250;
 
+    /** The grant of a short lease ends when that lease would count as lost. */
+    private static final Duration EARLY = Duration.ofMillis(600);
+
     private static final Duration TOLERANCE = Duration.ofMillis(100);
 
     private final Judge judge;
@@ -127,7 +130,7 @@ final class EndRules {
                         || !call.end.isBefore(call.start
                                 .time()
                                 .plus(Trouble.min(call.limit, Run.DEADLINE))
-                                .minus(TOLERANCE)),
+                                .minus(EARLY)),
                 EVERYTHING_RETURNS,
                 "a call reports its deadline too early",
                 call);

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /** Watches and mirrors. Most write a key as soon as it is open, and some of their callbacks throw. */
 final class WatchUsages {
@@ -149,6 +150,8 @@ final class WatchUsages {
 
     private static void listen(Actor actor, KeyRange range, WatchOptions options, boolean isPublisher, Duration time) {
         boolean throwsAlways = actor.random.nextBoolean();
+        AtomicBoolean mayBlock = new AtomicBoolean(
+                actor.journal.settings.get(actor.client).callbacks() == ClientSettings.Callbacks.OWN_THREADS);
         Watched watch = new Watched(beginWatch(actor, range, options), range, options, false);
         CompletableFuture<Void> end = actor.make(
                 watch.opening,
@@ -156,6 +159,10 @@ final class WatchUsages {
                         ? Subscriptions.consume(
                                 actor.asyncKv().watch(range, options), event -> watch.add(event, actor.run.now()))
                         : actor.asyncKv().watch(range, options, event -> {
+                            if (mayBlock.getAndSet(
+                                    false)) { // A second event that did not wait would overtake this one.
+                                actor.run.stage.sleep(Duration.ofMillis(20));
+                            }
                             watch.add(event, actor.run.now());
                             Throwing.when(throwsAlways, event.position().revision());
                         }));
