@@ -9,6 +9,7 @@ enum Allowance {
     OUTAGE("a call fails while there is no leader for longer than an election"),
     OVERLOAD("a call of a client with two permits fails behind others"),
     SLOW_DISK("a call of several writes fails on a slow disk"),
+    MANY_ROUND_TRIPS("a call of several requests fails while each takes about half a second"),
     NO_SPACE("a write fails while the database is full"),
     NO_RIGHTS("a call or a hold fails while its user lacks the right"),
     IN_DOUBT("a write is not repeated after a failed attempt"),
@@ -22,6 +23,7 @@ enum Allowance {
     COMPACTED_READ("a compaction overtakes a read"),
     LOST_LOCK("a call reports a lock that its usage has lost"),
     LOST_PLACE("tryAcquire fails after its place in the queue was taken away"),
+    FOREIGN_KEY("a key that an operator has overwritten blocks a queue"),
     OUTRUN("others keep changing what a transact has read"),
 
     // Writes.

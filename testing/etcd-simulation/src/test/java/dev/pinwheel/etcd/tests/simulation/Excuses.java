@@ -88,6 +88,7 @@ final class Excuses {
                 .or(() -> when(trouble.hasOutage(), Allowance.OUTAGE))
                 .or(() -> when(waitsForPermit(), Allowance.OVERLOAD))
                 .or(() -> when(isSlowedByDisk, Allowance.SLOW_DISK))
+                .or(() -> when(trouble.hasSlowResponses() && !isOneRequest(), Allowance.MANY_ROUND_TRIPS))
                 .or(() -> when(trouble.setbacks() > 0 && mayBeInDoubt(), Allowance.IN_DOUBT))
                 .or(() -> when(hasTriedAllEndpoints(), Allowance.ALL_ENDPOINTS))
                 .or(() -> when(waitsForOnlyEndpoint(), Allowance.ONLY_ENDPOINT))
@@ -103,6 +104,11 @@ final class Excuses {
     private boolean needsSpace() {
         boolean isPlainDeletion = call.name.equals("delete") && !isOnce() && call.guards.isEmpty();
         return !isRead(call) && !isPlainDeletion && !call.name.equals("renew") && !call.name.equals("revoke");
+    }
+
+    private boolean isOneRequest() {
+        return call.isSingleWrite()
+                || Set.of("get", "grant", "grantOnce", "renew", "openSession").contains(call.name);
     }
 
     private boolean isOnce() {

@@ -92,6 +92,10 @@ final class FailureRules {
                             refused.reason() == RefusedException.Reason.COMPACTED
                                     && judge.past.compactedAt(call.end)
                                             > (Excuses.isRead(call) ? call.usageStart : call.start).revision())
+                    || judge.excusesDenial(refused, call.client, call.usageStart, call.end)
+                    || (!Excuses.isRead(call)
+                            && call.parts.isEmpty()
+                            && judge.excusesBlockedQueue(call.start, call.end))
                     || judge.allows(Allowance.WRONG_CLUSTER, trouble.has(Kind.STRANGER));
         }
         return judge.allows(Allowance.OUTRUN, isOutrun(failure))

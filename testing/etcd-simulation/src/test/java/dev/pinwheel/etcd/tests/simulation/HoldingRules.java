@@ -128,7 +128,8 @@ final class HoldingRules {
                         .isPresent())
                 .findFirst()
                 .ifPresent(free -> judge.require(
-                        !held.since.isAfter(Trouble.dueAfter(journal, held.opening.client, free.time())),
+                        !held.since.isAfter(Trouble.dueAfter(journal, held.opening.client, free.time()))
+                                || judge.excusesBlockedQueue(held.opening.start, held.since),
                         EVERYTHING_RETURNS,
                         "a contender gets a free lock late",
                         held,
@@ -195,7 +196,8 @@ final class HoldingRules {
                     !call.hasGivenUp
                             || judge.past
                                     .between(call.start.revision(), call.end.revision())
-                                    .anyMatch(revision -> oldest(revision, call).isPresent()),
+                                    .anyMatch(revision -> oldest(revision, call).isPresent())
+                            || judge.excusesBlockedQueue(call.start, call.end),
                     OUTCOMES_ARE_TRUE,
                     "tryAcquire has given up a free lock",
                     call);

@@ -1,5 +1,6 @@
 package dev.pinwheel.etcd.tests.simulation;
 
+import dev.pinwheel.etcd.RefusedException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
@@ -68,6 +69,20 @@ public final class Judge {
     /** Returns whether a client was closed while it could not clean up. */
     boolean excusesRemainsOf(String client) {
         return allows(Allowance.CLOSED_IN_TROUBLE, journal.wasClosedInTrouble(client));
+    }
+
+    /** Returns whether a failure is a refusal of a user who has lacked the right at some time between two moments. */
+    boolean excusesDenial(Throwable failure, String client, Moment from, Moment to) {
+        return allows(
+                Allowance.NO_RIGHTS,
+                failure instanceof RefusedException refused
+                        && refused.reason() == RefusedException.Reason.PERMISSION_DENIED
+                        && Trouble.of(journal, client, from.time(), to.time()).has(Disturbance.Kind.NO_RIGHTS));
+    }
+
+    /** Returns whether a queue has had a key without its lease between two moments. */
+    boolean excusesBlockedQueue(Moment from, Moment to) {
+        return allows(Allowance.FOREIGN_KEY, past.hasOverwrittenContender(from, to));
     }
 
     void count(String what) {

@@ -40,6 +40,7 @@ final class MirrorUsages {
             }
             write(actor, "commit");
             actor.rest(actor.holdingTime());
+            actor.call("entries", 1, mirror::entries); // Stops the usage if the mirror has ended.
             Sight last = WatchUsages.finalSight(actor, entriesAfter(second.calls()));
             WatchUsages.newCopy(actor, opening, (past, revision) -> past.at(revision, range))
                     .add(last);

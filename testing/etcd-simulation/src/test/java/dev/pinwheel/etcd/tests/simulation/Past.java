@@ -208,6 +208,16 @@ public final class Past {
                 .anyMatch(change -> change.previous.filter(Keys::isQueued).isPresent());
     }
 
+    /** Returns whether the key of a contender has existed without its lease between two moments. */
+    boolean hasOverwrittenContender(Moment from, Moment to) {
+        return changes()
+                .filter(change -> change.revision <= to.revision()
+                        && change.previous.filter(Keys::isQueued).isPresent())
+                .filter(change -> change.entry.filter(key -> key.leaseId() == 0).isPresent())
+                .anyMatch(change -> change.revision >= from.revision()
+                        || at(from.revision()).containsKey(change.key));
+    }
+
     Optional<Granted> lease(long id) {
         return Optional.ofNullable(leases.get(id));
     }

@@ -147,7 +147,8 @@ final class RecipeRules {
                 !call.hasGivenUp
                         || hasLocalRival
                         || past.between(call.start.revision(), call.end.revision())
-                                .anyMatch(revision -> isBlocked(kind, revision, Long.MAX_VALUE)),
+                                .anyMatch(revision -> isBlocked(kind, revision, Long.MAX_VALUE))
+                        || judge.excusesBlockedQueue(call.start, call.end),
                 OUTCOMES_ARE_TRUE,
                 "a recipe has given up what was free",
                 call);

@@ -77,6 +77,16 @@ record Trouble(List<Disturbance> disturbances, Duration from, Duration to) {
         return ofKind(Kind.NO_LEADER).anyMatch(one -> one.length().compareTo(ELECTION) > 0);
     }
 
+    /** Returns whether each round trip takes hundreds of milliseconds. */
+    boolean hasSlowResponses() {
+        return ofKind(Kind.SLOW).anyMatch(Trouble::isDistance);
+    }
+
+    /** Other slowness is that of a login or a busy link, and costs as much time as it lasts. */
+    private static boolean isDistance(Disturbance slow) {
+        return slow.name().equals("SLOW_RESPONSES");
+    }
+
     /** Returns whether the disturbances together may have cost more than this time. */
     boolean costsMoreThan(Duration time) {
         Duration cost = disturbances.stream().map(this::costOf).reduce(Duration.ZERO, Duration::plus);
@@ -90,7 +100,8 @@ record Trouble(List<Disturbance> disturbances, Duration from, Duration to) {
             case SILENT_ATTEMPT, SILENT_CONNECTION, FAULTY_MEMBER, OVERLOAD -> RESPONSE_TIMEOUT;
             case NO_LEADER -> one.length().compareTo(ELECTION) > 0 ? overlap.plus(AFTER_EFFECTS) : costOfElection(one);
             case UNREACHABLE, PAUSE -> overlap.plus(AFTER_EFFECTS);
-            case GOAWAYS, STRANGER, EXPIRED_TOKENS, NO_SPACE, NO_RIGHTS, SLOW_DISK, SLOW, OTHER -> Duration.ZERO;
+            case SLOW -> isDistance(one) ? RESPONSE_TIMEOUT : overlap;
+            case GOAWAYS, STRANGER, EXPIRED_TOKENS, NO_SPACE, NO_RIGHTS, SLOW_DISK, OTHER -> Duration.ZERO;
         };
     }
 

@@ -231,7 +231,10 @@ final class WatchRules {
                         && watch.deliveries.isEmpty()
                         && mayFailToOpen(failure);
                 judge.require(
-                        failedAtFirstRead || !watch.closing.isBefore(judge.journal.closingOf(watch.opening.client)),
+                        failedAtFirstRead
+                                || judge.excusesDenial(
+                                        failure, watch.opening.client, watch.opening.start, watch.closing)
+                                || !watch.closing.isBefore(judge.journal.closingOf(watch.opening.client)),
                         EVERYTHING_ENDS,
                         "a watch ends for no documented reason",
                         watch,
