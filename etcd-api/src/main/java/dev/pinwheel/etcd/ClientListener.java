@@ -134,7 +134,8 @@ public interface ClientListener {
 
     /**
      * Called when the application has lost a resource of the v3 API, such as a watcher, without closing it. The client
-     * closes it.
+     * closes a watcher or a mirror. A lease, a registration, a session or a lock stays until the client is closed. A
+     * resource with an action or a listener is in use, and is not reported.
      *
      * @param what the resource
      * @param openedHere its stack trace shows where the resource was opened

@@ -42,6 +42,6 @@ public interface ClientStats {
     /** Returns how many locks and leaderships the client holds. */
     int locksHeld();
 
-    /** Returns how many calls wait for a lock or a leadership. */
+    /** Returns how many calls wait for a lock, a leadership or a permit. */
     int locksWaiting();
 }

@@ -2,13 +2,12 @@ package dev.pinwheel.etcd.provider;
 
 import dev.pinwheel.etcd.EtcdException;
 import dev.pinwheel.etcd.v3.EtcdClient;
-import dev.pinwheel.etcd.v3.kv.KeyRange;
 import dev.pinwheel.etcd.v3.lock.Lock;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
 import java.util.function.Supplier;
-import java.util.random.RandomGenerator;
 
 /**
  * What {@code etcd-recipes} needs of a client beyond its public API: its clock and threads, and its leases and locks.
@@ -46,9 +45,6 @@ public interface RecipeSupport {
     /** Returns a reading of a monotonic clock. */
     long nanoTime();
 
-    /** Returns the client's generator. */
-    RandomGenerator random();
-
     /** Returns a daemon thread that has not started. */
     Thread newThread(String name, Runnable work);
 
@@ -58,31 +54,24 @@ public interface RecipeSupport {
     /** Waits until a future has ended in any way. An interrupt stays set, and does not end the wait. */
     void awaitEnd(CompletableFuture<?> future);
 
-    /** Returns the deadline for a request of a wait that has so much time left; empty for the usual one. */
-    Optional<Duration> deadlineWithin(Duration left);
+    /**
+     * Waits until this process holds a key of a queue, as {@code Locks} do.
+     *
+     * @param atMost how long to wait for others; empty for as long as it takes
+     * @param result gets the lock and its key, and makes what the application gets
+     * @return empty if the time is up
+     */
+    <T> Optional<T> acquire(
+            QueueRules rules, Duration ttl, Optional<Duration> atMost, BiFunction<Lock, String, T> result);
 
     /** Returns whether a repetition can succeed without a change of the application, as after an outage. */
     boolean isRetryable(EtcdException failure);
 
-    /**
-     * Returns the pauses between the attempts of some work.
-     *
-     * @param isLogged whether the log reports lasting failures, because no caller gets them
-     */
-    Pauses pauses(String work, boolean isLogged);
+    /** Returns the pauses between the attempts of some work. The log reports lasting failures. */
+    Pauses pauses(String work);
 
-    /** Completes when a key that was there at a revision is deleted, or may be. Cancel it to stop watching. */
-    CompletableFuture<Void> deletionIn(KeyRange range, long revision);
-
-    /**
-     * Waits for a new lease.
-     *
-     * @param deadline empty for the usual one, here and in the methods of the lease
-     */
-    OwnLease lease(Duration ttl, Optional<Duration> deadline);
-
-    /** Returns a lease that an earlier lock has left without keys, or waits for a new one. */
-    OwnLease idleOrNewLease(Duration ttl, Optional<Duration> deadline);
+    /** Waits for a new lease. */
+    OwnLease lease(Duration ttl);
 
     /** Returns whether the client is closed, or is closing. */
     boolean isClosed();
@@ -103,7 +92,7 @@ public interface RecipeSupport {
     /** A lock of a recipe that guards writes as the client's lock inside it does. */
     interface Wrapper {
 
-        /** Returns what an {@link OwnLease} has made. */
+        /** Returns the lock that the client has made. */
         Lock wrapped();
     }
 
@@ -117,14 +106,11 @@ public interface RecipeSupport {
         void succeeded();
     }
 
-    /** A lease with one user, who has to end it or to give it to {@link #hold}. */
+    /** A lease with one user, who has to end it. */
     interface OwnLease {
 
         /** Returns the id. */
         long id();
-
-        /** Returns whether the lease was idle before. Another client may have revoked it unnoticed in that time. */
-        boolean isReused();
 
         /** Returns whether the lease is certain to exist. */
         boolean isAlive();
@@ -132,25 +118,11 @@ public interface RecipeSupport {
         /** Completes when the lease is lost, or the client is closed. */
         CompletableFuture<?> loss();
 
-        /** Notes that a request with this lease had no response, and so may still arrive. */
-        void markNotReusable();
-
-        /** Notes the only key that the user had at a revision. A reused lease loses the keys of earlier users. */
-        default void waitsWith(String key, long revision) {}
-
-        /**
-         * Returns the only key of the lease as a lock, which takes the lease over.
-         *
-         * @param token the revision at which the key was created
-         * @param revision at which the key was there
-         */
-        Lock hold(String name, String key, long token, long revision);
-
         /** Returns one of several keys of the lease as a lock. The caller watches the key, and deletes it. */
         Claim claim(String name, String key, long token);
 
         /** Revokes the lease, and waits for that within the deadline. */
-        void revoke(Optional<Duration> deadline);
+        void revoke();
 
         /** Revokes the lease in the background. */
         void discard();
@@ -158,7 +130,7 @@ public interface RecipeSupport {
         /**
          * Ends the lease after a failure. Returns the exception for the caller, which tells whether a key may remain.
          */
-        EtcdException abandon(EtcdException failure, Optional<Duration> deadline);
+        EtcdException abandon(EtcdException failure);
     }
 
     /** A lock whose {@code close} sends no request. */

@@ -8,7 +8,7 @@ import java.time.Duration;
  * <p>A lease is lost if the client cannot renew it in time, or if another client revokes it. Then etcd deletes its
  * keys.
  *
- * <p>Keep a reference to it: the client closes a lease that the application can no longer reach.
+ * <p>It lives until it or its client is closed, even if the application no longer refers to it.
  */
 public interface Lease extends AutoCloseable {
 
@@ -31,7 +31,8 @@ public interface Lease extends AutoCloseable {
     /**
      * Runs {@code action} when the lease is lost, or immediately if it already is. Not called after {@link #close()}.
      *
-     * <p>The action runs on a thread of the client, may block, and does not wait for other callbacks.
+     * <p>The action runs on a thread of the client, may block, and does not wait for other callbacks. Up to 1,024 such
+     * actions run at a time.
      */
     void onLost(Runnable action);
 

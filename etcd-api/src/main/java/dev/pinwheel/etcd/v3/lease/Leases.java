@@ -83,7 +83,8 @@ public interface Leases {
     void renew(long id);
 
     /**
-     * Ends a lease, which deletes its keys.
+     * Ends a lease, which deletes its keys. If this client keeps the lease alive, the lease counts as lost afterwards,
+     * unless the call has failed with the outcome {@code NOT_APPLIED}.
      *
      * @throws dev.pinwheel.etcd.RefusedException if the lease does not exist
      */
@@ -146,8 +147,7 @@ public interface Leases {
     /**
      * A key that the client keeps in etcd. Thread-safe.
      *
-     * <p>Keep a reference to it: the client closes a registration that the application can no longer reach, unless it
-     * belongs to a {@link Session}.
+     * <p>It lives until it, its session or its client is closed, even if the application no longer refers to it.
      */
     interface Registration extends AutoCloseable {
 

@@ -24,8 +24,9 @@ import java.util.function.Consumer;
  * lease and must not be deleted before. A user without the right to that prefix gets one warning, and the session gives
  * up its lease in that case.
  *
- * <p>Keep a reference to it, or to one of its keys: the client closes a session that the application can no longer
- * reach.
+ * <p>It lives until it or its client is closed, even if the application no longer refers to it.
+ *
+ * <p>Unless the user is root, keep it below 1,000 keys: etcd checks the user's right to each of them at each write.
  */
 public interface Session extends AutoCloseable {
 

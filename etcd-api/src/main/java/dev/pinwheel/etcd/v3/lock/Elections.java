@@ -55,6 +55,9 @@ public interface Elections {
     /**
      * Calls {@code listener} with the value of the current leader, on this thread, and again after each change on a
      * thread of the client. If changes follow each other quickly, the listener gets the last one.
+     *
+     * <p>If the user loses the right to read the election, the log reports that, and the observation goes on when the
+     * right is back.
      */
     @CheckReturnValue
     Observation observe(String election, Consumer<Optional<String>> listener);

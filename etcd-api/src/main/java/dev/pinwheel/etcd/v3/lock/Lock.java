@@ -3,11 +3,11 @@ package dev.pinwheel.etcd.v3.lock;
 /**
  * A lock that this process holds until it is closed or lost. Thread-safe.
  *
- * <p>A lock is lost if the client cannot renew its lease in time, or if another client deletes its key. No lock between
- * processes can stop a thread that was paused at the wrong moment. So protect keys with
+ * <p>A lock is lost if the client cannot renew its lease in time, or if another client deletes or overwrites its key.
+ * No lock between processes can stop a thread that was paused at the wrong moment. So protect keys with
  * {@link dev.pinwheel.etcd.v3.kv.Kv#guardedBy}, and other resources with {@link #fencingToken}.
  *
- * <p>Keep a reference to it: the client releases a lock that the application can no longer reach.
+ * <p>It stays held until it or its client is closed, even if the application no longer refers to it.
  */
 public interface Lock extends AutoCloseable {
 
@@ -24,16 +24,17 @@ public interface Lock extends AutoCloseable {
      *
      * <p>Becomes false before the lock's lease can expire, even if the connection is lost. Once false, it stays false.
      *
-     * <p>It can still be true while another process holds the lock in four cases: someone has deleted the key or
-     * revoked its lease, an etcd leader that was paused has revoked the lease, the cluster was restored from a backup,
-     * or this machine was suspended. Only fencing is safe then.
+     * <p>It can still be true while another process holds the lock in four cases: someone has deleted or overwritten
+     * the key or revoked its lease, an etcd leader that was paused has revoked the lease, the cluster was restored from
+     * a backup, or this machine was suspended. Only fencing is safe then.
      */
     boolean isHeld();
 
     /**
      * Runs {@code action} when the lock is lost, or immediately if it already is. Not called after {@link #close()}.
      *
-     * <p>The action runs on a thread of the client, may block, and does not wait for other callbacks.
+     * <p>The action runs on a thread of the client, may block, and does not wait for other callbacks. Up to 1,024 such
+     * actions run at a time.
      */
     void onLost(Runnable action);
 

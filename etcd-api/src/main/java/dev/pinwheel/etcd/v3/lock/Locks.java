@@ -57,8 +57,9 @@ public interface Locks {
      * @return what the job has returned
      * @throws dev.pinwheel.etcd.LockLostException if the lock was lost while the job ran. Its outcome is
      *     {@code UNKNOWN}, because the job may have written
-     * @throws InterruptedException if this thread is interrupted, which also interrupts the job; or if the job throws
-     *     it
+     * @throws InterruptedException if this thread is interrupted while it waits for the lock, or if the job throws it.
+     *     A later interrupt is passed on to the job. If the job then returns, so does this method, with the thread's
+     *     flag set
      */
     <T> T whileHeld(String name, Job<T> job) throws InterruptedException;
 

@@ -8,6 +8,8 @@ import dev.pinwheel.etcd.internal.engine.Engine;
 import dev.pinwheel.etcd.internal.observe.UnclosedResources;
 import dev.pinwheel.etcd.internal.v3.GrpcStreams;
 import dev.pinwheel.etcd.internal.v3.V3Protocol;
+import dev.pinwheel.etcd.internal.v3.hold.LockServices;
+import dev.pinwheel.etcd.internal.v3.hold.OpenLocks;
 import dev.pinwheel.etcd.internal.v3.join.KvJoins;
 import dev.pinwheel.etcd.internal.v3.kv.ConflictQueues;
 import dev.pinwheel.etcd.internal.v3.kv.GuardKeys;
@@ -16,8 +18,6 @@ import dev.pinwheel.etcd.internal.v3.kv.LeaseGrants;
 import dev.pinwheel.etcd.internal.v3.lease.KeptLeases;
 import dev.pinwheel.etcd.internal.v3.lease.LeaseServices;
 import dev.pinwheel.etcd.internal.v3.lease.LossNotices;
-import dev.pinwheel.etcd.internal.v3.lock.LockServices;
-import dev.pinwheel.etcd.internal.v3.lock.OpenLocks;
 import dev.pinwheel.etcd.internal.v3.once.ExactlyOnce;
 import dev.pinwheel.etcd.internal.v3.watch.Watches;
 import dev.pinwheel.etcd.spi.Transport;
@@ -61,7 +61,7 @@ record V3Parts(
                 streamTransport,
                 streams,
                 leases,
-                new LockServices(leases, new OpenLocks(calls.events())),
+                LockServices.of(leases, calls),
                 new KvServices(
                         kept,
                         new LeaseGrants(),

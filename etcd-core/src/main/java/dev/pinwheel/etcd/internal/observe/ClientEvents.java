@@ -277,10 +277,11 @@ public final class ClientEvents {
     }
 
     /** Reports a resource that the application has not closed. */
-    void notClosed(String what, Throwable openedHere) {
+    void notClosed(String what, boolean isClosedNow, Throwable openedHere) {
+        String effect = isClosedNow ? "the client closes it" : "it stays until the client is closed";
         LOG.log(
                 Level.WARNING,
-                what + " was not closed, so the client closes it; the stack trace shows where it was opened",
+                what + " was not closed, so " + effect + "; the stack trace shows where it was opened",
                 openedHere);
         tell(to -> to.notClosed(what, openedHere));
     }

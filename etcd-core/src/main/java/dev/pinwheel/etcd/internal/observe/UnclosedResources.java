@@ -6,21 +6,18 @@ import java.lang.ref.PhantomReference;
 import java.lang.ref.Reference;
 import java.lang.ref.ReferenceQueue;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Closes resources that the application can no longer reach and has not closed, and reports where they were opened. Has
- * no thread of its own. Thread-safe.
+ * Reports resources that the application can no longer reach and has not closed, with the place where they were opened.
+ * Has no thread of its own. Thread-safe.
  *
- * <pre>{@code
- * Handle handle = new Handle(lease);                                  // only the application refers to it
- * handle.tracked = unclosed.track(handle, "the lease 4711", lease::revoke);
- * }</pre>
- *
- * <p>A method of the handle that waits ends with {@link Reference#reachabilityFence}. Otherwise the JVM may take the
- * handle for unreachable during its last call.
+ * <p>A garbage collection must change nothing that the application or another process can see. So only a resource that
+ * has no effect without its handle is closed, such as a watcher. A method of such a handle that waits ends with
+ * {@link Reference#reachabilityFence}. Otherwise the JVM may take the handle for unreachable during its last call.
  */
 public final class UnclosedResources {
     private static final Duration INTERVAL = Duration.ofSeconds(2);
@@ -40,17 +37,17 @@ public final class UnclosedResources {
 
     /** A resource that is not closed yet. */
     public interface Tracking {
-        /** The application has closed the resource. */
+        /** Ends the tracking: the application has closed the resource, or uses it through an action or a listener. */
         void closed();
     }
 
     /** Ends the tracking of one handle. Not a record, because it extends a reference. */
     private final class Tracked extends PhantomReference<Object> implements Tracking {
         private final String what;
-        private final Runnable close;
+        private final Optional<Runnable> close;
         private final Throwable openedHere;
 
-        private Tracked(Object handle, String what, Runnable close, Throwable openedHere) {
+        private Tracked(Object handle, String what, Optional<Runnable> close, Throwable openedHere) {
             super(handle, unreachable);
             this.what = what;
             this.close = close;
@@ -81,16 +78,20 @@ public final class UnclosedResources {
      * @param openedHere its stack trace shows where
      */
     public Tracking track(Object handle, String what, Runnable close, Throwable openedHere) {
-        Tracked one = new Tracked(handle, what, close, openedHere);
+        return add(new Tracked(handle, what, Optional.of(close), openedHere));
+    }
+
+    /** Begins to track a resource that stays open if the application forgets it. */
+    public Tracking report(Object handle, String what, Throwable openedHere) {
+        return add(new Tracked(handle, what, Optional.empty(), openedHere));
+    }
+
+    private Tracking add(Tracked one) {
         tracked.add(one);
         if (isChecking.compareAndSet(false, true)) {
             checkLater();
         }
         return one;
-    }
-
-    private void close(Tracked forgotten) {
-        callbacks.execute(forgotten.close);
     }
 
     private void checkLater() {
@@ -101,8 +102,8 @@ public final class UnclosedResources {
         for (Reference<?> next = unreachable.poll(); next != null; next = unreachable.poll()) {
             Tracked forgotten = (Tracked) next;
             if (tracked.remove(forgotten)) {
-                events.notClosed(forgotten.what, forgotten.openedHere);
-                close(forgotten);
+                events.notClosed(forgotten.what, forgotten.close.isPresent(), forgotten.openedHere);
+                forgotten.close.ifPresent(callbacks::execute);
             }
         }
         if (!tracked.isEmpty()) {

@@ -26,6 +26,9 @@ import org.jspecify.annotations.Nullable;
 public final class Retries {
     private static final System.Logger LOG = System.getLogger("dev.pinwheel.etcd");
     private static final Duration LONG_OUTAGE = Duration.ofSeconds(10);
+    /** Work goes on soon after the end of an outage. */
+    private static final Duration MAX_PAUSE = Duration.ofSeconds(4);
+
     private static final Duration MIN_ATTEMPT = Duration.ofMillis(50);
 
     /** Limits the pauses after refusals to 1.6 s. After outages they are longer, because all clients return at once. */
@@ -49,9 +52,12 @@ public final class Retries {
         this.calls = calls.asOne();
     }
 
-    /** Returns how long to wait after a number of failures in a row. */
+    /** Returns how long to wait after a number of failures in a row. In a long outage, that is 2 to 4 s. */
     public static Duration pause(int failures, RandomGenerator random) {
-        return BackOff.before(failures + 1, random);
+        Duration pause = BackOff.before(failures + 1, random);
+        return pause.compareTo(MAX_PAUSE) <= 0
+                ? pause
+                : MAX_PAUSE.dividedBy(2).plusNanos(random.nextLong(MAX_PAUSE.toNanos() / 2));
     }
 
     /** Returns how long a write waits before a repetition, counted from 1: no time, then 40 ms up to 640 ms. */

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import dev.pinwheel.etcd.Bytes;
 import dev.pinwheel.etcd.CallCancelledException;
 import dev.pinwheel.etcd.EtcdException;
 import dev.pinwheel.etcd.LockLostException;
@@ -47,8 +48,14 @@ class BrokenWriteStepTest {
         }
 
         @Override
-        public String guardKey() {
-            return goodCopies.getAndDecrement() > 0 ? "lock" : "" + WholeCallTest.<RuntimeException>raise(cause);
+        public Bytes guardKey() {
+            return Bytes.utf8(
+                    goodCopies.getAndDecrement() > 0 ? "lock" : "" + WholeCallTest.<RuntimeException>raise(cause));
+        }
+
+        @Override
+        public long guardLease() {
+            return 0;
         }
 
         @Override

@@ -3,7 +3,8 @@ package dev.pinwheel.etcd.recipes;
 import dev.pinwheel.etcd.v3.lock.Lock;
 
 /**
- * A lock between processes that a thread owns and can take again. It has no conditions.
+ * A lock between processes that a thread owns and can take again. It has no conditions. If its thread dies, it stays
+ * held until the client is closed.
  *
  * <p>The threads of a client wait in order, and only the first of them contends in etcd. That wait is the one of
  * {@link dev.pinwheel.etcd.v3.lock.Locks}, with its times and exceptions: {@code tryLock} throws if the cluster is not

@@ -1,5 +1,6 @@
 package dev.pinwheel.etcd.internal.v3.kv;
 
+import dev.pinwheel.etcd.Bytes;
 import dev.pinwheel.etcd.LockLostException;
 import dev.pinwheel.etcd.Outcome;
 import dev.pinwheel.etcd.provider.RecipeSupport;
@@ -20,7 +21,10 @@ public interface Guard {
     }
 
     /** Returns the key, with all namespaces. */
-    String guardKey();
+    Bytes guardKey();
+
+    /** Returns the id of the holder's lease. A put that overwrites the key keeps its create revision, but not this. */
+    long guardLease();
 
     /**
      * Returns the revision at which the holder's key was created.

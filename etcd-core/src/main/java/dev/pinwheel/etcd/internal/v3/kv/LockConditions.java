@@ -16,25 +16,19 @@ public final class LockConditions {
     private record Held(Guard lock, long token) {
 
         Stream<Condition> conditions() {
-            if (lock instanceof LeasedGuard leased) {
-                KeyRange key = KeyRange.key(leased.guardKeyBytes());
-                return Stream.of(
-                        Condition.createRevision(key).is(token),
-                        Condition.lease(key).is(leased.guardLease()));
-            }
-            return Stream.of(Condition.createRevision(lock.guardKey()).is(token));
+            KeyRange key = KeyRange.key(lock.guardKey());
+            return Stream.of(
+                    Condition.createRevision(key).is(token),
+                    Condition.lease(key).is(lock.guardLease()));
         }
 
         /** A read of keys without their values may leave out the lease. */
         Get read() {
-            return lock instanceof LeasedGuard leased
-                    ? Get.range(KeyRange.key(leased.guardKeyBytes()))
-                    : Get.key(lock.guardKey()).keysOnly();
+            return Get.range(KeyRange.key(lock.guardKey()));
         }
 
         boolean is(KeyValue entry) {
-            return entry.createRevision() == token
-                    && (!(lock instanceof LeasedGuard leased) || entry.leaseId() == leased.guardLease());
+            return entry.createRevision() == token && entry.leaseId() == lock.guardLease();
         }
     }
 

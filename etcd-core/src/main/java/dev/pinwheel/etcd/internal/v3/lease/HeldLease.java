@@ -6,6 +6,7 @@ import dev.pinwheel.etcd.internal.engine.Steps;
 import dev.pinwheel.etcd.internal.observe.UnclosedResources;
 import dev.pinwheel.etcd.v3.lease.Lease;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /** A lease as the application has it. Thread-safe. */
@@ -13,7 +14,7 @@ public final class HeldLease implements Lease {
     private final LeaseServices services;
     private final Calls calls;
     private final KeptLease lease;
-    private final LossActions actions;
+    private final CompletableFuture<String> notice = new CompletableFuture<>();
     private final UnclosedResources.Tracking tracking;
     private final AtomicBoolean isClosed = new AtomicBoolean();
 
@@ -35,10 +36,8 @@ public final class HeldLease implements Lease {
         this.services = services;
         this.calls = calls;
         this.lease = lease;
-        this.actions = LossActions.after(lease.loss(), services.notices());
-        String name = "the " + LeaseOperations.name(lease.id());
-        this.tracking =
-                services.unclosed().track(this, name, () -> services.leases().discard(lease), openedHere);
+        this.tracking = services.unclosed().report(this, "the " + LeaseOperations.name(lease.id()), openedHere);
+        lease.addHolder(notice);
     }
 
     @Override
@@ -58,7 +57,8 @@ public final class HeldLease implements Lease {
 
     @Override
     public void onLost(Runnable action) {
-        actions.add(action);
+        tracking.closed(); // A lease with an action is not forgotten.
+        services.notices().after(notice, isClosed::get, action);
     }
 
     @Override
@@ -85,7 +85,7 @@ public final class HeldLease implements Lease {
             return false;
         }
         tracking.closed();
-        actions.close();
+        lease.removeHolder(notice);
         return true;
     }
 

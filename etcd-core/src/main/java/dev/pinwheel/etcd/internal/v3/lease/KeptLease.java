@@ -6,13 +6,19 @@ import dev.pinwheel.etcd.internal.v3.wire.LeaseMessages.Renewal;
 import java.net.URI;
 import java.time.Duration;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 
-/** A lease that the client renews until it ends or is lost. Follows its {@link LeaseTiming}. Thread-safe. */
+/**
+ * A lease that the client renews until it ends or is lost. Follows its {@link LeaseTiming}. Thread-safe.
+ *
+ * <p>After a loss, the <i>holders</i> are told before anything else happens. The lease is revoked only when they have
+ * stopped or the margin has passed, because the revocation lets their rivals begin (L1.2).
+ */
 public final class KeptLease {
     private final long id;
     private final Duration ttl;
@@ -21,10 +27,12 @@ public final class KeptLease {
     private final LostLeases losses;
     private final BiConsumer<KeptLease, String> whenLost;
     private final CompletableFuture<String> loss = new CompletableFuture<>();
+    private final CompletableFuture<Void> vacated = new CompletableFuture<>();
     private volatile boolean isIdle;
 
     // This object's monitor guards the fields below. Nothing that can block is called while it is held.
     private final Set<URI> tried = new HashSet<>(); // Since the last answer.
+    private final Set<CompletableFuture<String>> holders = new LinkedHashSet<>();
     private LeaseTiming timing;
     private Timer.Task next = Timer.Task.NEVER;
     private String refusal = "";
@@ -57,6 +65,47 @@ public final class KeptLease {
         return ttl;
     }
 
+    /** Returns the time that holders have to stop after a loss. */
+    public synchronized Duration margin() {
+        return Duration.ofNanos(timing.margin());
+    }
+
+    /**
+     * Adds a holder: code of the application that relies on the lease.
+     *
+     * @param notice completes as {@link #loss} does, but earlier. What depends on it must neither block nor log
+     */
+    @SuppressWarnings("CollectionUndefinedEquality") // A future equals only itself.
+    public void addHolder(CompletableFuture<String> notice) {
+        synchronized (this) {
+            holders.add(notice);
+        }
+        lossReason().ifPresent(notice::complete);
+    }
+
+    /** A holder no longer relies on the lease. */
+    @SuppressWarnings("CollectionUndefinedEquality") // A future equals only itself.
+    public void removeHolder(CompletableFuture<String> notice) {
+        synchronized (this) {
+            if (!holders.remove(notice) || !holders.isEmpty()) {
+                return;
+            }
+        }
+        vacate();
+    }
+
+    /** Completes when a lost lease may be revoked. */
+    CompletableFuture<Void> vacated() {
+        return vacated;
+    }
+
+    /** Ends the wait for the holders, if the lease is lost. */
+    void vacate() {
+        if (lossReason().isPresent()) {
+            vacated.complete(null);
+        }
+    }
+
     /** Returns whether the lease is certain to exist. */
     public boolean isAlive() {
         synchronized (this) {
@@ -73,7 +122,7 @@ public final class KeptLease {
     }
 
     /** Returns whether the lease is alive, and has nearly as much time left as one whose renewals are answered. */
-    boolean isRenewedInTime() {
+    public boolean isRenewedInTime() {
         synchronized (this) {
             if (timing.isHalfOver(timer.runtime().nanoTime())) {
                 return false;
@@ -87,7 +136,12 @@ public final class KeptLease {
         return isIdle;
     }
 
-    void setIdle(boolean idle) {
+    /** Returns whether the lease is neither idle nor lost. */
+    boolean isInUse() {
+        return !isIdle && lossReason().isEmpty();
+    }
+
+    public void setIdle(boolean idle) {
         isIdle = idle;
     }
 
@@ -216,14 +270,30 @@ public final class KeptLease {
             }
             losses.add(id, message, timer.runtime().now()); // Before any thread can see the loss.
         }
-        Futures.guard(() -> whenLost.accept(this, reason), Futures::log);
+        if (tellHolders(message)) {
+            Futures.guard(() -> timer.after(margin(), this::vacate).cancelWhenDone(vacated), Futures::log);
+        } else {
+            vacate();
+        }
         loss.complete(message);
+        Futures.guard(() -> whenLost.accept(this, reason), Futures::log);
+    }
+
+    /** Returns false if there is no holder. */
+    private boolean tellHolders(String message) {
+        List<CompletableFuture<String>> notices;
+        synchronized (this) {
+            notices = List.copyOf(holders);
+        }
+        notices.forEach(notice -> notice.complete(message));
+        return !notices.isEmpty();
     }
 
     /** Stops the renewals and notifies the holders, unless the lease has ended or was lost before. */
     void clientClosed() {
         String message = "the client was closed";
         if (endAsLost(message)) {
+            tellHolders(message);
             loss.complete(message);
         }
     }

@@ -3,6 +3,7 @@ package dev.pinwheel.etcd.internal.v3.lease;
 import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.engine.Steps;
 import dev.pinwheel.etcd.internal.runtime.ClientClosed;
+import dev.pinwheel.etcd.internal.runtime.Futures;
 import dev.pinwheel.etcd.internal.runtime.OrderedSet;
 import dev.pinwheel.etcd.internal.runtime.Pauses;
 import dev.pinwheel.etcd.internal.runtime.Timer;
@@ -16,6 +17,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 
 /** Grants leases, keeps them alive, and revokes them when they are no longer needed. Thread-safe. */
@@ -31,7 +33,7 @@ public final class KeptLeases implements KeyLeases {
     private final Renewals renewals;
     private final Revocations revocations;
     private final Grants grants;
-    private final LeasePool pool;
+
     private final LostLeases losses = new LostLeases();
 
     /** A lease leaves this set after the revocations have got it, so that {@link #close} finds it in one of them. */
@@ -41,6 +43,7 @@ public final class KeptLeases implements KeyLeases {
     private final double firstRenewal;
 
     private final CompletableFuture<Void> closing = new CompletableFuture<>();
+    private volatile LongConsumer whenAttaching = id -> {};
     private volatile boolean isClosed;
 
     /** Keeps no lease yet. */
@@ -49,15 +52,13 @@ public final class KeptLeases implements KeyLeases {
         this.pauses = new Pauses(calls.timer());
         this.firstRenewal = 0.2 + 0.8 * calls.random().nextDouble();
         this.renewals = new Renewals(streams);
-        Calls background = calls.within(Duration.ofSeconds(10));
-        this.revocations = new Revocations(background);
+        this.revocations = new Revocations(calls.within(Duration.ofSeconds(10)));
         this.grants = new Grants(revocations);
-        this.pool = new LeasePool(this, background);
     }
 
-    /** Returns the pool for the leases of locks. */
-    public LeasePool pool() {
-        return pool;
+    /** Sets the action that gets the id of each lease to which the application attaches a key. */
+    public void onAttaching(LongConsumer action) {
+        whenAttaching = action;
     }
 
     /**
@@ -70,7 +71,7 @@ public final class KeptLeases implements KeyLeases {
     }
 
     /** Grants a lease in the same way, and returns what {@code take} makes of it. */
-    <T> CompletableFuture<T> grant(Calls calls, Duration ttl, Function<KeptLease, T> take, Consumer<T> discard) {
+    public <T> CompletableFuture<T> grant(Calls calls, Duration ttl, Function<KeptLease, T> take, Consumer<T> discard) {
         return unlessClosed(() -> grants.start(calls, ttl, (id, timing) -> take.apply(keep(id, timing)), discard));
     }
 
@@ -117,8 +118,9 @@ public final class KeptLeases implements KeyLeases {
                 renewals,
                 streams.options().timer(),
                 losses,
-                this::lost);
+                this::reportLoss);
         kept.add(lease);
+        Futures.onSuccess(lease.vacated(), done -> revokeLost(lease));
         if (isClosed) {
             lease.clientClosed(); // A contender may still get it, and must not take its place for a lock.
             revocations.later(id);
@@ -130,14 +132,22 @@ public final class KeptLeases implements KeyLeases {
     }
 
     /** What the holders of a lost lease have written must not remain. */
-    private void lost(KeptLease lease, String reason) {
-        if (kept.contains(lease)) {
+    private void revokeLost(KeptLease lease) {
+        if (!isClosed && kept.contains(lease)) {
             revocations.later(lease.id());
             kept.remove(lease);
         }
+    }
+
+    private void reportLoss(KeptLease lease, String reason) {
         if (!lease.isIdle()) {
             streams.options().events().leaseLost(lease.id(), lease.ttl(), reason);
         }
+    }
+
+    /** The application may have revoked a lease by its id. If the client keeps that lease, it is lost. */
+    public void revoked(long id) {
+        kept.stream().filter(lease -> lease.id() == id).forEach(lease -> lease.lose("this client has revoked it"));
     }
 
     /** Counts all leases as lost, because the client follows another cluster now. Revokes none of them there. */
@@ -166,17 +176,18 @@ public final class KeptLeases implements KeyLeases {
 
     /** Returns how many leases the client keeps alive, apart from idle ones. */
     public int count() {
-        return (int) kept.stream().filter(lease -> !lease.isIdle()).count();
+        return (int) kept.stream().filter(KeptLease::isInUse).count();
     }
 
     /**
-     * Ends a lease.
+     * Ends a lease. If it is lost, its holders count as stopped.
      *
      * @param calls limits how long the result takes
      * @return whether etcd has confirmed that the lease is gone
      */
     public CompletableFuture<Boolean> end(KeptLease lease, Calls calls) {
         if (!kept.contains(lease) || !lease.end()) {
+            lease.vacate();
             return CompletableFuture.completedFuture(false); // It was lost, or has ended before.
         }
         CompletableFuture<Boolean> isGone = revocations.now(lease.id(), calls);
@@ -189,6 +200,8 @@ public final class KeptLeases implements KeyLeases {
         if (kept.contains(lease) && lease.end()) {
             revocations.later(lease.id());
             kept.remove(lease);
+        } else {
+            lease.vacate();
         }
     }
 
@@ -211,7 +224,7 @@ public final class KeptLeases implements KeyLeases {
     @Override
     public void attaching(long id) {
         if (id != 0) {
-            pool.attaching(id);
+            whenAttaching.accept(id);
         }
     }
 
@@ -242,6 +255,7 @@ public final class KeptLeases implements KeyLeases {
         isClosed = true;
         Calls together = calls.asOne();
         List<KeptLease> last = List.copyOf(kept);
+        boolean isAnyInUse = last.stream().anyMatch(KeptLease::isInUse);
         last.forEach(KeptLease::clientClosed);
         pauses.close();
         closing.complete(null);
@@ -258,10 +272,10 @@ public final class KeptLeases implements KeyLeases {
                 .toList();
         CompletableFuture<Void> revoked = revocations.finish(ids, together);
         last.forEach(kept::remove);
-        if (last.stream().allMatch(KeptLease::isIdle)) {
-            awaitEnd(revoked, LAST_REVOCATIONS);
-        } else {
+        if (isAnyInUse) {
             streams.options().runtime().awaitEnd(revoked);
+        } else {
+            awaitEnd(revoked, LAST_REVOCATIONS);
         }
     }
 

@@ -60,7 +60,12 @@ public record LeaseTiming(
 
     /** From this moment on, the lease counts as lost. */
     long lostAt() {
-        return renewedAt + ttl() - Math.max(ttl() / MARGINS_PER_TTL, MIN_MARGIN);
+        return renewedAt + ttl() - margin();
+    }
+
+    /** Returns the time that holders have to stop after a loss. */
+    long margin() {
+        return Math.max(ttl() / MARGINS_PER_TTL, MIN_MARGIN);
     }
 
     /** Returns the state at a later time. Nothing makes a lost lease alive again. */

@@ -4,13 +4,16 @@ import dev.pinwheel.etcd.internal.callback.ThreadPool;
 import dev.pinwheel.etcd.internal.observe.ClientEvents;
 import dev.pinwheel.etcd.internal.runtime.ClientRuntime;
 import dev.pinwheel.etcd.internal.runtime.Futures;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 
 /**
  * Runs what the application wants to do when a lease or a lock is lost. This must not wait for other callbacks, so it
  * has threads of its own, which end when they are idle (E13). Thread-safe.
  */
 public final class LossNotices implements AutoCloseable {
-    private static final int MAX_THREADS = 64;
+    /** Each key of a session can have an action, and each action can block. A later one waits for a thread. */
+    private static final int MAX_THREADS = 1_024;
 
     private final ClientEvents events;
     private final ThreadPool threads;
@@ -22,6 +25,17 @@ public final class LossNotices implements AutoCloseable {
         this.threads = new ThreadPool(MAX_THREADS, runtime.threads("etcd-loss-notice"), runtime);
     }
 
+    /** Runs an action after a loss, unless the application has closed its lock or lease before the action begins. */
+    public void after(CompletableFuture<?> loss, BooleanSupplier isHandleClosed, Runnable action) {
+        Runnable notice = () -> {
+            if (!isHandleClosed.getAsBoolean()) {
+                action.run();
+            }
+        };
+        Futures.onSuccess(loss, reason -> run(notice));
+    }
+
+    /** Runs a notice now, on another thread. */
     public void run(Runnable notice) {
         if (isClosed) {
             return; // Nothing is lost by the closing of the client.

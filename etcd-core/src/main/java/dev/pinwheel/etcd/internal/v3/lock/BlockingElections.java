@@ -10,6 +10,8 @@ import dev.pinwheel.etcd.internal.engine.Steps;
 import dev.pinwheel.etcd.internal.observe.ObservedCall;
 import dev.pinwheel.etcd.internal.v3.V3Names;
 import dev.pinwheel.etcd.internal.v3.WorkFailures;
+import dev.pinwheel.etcd.internal.v3.hold.LockServices;
+import dev.pinwheel.etcd.internal.v3.hold.Queues;
 import dev.pinwheel.etcd.internal.v3.lease.Ttl;
 import dev.pinwheel.etcd.v3.kv.KeyValue;
 import dev.pinwheel.etcd.v3.lock.Elections;
@@ -42,7 +44,7 @@ public record BlockingElections(Queues queues, Duration ttl) implements Election
                 .observe(
                         ObservedCall.CAMPAIGN,
                         queue,
-                        on -> on.await(queues.with(on).campaign(queue, candidate, ttl)));
+                        on -> on.await(HeldLeadership.campaign(queues.with(on), queue, candidate, ttl)));
     }
 
     @Override
@@ -69,7 +71,7 @@ public record BlockingElections(Queues queues, Duration ttl) implements Election
     private boolean isCompleted(HeldLeadership leadership, Job job) {
         Throwable thrown = null;
         try {
-            JobThread.run(queues.calls().runtime(), leadership.lock(), () -> {
+            JobThread.run(queues.calls().runtime(), leadership, () -> {
                 job.run(leadership);
                 return true;
             });
@@ -126,6 +128,6 @@ public record BlockingElections(Queues queues, Duration ttl) implements Election
 
     @Override
     public Observation observe(String election, Consumer<Optional<String>> listener) {
-        return LeaderObservation.start(queues, queues.calls(), LockQueue.election(election), listener);
+        return LeaderObservation.start(queues, LockQueue.election(election), listener);
     }
 }

@@ -5,6 +5,9 @@ import dev.pinwheel.etcd.LockLostException;
 import dev.pinwheel.etcd.Outcome;
 import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.observe.ObservedCall;
+import dev.pinwheel.etcd.internal.v3.hold.HeldLock;
+import dev.pinwheel.etcd.internal.v3.hold.LockServices;
+import dev.pinwheel.etcd.internal.v3.hold.Queues;
 import dev.pinwheel.etcd.internal.v3.lease.Ttl;
 import dev.pinwheel.etcd.provider.RecipeSupport;
 import dev.pinwheel.etcd.v3.lock.Lock;
@@ -39,22 +42,22 @@ public record BlockingLocks(Queues queues, Duration ttl) implements Locks, Recip
 
     @Override
     public Lock acquire(String name) {
-        LockQueue queue = LockQueue.lock(name);
+        LockRules rules = LockRules.of(name);
         return queues.calls()
                 .observe(
                         ObservedCall.ACQUIRE,
-                        queue,
-                        on -> on.await(queues.with(on).acquire(queue, ttl)));
+                        rules,
+                        on -> on.await(queues.with(on).acquire(rules, ttl)));
     }
 
     @Override
     public Optional<Lock> tryAcquire(String name, Duration atMost) {
-        LockQueue queue = LockQueue.lock(name);
+        LockRules rules = LockRules.of(name);
         return queues.calls()
                 .observe(
                         ObservedCall.ACQUIRE,
-                        queue,
-                        on -> on.await(queues.with(on).tryAcquire(queue, ttl, atMost)));
+                        rules,
+                        on -> on.await(queues.with(on).tryAcquire(rules, ttl, atMost)));
     }
 
     @Override

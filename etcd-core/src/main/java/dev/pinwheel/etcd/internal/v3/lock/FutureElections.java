@@ -2,6 +2,8 @@ package dev.pinwheel.etcd.internal.v3.lock;
 
 import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.observe.ObservedCall;
+import dev.pinwheel.etcd.internal.v3.hold.LockServices;
+import dev.pinwheel.etcd.internal.v3.hold.Queues;
 import dev.pinwheel.etcd.internal.v3.lease.Ttl;
 import dev.pinwheel.etcd.v3.AsyncEtcdClient.AsyncElections;
 import dev.pinwheel.etcd.v3.lock.Elections.Leadership;
@@ -28,6 +30,6 @@ public record FutureElections(Queues queues, Duration ttl) implements AsyncElect
                 .observeFuture(
                         ObservedCall.CAMPAIGN,
                         queue,
-                        on -> on.start(queues.with(on).campaign(queue, candidate, ttl)));
+                        on -> on.start(HeldLeadership.campaign(queues.with(on), queue, candidate, ttl)));
     }
 }

@@ -2,6 +2,8 @@ package dev.pinwheel.etcd.internal.v3.lock;
 
 import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.observe.ObservedCall;
+import dev.pinwheel.etcd.internal.v3.hold.LockServices;
+import dev.pinwheel.etcd.internal.v3.hold.Queues;
 import dev.pinwheel.etcd.internal.v3.lease.Ttl;
 import dev.pinwheel.etcd.v3.AsyncEtcdClient.AsyncLocks;
 import dev.pinwheel.etcd.v3.lock.Lock;
@@ -24,21 +26,21 @@ public record FutureLocks(Queues queues, Duration ttl) implements AsyncLocks {
 
     @Override
     public CompletableFuture<Lock> acquire(String name) {
-        LockQueue queue = LockQueue.lock(name);
+        LockRules rules = LockRules.of(name);
         return queues.calls()
                 .observeFuture(
                         ObservedCall.ACQUIRE,
-                        queue,
-                        on -> on.start(queues.with(on).acquire(queue, ttl)));
+                        rules,
+                        on -> on.start(queues.with(on).acquire(rules, ttl)));
     }
 
     @Override
     public CompletableFuture<Optional<Lock>> tryAcquire(String name, Duration atMost) {
-        LockQueue queue = LockQueue.lock(name);
+        LockRules rules = LockRules.of(name);
         return queues.calls()
                 .observeFuture(
                         ObservedCall.ACQUIRE,
-                        queue,
-                        on -> on.start(queues.with(on).tryAcquire(queue, ttl, atMost)));
+                        rules,
+                        on -> on.start(queues.with(on).tryAcquire(rules, ttl, atMost)));
     }
 }

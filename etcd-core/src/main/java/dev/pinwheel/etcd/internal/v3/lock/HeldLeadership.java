@@ -1,51 +1,94 @@
 package dev.pinwheel.etcd.internal.v3.lock;
 
 import dev.pinwheel.etcd.Bytes;
-import dev.pinwheel.etcd.LockLostException;
 import dev.pinwheel.etcd.Outcome;
-import dev.pinwheel.etcd.internal.v3.kv.Guard;
-import dev.pinwheel.etcd.v3.lock.Elections.Leadership;
+import dev.pinwheel.etcd.internal.engine.ApiCall;
+import dev.pinwheel.etcd.internal.engine.Steps;
+import dev.pinwheel.etcd.internal.v3.V3Names;
+import dev.pinwheel.etcd.internal.v3.WorkFailures;
+import dev.pinwheel.etcd.internal.v3.hold.HeldLock;
+import dev.pinwheel.etcd.internal.v3.hold.HeldPlace;
+import dev.pinwheel.etcd.internal.v3.hold.Queues;
+import dev.pinwheel.etcd.provider.QueueRules;
+import dev.pinwheel.etcd.provider.QueueRules.OwnKey;
+import dev.pinwheel.etcd.v3.kv.Condition;
+import dev.pinwheel.etcd.v3.kv.Get;
+import dev.pinwheel.etcd.v3.kv.KeyValue;
+import dev.pinwheel.etcd.v3.kv.Put;
+import dev.pinwheel.etcd.v3.kv.Txn;
+import dev.pinwheel.etcd.v3.lock.Elections;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 
-/** A leadership as the application has it: a lock with a value. Thread-safe. */
-record HeldLeadership(HeldLock lock) implements Leadership, Guard {
+/**
+ * A leadership as the application has it: a lock with a value. Each write of the value needs the key to be unchanged,
+ * so no copy of it that arrives late can overwrite a later one. Thread-safe.
+ */
+final class HeldLeadership extends HeldLock implements Elections.Leadership {
+    private record Answer(Txn.Result result, boolean isRepeated) {}
+
+    private final Queues queues;
+    private final OwnKey own;
+
+    /** The latest revision of the key that a response has shown. */
+    private final AtomicLong modified;
+
+    private HeldLeadership(Queues queues, HeldPlace place) {
+        super(queues.services().lease(), place.hold(), place);
+        this.queues = queues;
+        this.own = place.own();
+        this.modified = new AtomicLong(own.created());
+    }
+
+    /** Returns the step that waits until the candidate is the leader. */
+    static Steps<Elections.Leadership> campaign(Queues queues, LockQueue queue, String candidate, Duration ttl) {
+        QueueRules rules = new ElectionRules(queue, Bytes.utf8(candidate));
+        return queues.enter(
+                rules, ttl, Optional.empty(), place -> new HeldLeadership(queues, place), Optional::orElseThrow);
+    }
 
     @Override
     public void proclaim(String value) {
-        lock.write(Bytes.utf8(value));
+        Bytes bytes = Bytes.utf8(value);
+        queues.calls().observeAction(V3Names.ELECTION_PROCLAIM, "the write to the " + this, on -> {
+            if (!isHeld()) {
+                throw lost(Outcome.NOT_APPLIED);
+            }
+            on.await(write(bytes, modified.get(), false));
+        });
     }
 
-    @Override
-    public long fencingToken() {
-        return lock.fencingToken();
+    private Steps<Boolean> write(Bytes value, long seen, boolean wasInDoubt) {
+        ApiCall<Txn.Result> commit = queues.operations()
+                .commitRepeatably(own.ifIntact(Condition.modRevision(own.key()).is(seen))
+                        .then(Put.of(own.key(), value).withLease(own.lease()))
+                        .otherwise(Get.key(own.key())));
+        ApiCall<Answer> write = new ApiCall<>(
+                commit.request(),
+                (request, response) -> new Answer(commit.reader().read(request, response), response.isRepeated()));
+        return write.then(
+                answer -> {
+                    if (answer.result().succeeded()) {
+                        return written(answer.result().header().revision());
+                    }
+                    boolean isInDoubt = wasInDoubt || answer.isRepeated();
+                    KeyValue now = answer.result()
+                            .get(0)
+                            .first()
+                            .filter(own::isIntact)
+                            .orElseThrow(() -> lost(isInDoubt ? Outcome.UNKNOWN : Outcome.NOT_APPLIED));
+                    return answer.isRepeated() && now.valueBytes().equals(value)
+                            ? written(now.modRevision())
+                            : write(value, now.modRevision(), isInDoubt);
+                },
+                failure -> {
+                    throw wasInDoubt ? WorkFailures.unknown(failure) : failure;
+                });
     }
 
-    @Override
-    public boolean isHeld() {
-        return lock.isHeld();
-    }
-
-    @Override
-    public void onLost(Runnable action) {
-        lock.onLost(action);
-    }
-
-    @Override
-    public String guardKey() {
-        return lock.guardKey();
-    }
-
-    @Override
-    public LockLostException lost(Outcome outcome) {
-        return lock.lost(outcome);
-    }
-
-    @Override
-    public void close() {
-        lock.close();
-    }
-
-    @Override
-    public String toString() {
-        return lock.toString();
+    private Steps<Boolean> written(long revision) {
+        modified.accumulateAndGet(revision, Math::max);
+        return Steps.done(true);
     }
 }

@@ -2,6 +2,7 @@ package dev.pinwheel.etcd.internal.v3.lock;
 
 import dev.pinwheel.etcd.internal.runtime.ClientRuntime;
 import dev.pinwheel.etcd.internal.runtime.Futures;
+import dev.pinwheel.etcd.internal.v3.hold.HeldLock;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -23,7 +24,7 @@ final class JobThread {
             ended.complete(true);
         });
         thread.start();
-        Futures.onSuccess(lock.holding().loss(), done -> thread.interrupt());
+        Futures.onSuccess(lock.hold().notice(), done -> thread.interrupt());
         boolean isInterrupted = false;
         try {
             while (true) {

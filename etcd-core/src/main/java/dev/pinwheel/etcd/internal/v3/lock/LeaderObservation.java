@@ -2,60 +2,119 @@ package dev.pinwheel.etcd.internal.v3.lock;
 
 import static java.util.Objects.requireNonNull;
 
-import dev.pinwheel.etcd.internal.engine.Calls;
+import dev.pinwheel.etcd.EtcdException;
+import dev.pinwheel.etcd.internal.runtime.Futures;
+import dev.pinwheel.etcd.internal.v3.Retries;
+import dev.pinwheel.etcd.internal.v3.hold.Queues;
+import dev.pinwheel.etcd.internal.v3.watch.WatchedRange;
 import dev.pinwheel.etcd.v3.kv.KeyValue;
-import dev.pinwheel.etcd.v3.lock.Elections.Observation;
+import dev.pinwheel.etcd.v3.lock.Elections;
 import dev.pinwheel.etcd.v3.watch.Mirror;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
-/** Tells who leads an election. Keeps a copy of its queue, which the client closes if the application forgets to. */
-record LeaderObservation(Mirror candidates) implements Observation {
+/**
+ * Tells who leads an election, from a mirror of its queue. If the mirror ends, as when the user may not read for a
+ * while, opens another one. Thread-safe.
+ */
+final class LeaderObservation implements Elections.Observation {
+    private final Queues queues;
+    private final LockQueue queue;
+    private final Consumer<Optional<String>> listener;
+    private volatile @Nullable Mirror mirror;
+    private volatile boolean isClosed;
 
-    static LeaderObservation start(Queues queues, Calls calls, LockQueue queue, Consumer<Optional<String>> listener) {
-        Mirror candidates = queues.services()
-                .lease()
-                .watches()
-                .mirror(queues.operations().watched(queue.contenders(), calls), calls);
-        try {
-            candidates.onChange(new Changes(queue, requireNonNull(listener, "listener")));
-        } catch (Throwable thrown) {
-            candidates.close();
-            throw thrown;
-        }
-        return new LeaderObservation(candidates);
+    // A mirror makes one call at a time, and the next mirror is opened after its last one.
+    private final Retries retries;
+    private Optional<String> last = Optional.empty();
+    private boolean isTold;
+
+    private LeaderObservation(Queues queues, LockQueue queue, Consumer<Optional<String>> listener) {
+        this.queues = queues;
+        this.queue = queue;
+        this.listener = requireNonNull(listener, "listener");
+        this.retries = new Retries("observing the " + queue, queues.calls());
     }
 
-    /** Passes on only the changes that concern the leader. Gets one call at a time. */
-    private static final class Changes implements Consumer<List<KeyValue>> {
-        private final LockQueue queue;
-        private final Consumer<Optional<String>> listener;
-        private Optional<String> last = Optional.empty();
-        private boolean isTold;
+    /** Makes the first call of the listener on this thread. If that throws, there is no other. */
+    static LeaderObservation start(Queues queues, LockQueue queue, Consumer<Optional<String>> listener) {
+        LeaderObservation observation = new LeaderObservation(queues, queue, listener);
+        observation.follow(queues.watches().mirror(observation.range(), queues.calls()));
+        return observation;
+    }
 
-        Changes(LockQueue queue, Consumer<Optional<String>> listener) {
-            this.queue = queue;
-            this.listener = listener;
+    private WatchedRange range() {
+        return queues.operations().watched(queue.contenders(), queues.calls());
+    }
+
+    private void follow(Mirror opened) {
+        mirror = opened;
+        if (isClosed) {
+            opened.close();
+            return;
         }
+        try {
+            Futures.whenDone(opened.onKeyChanges(changes -> changed(opened)), (closed, failure) -> {
+                opened.close();
+                if (failure != null) {
+                    openLater(failure);
+                }
+            });
+        } catch (Throwable thrown) {
+            opened.close();
+            throw thrown;
+        }
+    }
 
-        @Override
-        public void accept(List<KeyValue> candidates) {
-            Optional<String> leader = candidates.stream()
-                    .filter(queue::isContender)
-                    .min(Comparator.comparing(KeyValue::createRevision))
-                    .map(KeyValue::value);
-            if (!isTold || !leader.equals(last)) {
-                isTold = true;
-                last = leader;
-                listener.accept(leader);
-            }
+    /** Looks at the latest entries, so that a slow listener skips the leaders that it has missed. */
+    private void changed(Mirror candidates) {
+        List<KeyValue> entries;
+        try {
+            entries = candidates.entries();
+        } catch (EtcdException | IllegalStateException ended) {
+            return; // The future of the listener brings the reason.
+        }
+        Optional<String> leader = Candidates.leaderOf(queue, entries.stream()).map(KeyValue::value);
+        if (!isTold) {
+            isTold = true;
+            last = leader;
+            listener.accept(leader);
+        } else if (!leader.equals(last)) {
+            last = leader;
+            Futures.guard(() -> listener.accept(leader), queues.calls().events()::callbackFailed);
+        }
+    }
+
+    private void openLater(Throwable failure) {
+        if (!isClosed && !queues.leases().isClosed()) {
+            queues.calls().timer().after(retries.pauseAfter(failure), () -> Futures.guard(this::open, this::openLater));
+        }
+    }
+
+    private void open() {
+        if (!isClosed) {
+            Futures.whenDone(
+                    queues.watches().startMirror(range(), queues.calls()),
+                    (opened, failure) -> {
+                        if (failure == null) {
+                            retries.succeeded();
+                            follow(opened);
+                        } else {
+                            openLater(failure);
+                        }
+                    },
+                    this::openLater);
         }
     }
 
     @Override
     public void close() {
-        candidates.close();
+        isClosed = true;
+        Mirror current = mirror;
+        if (current != null) {
+            current.close();
+        }
     }
 }

@@ -1,23 +1,22 @@
 package dev.pinwheel.etcd.internal.v3.lock;
 
 import dev.pinwheel.etcd.EtcdException;
-import dev.pinwheel.etcd.RefusedException.Reason;
 import dev.pinwheel.etcd.internal.engine.BackgroundWork;
-import dev.pinwheel.etcd.internal.engine.Calls;
+import dev.pinwheel.etcd.internal.observe.ObservedCall;
 import dev.pinwheel.etcd.internal.runtime.ClientRuntime;
-import dev.pinwheel.etcd.internal.runtime.Deadline;
 import dev.pinwheel.etcd.internal.runtime.Pauses;
-import dev.pinwheel.etcd.internal.v3.Refusals;
 import dev.pinwheel.etcd.internal.v3.Retries;
-import dev.pinwheel.etcd.internal.v3.lease.LeaseUse;
+import dev.pinwheel.etcd.internal.v3.hold.HeldLock;
+import dev.pinwheel.etcd.internal.v3.hold.Queues;
+import dev.pinwheel.etcd.provider.QueueRules;
 import dev.pinwheel.etcd.provider.RecipeSupport;
-import dev.pinwheel.etcd.v3.kv.KeyRange;
+import dev.pinwheel.etcd.v3.lock.Lock;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.random.RandomGenerator;
 
 /** What one view of a client does for {@code etcd-recipes}. Thread-safe. */
 record RecipeServices(Queues queues) implements RecipeSupport {
@@ -38,11 +37,6 @@ record RecipeServices(Queues queues) implements RecipeSupport {
     }
 
     @Override
-    public RandomGenerator random() {
-        return queues.calls().random();
-    }
-
-    @Override
     public Thread newThread(String name, Runnable work) {
         Thread thread = runtime().threads(name).newThread(work);
         thread.setName(name);
@@ -60,29 +54,33 @@ record RecipeServices(Queues queues) implements RecipeSupport {
     }
 
     @Override
-    public Optional<Duration> deadlineWithin(Duration left) {
-        Optional<Duration> usual = queues.calls().newDeadline().map(Deadline::allowed);
-        return new WaitLimit(Deadline.in(runtime(), left))
-                .forRequest(queues.calls())
-                .filter(time -> usual.isEmpty() || time.compareTo(usual.get()) < 0);
+    public <T> Optional<T> acquire(
+            QueueRules rules, Duration ttl, Optional<Duration> atMost, BiFunction<Lock, String, T> result) {
+        Function<Optional<HeldLock>, Optional<T>> wrap = held -> held.map(lock ->
+                result.apply(lock, lock.guardKey().utf8().substring(namespace().length())));
+        return queues.calls()
+                .observe(
+                        ObservedCall.ACQUIRE,
+                        rules,
+                        on -> on.await(queues.with(on).enter(rules, ttl, atMost, queues::lockOf, wrap)));
     }
 
     @Override
     public boolean isRetryable(EtcdException failure) {
-        return queues.calls().isOutage(failure) || Refusals.is(failure, Reason.OUT_OF_SPACE);
+        return queues.isRetryable(failure);
     }
 
     @Override
-    public Pauses pauses(String work, boolean isLogged) {
+    public Pauses pauses(String work) {
         Retries retries = new Retries(work, queues.calls());
-        if (!isLogged) {
-            retries.logNothing();
-        }
+
         return new Pauses() {
             @Override
             public CompletableFuture<Void> after(Throwable failure) {
                 CompletableFuture<Void> over = new CompletableFuture<>();
-                completeAfter(retries.pauseAfter(failure), over);
+                queues.leases()
+                        .after(retries.pauseAfter(failure), () -> over.complete(null))
+                        .cancelWhenDone(over);
                 return over;
             }
 
@@ -94,32 +92,13 @@ record RecipeServices(Queues queues) implements RecipeSupport {
     }
 
     @Override
-    public CompletableFuture<Void> deletionIn(KeyRange range, long revision) {
-        return PredecessorWatch.deletionIn(queues, range, revision);
-    }
-
-    private void completeAfter(Duration time, CompletableFuture<Void> future) {
-        queues.leases().after(time, () -> future.complete(null)).cancelWhenDone(future);
-    }
-
-    @Override
-    public OwnLease lease(Duration ttl, Optional<Duration> deadline) {
-        return await(deadline, calls -> queues.leases().pool().takeNew(calls, ttl));
-    }
-
-    @Override
-    public OwnLease idleOrNewLease(Duration ttl, Optional<Duration> deadline) {
-        return await(deadline, calls -> queues.leases().pool().take(calls, ttl));
-    }
-
-    private OwnLease await(Optional<Duration> deadline, Function<Calls, CompletableFuture<LeaseUse>> take) {
-        Calls calls = deadline.map(queues.calls()::within).orElse(queues.calls());
+    public OwnLease lease(Duration ttl) {
         return queues.calls()
                 .await(BackgroundWork.acquiring(
                         "the grant of a lease",
-                        () -> take.apply(calls),
-                        lease -> new RecipeLease(queues, lease),
-                        RecipeLease::discard,
+                        () -> queues.leases().grant(queues.calls(), ttl),
+                        lease -> new WorkerLease(queues, lease),
+                        WorkerLease::discard,
                         lease -> lease));
     }
 

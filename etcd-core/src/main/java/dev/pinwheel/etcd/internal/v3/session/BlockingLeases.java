@@ -83,7 +83,17 @@ public record BlockingLeases(LeaseServices services, Calls calls, String namespa
     @Override
     public void revoke(long id) {
         calls.observeAction(V3Names.LEASE_REVOKE, "revoke " + LeaseOperations.name(id), on -> {
-            if (!on.await(LeaseOperations.revoke(id))) {
+            boolean existed;
+            try {
+                existed = on.await(LeaseOperations.revoke(id));
+            } catch (EtcdException failure) {
+                if (WorkFailures.mayBeApplied(failure)) {
+                    services.leases().revoked(id);
+                }
+                throw failure;
+            }
+            services.leases().revoked(id);
+            if (!existed) {
                 throw LeaseOperations.missing(id);
             }
         });

@@ -7,6 +7,7 @@ import dev.pinwheel.etcd.RefusedException.Reason;
 import dev.pinwheel.etcd.WatchPosition;
 import dev.pinwheel.etcd.WatchPosition.ApiVersion;
 import dev.pinwheel.etcd.internal.engine.Calls;
+import dev.pinwheel.etcd.internal.runtime.Futures;
 import dev.pinwheel.etcd.internal.v3.Refusals;
 import dev.pinwheel.etcd.internal.v3.WorkFailures;
 import dev.pinwheel.etcd.internal.v3.lease.KeptLease;
@@ -14,6 +15,7 @@ import dev.pinwheel.etcd.internal.v3.session.KeyWrites.Answer;
 import dev.pinwheel.etcd.v3.kv.Put;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,6 +23,8 @@ import org.jspecify.annotations.Nullable;
  * reports. Only the steps of the registration call it, except for {@link #position}.
  */
 final class FollowedKey {
+    private record Write(Put put, CompletableFuture<Answer> answer) {}
+
     private final KeyHost host;
     private final KeyWatch watch;
     private final KeyReports reports;
@@ -29,6 +33,7 @@ final class FollowedKey {
     private boolean mayRead = true;
     private boolean isAttaching; // A write is under way that would attach the key to the lease.
     private boolean isAttachingInDoubt;
+    private @Nullable Write lastWrite;
 
     FollowedKey(KeyHost host, Bytes value, KeyWatch watch, KeyReports reports) {
         this.host = host;
@@ -64,9 +69,32 @@ final class FollowedKey {
     CompletableFuture<Answer> write(Put put, KeptLease lease, Optional<Calls> caller, Calls calls) {
         isAttaching =
                 state.seen().filter(entry -> entry.leaseId() == lease.id()).isEmpty();
-        return mayRead
+        CompletableFuture<Answer> answer = mayRead
                 ? host.write(state.write(put), lease, caller)
                 : caller.orElse(calls).startInBackground(host.writes().put(put));
+        lastWrite = new Write(put, answer);
+        return answer;
+    }
+
+    /** Whether a write is under way that would attach the key to the lease. */
+    boolean isAttaching() {
+        return isAttaching;
+    }
+
+    /** Notes how the write that is under way ends, without a watch or a report. Then runs an action, as a step. */
+    void afterWrite(Executor steps, Runnable action) {
+        Write write = requireNonNull(lastWrite, "set when the write began");
+        Futures.whenDone(
+                write.answer(),
+                (answer, failure) -> steps.execute(() -> {
+                    writeEnded(failure == null ? answer.isRepeated() : WorkFailures.mayBeApplied(failure));
+                    if (failure == null) {
+                        state = answer.isWritten()
+                                ? state.written(write.put(), answer.position().revision())
+                                : state.found(answer.entry());
+                    }
+                    action.run();
+                }));
     }
 
     /** Whether a write may still be applied that does not need the key to be on the present lease. */

@@ -13,7 +13,6 @@ import dev.pinwheel.etcd.internal.v3.lease.LeaseServices;
 import dev.pinwheel.etcd.internal.v3.lease.Ttl;
 import dev.pinwheel.etcd.v3.kv.Put;
 import dev.pinwheel.etcd.v3.lease.Leases.Registration;
-import java.lang.ref.Reference;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -22,7 +21,7 @@ final class HeldRegistration implements Registration {
     private final KeptKey key;
     private final Runnable whenClosed;
 
-    @SuppressWarnings("UnusedVariable") // Stays open while the application has one of its keys.
+    @SuppressWarnings("UnusedVariable") // A session is not forgotten while the application has one of its keys.
     private final @Nullable HeldSession session;
 
     /** Returns the step that registers a key for the application. */
@@ -30,7 +29,8 @@ final class HeldRegistration implements Registration {
         KeyWrites writes = new KeyWrites(
                 KvOperations.of(namespace), require(put, "register").keyBytes());
         KeyHost host = new SingleKey(services.leases(), calls, writes, Ttl.require(ttl));
-        KeptKey key = new KeptKey(services, calls, host, put, null);
+        KeptKey key =
+                new KeptKey(services, calls, host, put, new RegisteredKey(put.keyBytes(), calls.events(), () -> true));
         Throwable here = new Throwable("registered here");
         return new BackgroundWork<Void, HeldRegistration, Registration>(
                 key.toString(),
@@ -41,7 +41,7 @@ final class HeldRegistration implements Registration {
                 Outcome.UNKNOWN);
     }
 
-    /** Returns a key of a session. It stays registered if the application drops it. */
+    /** Returns a key of a session. */
     static Registration in(HeldSession session, KeptKey key) {
         return new HeldRegistration(session, key);
     }
@@ -61,7 +61,7 @@ final class HeldRegistration implements Registration {
 
     private HeldRegistration(LeaseServices services, KeptKey key, Throwable openedHere) {
         this.key = key;
-        this.whenClosed = services.unclosed().track(this, "the " + key, key::discard, openedHere)::closed;
+        this.whenClosed = services.unclosed().report(this, "the " + key, openedHere)::closed;
         this.session = null;
     }
 
@@ -78,11 +78,7 @@ final class HeldRegistration implements Registration {
 
     @Override
     public void update(Bytes value) {
-        try {
-            update(key, value);
-        } finally {
-            Reference.reachabilityFence(this);
-        }
+        update(key, value);
     }
 
     /** Writes another value for the application, and waits for that. */

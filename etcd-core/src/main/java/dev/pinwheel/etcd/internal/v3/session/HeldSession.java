@@ -11,26 +11,19 @@ import dev.pinwheel.etcd.internal.runtime.Mailbox;
 import dev.pinwheel.etcd.internal.v3.V3Names;
 import dev.pinwheel.etcd.internal.v3.lease.Handover;
 import dev.pinwheel.etcd.internal.v3.lease.LeaseServices;
-import dev.pinwheel.etcd.internal.v3.lease.LossActions;
 import dev.pinwheel.etcd.v3.kv.Put;
 import dev.pinwheel.etcd.v3.lease.ExclusiveKey;
 import dev.pinwheel.etcd.v3.lease.Leases.Registration;
 import dev.pinwheel.etcd.v3.lease.Session;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 
 /** A session as the application has it. Thread-safe. */
 final class HeldSession implements Session {
     private final KeptSession session;
     private final UnclosedResources.Tracking tracking;
-
-    /** Only this object keeps them, for the reason that {@link LossActions} gives. */
-    @SuppressWarnings("ModifiedButNotUsed")
-    private final List<Consumer<State>> listeners = new CopyOnWriteArrayList<>();
 
     /**
      * Returns the step that opens a session for the application.
@@ -52,7 +45,7 @@ final class HeldSession implements Session {
 
     private HeldSession(KeptSession session, Throwable openedHere) {
         this.session = session;
-        this.tracking = session.services().unclosed().track(this, "a session", session::discard, openedHere);
+        this.tracking = session.services().unclosed().report(this, "a session", openedHere);
     }
 
     KeptSession kept() {
@@ -62,7 +55,8 @@ final class HeldSession implements Session {
     @Override
     public Registration register(Put put) {
         return session.calls().observe(V3Names.LEASE_REGISTER, put, on -> {
-            SessionKey key = new SessionKey(session, HeldRegistration.require(put, "register"), null);
+            KeyRules rules = new RegisteredKey(put.keyBytes(), session.calls().events(), session.log()::hasRoom);
+            SessionKey key = new SessionKey(session, HeldRegistration.require(put, "register"), rules);
             return on.await(new BackgroundWork<Void, KeptKey, Registration>(
                     key.kept().toString(),
                     () -> start(key, on),
@@ -74,7 +68,7 @@ final class HeldSession implements Session {
     }
 
     private CompletableFuture<Void> start(SessionKey key, Calls within) {
-        Optional<SessionKey> other = session.keys().add(key);
+        Optional<SessionKey> other = session.add(key);
         if (other.isPresent()) {
             throw new IllegalStateException(
                     other.get().isBeingClaimed()
@@ -124,9 +118,8 @@ final class HeldSession implements Session {
                 session.services().notices()::run,
                 session.calls().runtime(),
                 session.calls().events()::callbackFailed);
-        Consumer<State> delivery = state -> inOrder.execute(() -> listener.accept(state));
-        listeners.add(delivery);
-        session.listen(delivery);
+        tracking.closed(); // A session with a listener is not forgotten.
+        session.listen(state -> inOrder.execute(() -> listener.accept(state)));
     }
 
     @Override

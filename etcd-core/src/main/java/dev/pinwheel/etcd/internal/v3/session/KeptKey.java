@@ -29,15 +29,15 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps a key in etcd: does what its {@link KeyState} decides, with one request at a time. An exclusive key has a
- * {@link KeyOwnership}, and ends where a registration would write the key again or wait. Thread-safe.
+ * Keeps a key in etcd: does what its {@link KeyState} decides, with one request at a time. Its {@link KeyHost} gives it
+ * leases, and its {@link KeyRules} say whether it goes on after a loss. Thread-safe.
  */
 final class KeptKey {
     private final KeptLeases leases;
     private final Calls calls;
     private final KeyHost host;
     private final Put first;
-    private final @Nullable KeyOwnership ownership;
+    private final KeyRules rules;
     private final Mailbox steps = new Mailbox(this::onInternalError);
     private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
     private volatile boolean isGivenUp;
@@ -53,21 +53,19 @@ final class KeptKey {
     private boolean isClosed;
 
     /** Writes nothing yet. */
-    KeptKey(LeaseServices services, Calls calls, KeyHost host, Put put, @Nullable KeyOwnership ownership) {
+    KeptKey(LeaseServices services, Calls calls, KeyHost host, Put put, KeyRules rules) {
         this.leases = services.leases();
         this.calls = calls;
         this.host = host;
         this.first = put;
-        this.ownership = ownership;
+        this.rules = rules;
         this.retries = new Retries("writing the " + this + " again", calls);
-        this.reports = new KeyReports(host, put.keyBytes());
-        KeyWatch watch = new KeyWatch(services, host.writes().watched(calls), host.isShared(), steps, this::advance);
+        this.reports = new KeyReports(rules, put.keyBytes());
+        KeyWatch watch = new KeyWatch(
+                services, host.writes().watched(calls), host.isShared(), event -> true, steps, this::advance);
         this.key = new FollowedKey(host, put.valueBytes(), watch, reports);
         if (host.isShared()) {
             retries.logNothing(); // The session limits what its keys log.
-        }
-        if (ownership != null) {
-            Futures.onSuccess(ownership.loss(), reason -> discard());
         }
     }
 
@@ -87,7 +85,7 @@ final class KeptKey {
         KeyChange change = new KeyChange(value, new Retries("writing the " + this, within));
         steps.execute(() -> {
             if (isClosed) {
-                change.fail(closed());
+                change.fail(rules.closed());
             } else {
                 changes.add(change);
                 advance();
@@ -122,11 +120,11 @@ final class KeptKey {
 
     /** Whether the key is neither given up nor lost for good. Calls nothing that can block. */
     boolean isOpen() {
-        return !isGivenUp && (ownership == null || ownership.lossReason().isEmpty());
+        return !isGivenUp && !rules.isLost();
     }
 
     private void advance() {
-        if (isClosed || (ownership != null && ownership.endsWith(key.state()))) {
+        if (isClosed || rules.endsWith(key.state())) {
             return;
         }
         if (lease != null && !key.state().needsWrite()) {
@@ -207,9 +205,9 @@ final class KeptKey {
     private void answered(Put put, Answer answer, @Nullable KeyChange change) {
         retries.succeeded();
         boolean hasValue = key.answered(put, answer);
-        if (ownership != null && !reports.wasRegistered() && !ownership.begin(key.state(), lease, answer.position())) {
+        if (!reports.wasRegistered() && !rules.begin(key.state(), lease, answer.position(), this::discard)) {
             KeyChange claim = changes.remove();
-            end(waiting -> closed());
+            end(waiting -> rules.closed());
             claim.done().complete(null);
         } else if (hasValue && change != null && lease == null && !reports.wasRegistered()) {
             change.sent(true); // The lost lease will delete the key, so write it again with a new one.
@@ -279,9 +277,7 @@ final class KeptKey {
 
     private void endWithInternalError(Throwable thrown) {
         if (!isClosed) {
-            if (ownership != null) {
-                ownership.lose("the client has failed: " + thrown);
-            }
+            rules.abort("the client has failed: " + thrown);
             end(change -> WorkFailures.internalError("the " + this, thrown, change.outcome()));
             reports.ended(WorkFailures.internalError("the " + this, thrown, Outcome.NOT_APPLIED));
         }
@@ -298,16 +294,14 @@ final class KeptKey {
         giveUp();
         steps.execute(() -> {
             if (!isClosed) {
-                end(change -> closed());
+                end(change -> rules.closed());
             }
         });
     }
 
     private void giveUp() {
         isGivenUp = true;
-        if (ownership != null) {
-            ownership.close();
-        }
+        rules.close();
     }
 
     private void end(Function<KeyChange, Throwable> reason) {
@@ -315,31 +309,42 @@ final class KeptKey {
         isClosed = true;
         KeptLease last = lease;
         lease = null;
+        boolean isAwaited = host.isShared() && last != null && request != null && key.isAttaching();
         try {
             next.cancel();
             key.close();
-            if (request != null) {
+            if (request != null && !isAwaited) {
                 request.cancel(false);
             }
         } finally {
-            Futures.whenDone(
-                    host.release(last, key.state(), key.mayArriveLate()),
-                    (wasThere, failure) -> ended.complete(failure != null || wasThere));
+            if (isAwaited) {
+                releaseAfterWrite(last);
+            } else {
+                release(last);
+            }
             changes.forEach(change -> change.fail(reason.apply(change)));
             changes.clear();
         }
     }
 
-    private RuntimeException closed() {
-        if (ownership == null) {
-            return new IllegalStateException(this + " is closed; register the key again");
-        }
-        return reports.wasRegistered() ? ownership.exception(Outcome.NOT_APPLIED) : SessionKeys.closed();
+    /** A cancelled write could still create the key, which a session can only prevent at a cost. So let it end. */
+    private void releaseAfterWrite(@Nullable KeptLease last) {
+        calls.newDeadline()
+                .ifPresent(until -> calls.timer()
+                        .after(until.left(), () -> ended.complete(true))
+                        .cancelWhenDone(ended));
+        key.afterWrite(steps, () -> release(last));
+    }
+
+    private void release(@Nullable KeptLease last) {
+        Futures.whenDone(
+                host.release(last, key.state(), key.mayArriveLate()),
+                (wasThere, failure) -> ended.complete(failure != null || wasThere));
     }
 
     /** Returns how messages call the registration. */
     @Override
     public String toString() {
-        return ownership == null ? "registration of " + first.keyBytes() : ownership.toString();
+        return rules.toString();
     }
 }

@@ -11,7 +11,6 @@ import dev.pinwheel.etcd.internal.v3.lease.LeaseServices;
 import dev.pinwheel.etcd.internal.v3.wire.Namespace;
 import dev.pinwheel.etcd.v3.lease.Session.State;
 import java.lang.System.Logger.Level;
-import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,6 +25,9 @@ import java.util.function.Consumer;
 final class KeptSession {
     private static final System.Logger LOG = System.getLogger("dev.pinwheel.etcd");
 
+    /** etcd checks a user's right to each key of a lease at each put, unless the user is root. */
+    private static final int MAX_KEYS_WITH_LOGIN = 1_000;
+
     private final LeaseServices services;
     private final Calls calls;
     private final Namespace namespace;
@@ -38,13 +40,14 @@ final class KeptSession {
     private final SessionLog log;
     private final String fences;
     private final AtomicLong lastFence = new AtomicLong();
+    private final AtomicBoolean hasWarnedOfSize = new AtomicBoolean();
     private final AtomicBoolean mayFence = new AtomicBoolean(true);
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
     private volatile State state = State.ALIVE;
 
     // Only the steps use the fields below.
     private final Set<SessionKey> missing = new OrderedSet<>();
-    private final List<WeakReference<Consumer<State>>> listeners = new ArrayList<>();
+    private final List<Consumer<State>> listeners = new ArrayList<>();
 
     /** Takes over the first lease. */
     KeptSession(LeaseServices services, Calls calls, String namespace, Duration ttl, KeptLease first) {
@@ -72,6 +75,19 @@ final class KeptSession {
 
     SessionKeys keys() {
         return keys;
+    }
+
+    /** Adds a key; see {@link SessionKeys#add}. */
+    Optional<SessionKey> add(SessionKey key) {
+        Optional<SessionKey> other = keys.add(key);
+        boolean logsIn = calls.options().settings().credentials().isPresent();
+        if (logsIn && keys.count() > MAX_KEYS_WITH_LOGIN && !hasWarnedOfSize.getAndSet(true)) {
+            LOG.log(
+                    Level.WARNING,
+                    "a session has more than " + MAX_KEYS_WITH_LOGIN + " keys; unless its user is root, etcd checks"
+                            + " each of them at each write, which can stall the cluster; use several sessions");
+        }
+        return other;
     }
 
     /** Returns the claims that wait, which end with the session. */
@@ -118,10 +134,10 @@ final class KeptSession {
         return keys.isClosed();
     }
 
-    /** Tells a listener of each state for as long as the caller keeps it: it may refer to the application's session. */
+    /** Tells a listener of the present state, and of each later one. */
     void listen(Consumer<State> listener) {
         steps.execute(() -> {
-            listeners.add(new WeakReference<>(listener));
+            listeners.add(listener);
             listener.accept(state);
         });
     }
@@ -165,7 +181,7 @@ final class KeptSession {
     private void become(State next) {
         if (state != next) {
             state = next;
-            listeners.forEach(listener -> Optional.ofNullable(listener.get()).ifPresent(known -> known.accept(next)));
+            listeners.forEach(listener -> listener.accept(next));
         }
     }
 

@@ -9,6 +9,7 @@ import dev.pinwheel.etcd.internal.runtime.Timer;
 import dev.pinwheel.etcd.internal.v3.Retries;
 import dev.pinwheel.etcd.internal.v3.WorkFailures;
 import dev.pinwheel.etcd.v3.kv.Put;
+import dev.pinwheel.etcd.v3.watch.WatchEvent;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -16,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Waits for an exclusive key. Each try is a key of the session that ends if another one is in its way. The next try
- * begins when that one has changed. Thread-safe.
+ * begins when that one is deleted or has lost its lease. Thread-safe.
  */
 final class KeyClaim {
 
@@ -50,6 +51,7 @@ final class KeyClaim {
                 session.services(),
                 session.writesOf(put.keyBytes()).watched(session.calls()),
                 false,
+                KeyClaim::endsWait,
                 steps,
                 this::tryIfChanged);
         this.retries = new Retries(toString(), session.calls());
@@ -84,6 +86,11 @@ final class KeyClaim {
         }
     }
 
+    /** An update of the holder changes nothing for a claim, and each try is a write. */
+    private static boolean endsWait(WatchEvent event) {
+        return !(event instanceof WatchEvent.Put put) || put.entry().leaseId() == 0;
+    }
+
     private void tryIfChanged() {
         if (trying == null && watch.beginRead()) {
             tryNow();
@@ -99,7 +106,7 @@ final class KeyClaim {
         Won attempt = new Won(new SessionKey(session, put, ownership), ownership);
         Optional<SessionKey> own;
         try {
-            own = session.keys().add(attempt.key());
+            own = session.add(attempt.key());
         } catch (IllegalStateException closed) {
             fail(closed);
             return;

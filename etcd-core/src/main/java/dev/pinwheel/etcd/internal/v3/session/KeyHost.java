@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * Gives a {@link KeptKey} its leases, and sends its requests: {@link SingleKey} with leases of its own, and
  * {@link SessionKey} with those of a session.
  */
-interface KeyHost extends KeyReports.Audience {
+interface KeyHost {
 
     /** Returns the requests for the key. */
     KeyWrites writes();

@@ -1,47 +1,42 @@
 package dev.pinwheel.etcd.internal.v3.session;
 
-import static java.util.Objects.requireNonNull;
-
 import dev.pinwheel.etcd.Bytes;
-import dev.pinwheel.etcd.LockLostException;
 import dev.pinwheel.etcd.Outcome;
 import dev.pinwheel.etcd.WatchPosition;
+import dev.pinwheel.etcd.internal.runtime.Futures;
+import dev.pinwheel.etcd.internal.v3.hold.Hold;
 import dev.pinwheel.etcd.internal.v3.lease.KeptLease;
 import dev.pinwheel.etcd.internal.v3.session.KeyState.Finding;
 import dev.pinwheel.etcd.v3.kv.KeyValue;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whether this process holds an exclusive key: from its creation until the first sign that someone else has
+ * The rules of an exclusive key: this process holds it from its creation until the first sign that someone else has
  * changed it. Thread-safe.
  */
-final class KeyOwnership {
-
+final class KeyOwnership implements KeyRules {
     /** The key that was in the way, as a response has shown it. */
     record Obstacle(KeyValue entry, WatchPosition position) {}
 
-    private record Held(KeptLease lease, long token) {}
-
-    private final Bytes key;
-    private final CompletableFuture<String> loss = new CompletableFuture<>();
-    private volatile @Nullable Held held;
+    private final Bytes name;
+    private volatile @Nullable Hold hold;
     private volatile @Nullable Obstacle obstacle;
-    private volatile boolean isClosed;
 
-    KeyOwnership(Bytes key) {
-        this.key = key;
+    KeyOwnership(Bytes name) {
+        this.name = name;
     }
 
-    /** etcd has answered the first write, and has the key. Returns whether it is that of this process. */
-    boolean begin(KeyState state, @Nullable KeptLease lease, WatchPosition position) {
+    @Override
+    public boolean begin(KeyState state, @Nullable KeptLease lease, WatchPosition position, Runnable whenLost) {
         KeyValue entry = state.seen().orElseThrow();
         if (lease == null || !state.has(state.value())) {
             obstacle = new Obstacle(entry, position);
             return false;
         }
-        held = new Held(lease, entry.createRevision());
+        Hold begun = new Hold(toString(), state.key(), entry.createRevision(), lease);
+        hold = begun;
+        Futures.onSuccess(begun.loss(), reason -> whenLost.run());
         return true;
     }
 
@@ -50,79 +45,52 @@ final class KeyOwnership {
         return Optional.ofNullable(obstacle);
     }
 
-    /** Returns whether the key as it was last seen ends the ownership, or something else has. */
-    boolean endsWith(KeyState state) {
-        if (held == null) {
+    /** Returns the hold, once the ownership has begun. */
+    Optional<Hold> hold() {
+        return Optional.ofNullable(hold);
+    }
+
+    @Override
+    public boolean endsWith(KeyState state) {
+        Hold now = hold;
+        if (now == null) {
             return false;
-        }
-        if (state.seen().filter(entry -> entry.createRevision() == token()).isEmpty()) {
-            lose("it was deleted");
+        } else if (state.seen()
+                .filter(entry -> entry.createRevision() == now.token())
+                .isEmpty()) {
+            now.lose("it was deleted");
         } else if (state.finding() == Finding.TAKEN) {
-            lose("another process has written it");
+            now.lose("another process has written it");
         } else if (state.finding() != Finding.CURRENT) {
-            lose("it has an older value, as after a restore");
+            now.lose("it has an older value, as after a restore");
         }
-        return loss.isDone() || isClosed;
+        return now.hasEnded();
     }
 
-    /** Ends an ownership that has begun. A lost lease takes the key with it, so it is the better reason. */
-    void lose(String reason) {
-        Held now = held;
-        if (now != null && !isClosed) {
-            loss.complete(now.lease().lossReason().orElse(reason));
-        }
+    @Override
+    public boolean isLost() {
+        return hold().flatMap(Hold::lossReason).isPresent();
     }
 
-    /**
-     * Completes with the reason when the key is lost, never after {@link #close}. What depends on it must not block.
-     */
-    CompletableFuture<String> loss() {
-        return loss;
+    @Override
+    public void abort(String reason) {
+        hold().ifPresent(now -> now.lose(reason));
     }
 
-    /** Returns the reason as soon as {@link #isHeld} is false because of a loss. Calls nothing that can block. */
-    Optional<String> lossReason() {
-        Held now = held;
-        return Optional.ofNullable(loss.getNow(null))
-                .or(() ->
-                        now == null || isClosed ? Optional.empty() : now.lease().lossReason());
+    /** The holder of a lost key may still be working, so only the application closes such a hold. */
+    @Override
+    public void close() {
+        hold().ifPresent(now -> now.lossReason().ifPresentOrElse(now::lose, now::close));
     }
 
-    boolean hasBegun() {
-        return held != null;
+    @Override
+    public RuntimeException closed() {
+        return hold().<RuntimeException>map(now -> now.exception(Outcome.NOT_APPLIED))
+                .orElseGet(SessionKeys::closed);
     }
 
-    boolean isHeld() {
-        Held now = held;
-        return now != null && now.lease().isAlive() && !loss.isDone() && !isClosed;
-    }
-
-    long token() {
-        return requireNonNull(held, "set by begin").token();
-    }
-
-    long leaseId() {
-        return requireNonNull(held, "set by begin").lease().id();
-    }
-
-    /** Ends the ownership without a loss, unless there has been one. */
-    void close() {
-        if (held != null && !isHeld()) {
-            lossReason().ifPresent(this::lose);
-        }
-        isClosed = true;
-    }
-
-    LockLostException exception(Outcome outcome) {
-        return new LockLostException(
-                "the " + this + " is no longer held, and another process may hold it: "
-                        + lossReason().orElse("it was closed"),
-                outcome);
-    }
-
-    /** Returns how messages call the key. */
     @Override
     public String toString() {
-        return "exclusive key " + key;
+        return "exclusive key " + name;
     }
 }

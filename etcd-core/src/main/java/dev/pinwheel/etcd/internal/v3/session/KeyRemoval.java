@@ -104,7 +104,9 @@ final class KeyRemoval {
 
     private void answered(Answer answer, long revision) {
         if (!isOnLease(answer.entry())) {
-            end(answer.isWritten() || answer.isRepeated());
+            end(answer.isWritten()
+                    || answer.isRepeated()
+                    || session.isClosed()); // Its revocation may have been faster.
         } else if (answer.entry().orElseThrow().modRevision() == revision) {
             throw new IllegalStateException("the server denies that the key is unchanged, but shows the same key");
         } else {

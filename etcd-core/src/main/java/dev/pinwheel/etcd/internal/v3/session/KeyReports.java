@@ -10,20 +10,13 @@ final class KeyReports {
     private static final System.Logger LOG = System.getLogger("dev.pinwheel.etcd");
     private static final String AGAIN = "; it is written again as soon as possible";
 
-    /** Gets the reports. */
-    interface Audience {
-        void lost(String reason);
-
-        void restored();
-    }
-
-    private final Audience audience;
+    private final KeyRules rules;
     private final Bytes key;
     private @Nullable Finding reported; // Null until the key was written for the first time.
     private boolean hasWarned;
 
-    KeyReports(Audience audience, Bytes key) {
-        this.audience = audience;
+    KeyReports(KeyRules rules, Bytes key) {
+        this.rules = rules;
         this.key = key;
     }
 
@@ -54,7 +47,7 @@ final class KeyReports {
     /** The registration has ended without being closed. */
     void ended(Throwable reason) {
         if (reported != null) {
-            audience.lost(reason.getMessage() + "; register the key again");
+            rules.missing(reason.getMessage() + "; register the key again");
         }
     }
 
@@ -72,14 +65,14 @@ final class KeyReports {
         boolean isNews = reported == Finding.CURRENT || (finding == Finding.TAKEN && reported != Finding.TAKEN);
         if (reported != null && isNews) {
             reported = finding;
-            audience.lost(reason);
+            rules.missing(reason);
         }
     }
 
     private void restored() {
         if (reported != null && reported != Finding.CURRENT) {
             reported = Finding.CURRENT;
-            audience.restored();
+            rules.restored();
         }
     }
 }

@@ -10,6 +10,7 @@ import dev.pinwheel.etcd.v3.watch.WatchEvent;
 import dev.pinwheel.etcd.v3.watch.WatchOptions;
 import java.time.Duration;
 import java.util.concurrent.Executor;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -21,6 +22,7 @@ final class KeyWatch {
     private final LeaseServices services;
     private final WatchedRange range;
     private final boolean isAligned;
+    private final Predicate<WatchEvent> isRelevant;
     private final Executor steps;
     private final Runnable whenDue;
 
@@ -35,12 +37,20 @@ final class KeyWatch {
      * Watches nothing yet.
      *
      * @param isAligned whether the regular reads are due at the same time as those of other keys, and so share requests
+     * @param isRelevant whether an event makes a read due
      * @param whenDue runs as a step when a read may have become due
      */
-    KeyWatch(LeaseServices services, WatchedRange range, boolean isAligned, Executor steps, Runnable whenDue) {
+    KeyWatch(
+            LeaseServices services,
+            WatchedRange range,
+            boolean isAligned,
+            Predicate<WatchEvent> isRelevant,
+            Executor steps,
+            Runnable whenDue) {
         this.services = services;
         this.range = range;
         this.isAligned = isAligned;
+        this.isRelevant = isRelevant;
         this.steps = steps;
         this.whenDue = whenDue;
     }
@@ -112,7 +122,9 @@ final class KeyWatch {
         @Override
         public void event(WatchEvent event) {
             ifCurrent(() -> {
-                changed = event.position().revision();
+                if (isRelevant.test(event)) {
+                    changed = event.position().revision();
+                }
                 failures = 0;
                 source.request(1);
                 whenDue.run();

@@ -30,7 +30,7 @@ final class SessionKey implements KeyHost {
     private final Bytes name;
     private final KeyWrites writes;
     private final String fence;
-    private final @Nullable KeyOwnership ownership;
+    private final KeyRules rules;
     private final int size;
     private final KeptKey kept;
     private final CompletableFuture<Void> gone = new CompletableFuture<>();
@@ -38,15 +38,15 @@ final class SessionKey implements KeyHost {
     private volatile boolean isFenced = true;
     private volatile boolean hasWarned;
 
-    /** Writes nothing yet. A key without an ownership is a registration. */
-    SessionKey(KeptSession session, Put put, @Nullable KeyOwnership ownership) {
+    /** Writes nothing yet. */
+    SessionKey(KeptSession session, Put put, KeyRules rules) {
         this.session = session;
         this.name = put.keyBytes();
         this.writes = session.writesOf(name);
         this.fence = session.newFence();
-        this.ownership = ownership;
+        this.rules = rules;
         this.size = put.valueBytes().length();
-        this.kept = new KeptKey(session.services(), session.calls(), this, put, ownership);
+        this.kept = new KeptKey(session.services(), session.calls(), this, put, rules);
     }
 
     Bytes name() {
@@ -59,7 +59,7 @@ final class SessionKey implements KeyHost {
 
     /** Returns whether this is the try of a claim, which has not got the key so far. */
     boolean isBeingClaimed() {
-        return ownership != null && !ownership.hasBegun();
+        return rules instanceof KeyOwnership ownership && ownership.hold().isEmpty();
     }
 
     /** Completes when neither this key nor an earlier one of its name will change etcd again. */
@@ -179,21 +179,5 @@ final class SessionKey implements KeyHost {
             gone.complete(null);
             session.claims().forEach(claim -> claim.keyLeft(this));
         });
-    }
-
-    @Override
-    public void lost(String reason) {
-        if (ownership == null) {
-            session.calls()
-                    .events()
-                    .registrationLost(name, reason, session.log().hasRoom());
-        }
-    }
-
-    @Override
-    public void restored() {
-        if (ownership == null) {
-            session.calls().events().registrationRestored(name, session.log().hasRoom());
-        }
     }
 }

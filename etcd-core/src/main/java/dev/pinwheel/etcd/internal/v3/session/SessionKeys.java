@@ -49,6 +49,10 @@ final class SessionKeys {
         return List.copyOf(all);
     }
 
+    synchronized int count() {
+        return latest.size();
+    }
+
     /** Takes no more keys. */
     synchronized void close() {
         isClosed = true;

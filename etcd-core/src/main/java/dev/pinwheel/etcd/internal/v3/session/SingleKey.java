@@ -57,14 +57,4 @@ record SingleKey(KeptLeases leases, Calls calls, KeyWrites writes, Duration ttl)
                 ? CompletableFuture.completedFuture(true)
                 : leases.end(lease, calls).thenApply(isGone -> true);
     }
-
-    @Override
-    public void lost(String reason) {
-        calls.events().registrationLost(writes.key(), reason, true);
-    }
-
-    @Override
-    public void restored() {
-        calls.events().registrationRestored(writes.key(), true);
-    }
 }

@@ -61,7 +61,7 @@ final class Membership {
         Mirror mirror = context.etcd().kv().mirror(keys.all());
         try {
             keys.requireNoForeignKey(mirror.entries());
-            OwnLease lease = context.support().lease(context.ttl(), Optional.empty());
+            OwnLease lease = context.support().lease(context.ttl());
             Membership membership = new Membership(context, keys, job, lease, mirror);
             membership.enter();
             return membership;
@@ -78,7 +78,7 @@ final class Membership {
             written = result.position();
             mirror.onChange(changed -> wake());
         } catch (EtcdException failure) {
-            throw lease.abandon(failure, Optional.empty());
+            throw lease.abandon(failure);
         } catch (Throwable failure) {
             lease.discard();
             throw failure;
@@ -249,7 +249,7 @@ final class Membership {
         } finally {
             shards.values().forEach(shard -> support.awaitEnd(shard.ended));
             mirror.close();
-            lease.revoke(Optional.empty());
+            lease.revoke();
         }
     }
 

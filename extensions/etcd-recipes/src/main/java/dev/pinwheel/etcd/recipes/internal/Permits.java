@@ -11,16 +11,16 @@ record Permits(Context context, SemaphoreRules rules) implements EtcdSemaphore {
 
     @Override
     public Permit acquire() {
-        return acquire(Contender.waiting(context, rules)).orElseThrow();
+        return acquire(Optional.empty()).orElseThrow();
     }
 
     @Override
     public Optional<Permit> tryAcquire(Duration atMost) {
-        return acquire(Contender.waiting(context, rules, atMost));
+        return acquire(Optional.of(atMost));
     }
 
-    private Optional<Permit> acquire(Contender contender) {
-        return contender.acquire((lock, held) -> new HeldPermit(lock, rules.numberOf(held)));
+    private Optional<Permit> acquire(Optional<Duration> atMost) {
+        return context.acquire(rules, atMost, (lock, key) -> new HeldPermit(lock, rules.numberOf(key)));
     }
 
     @Override

@@ -1,6 +1,7 @@
 package dev.pinwheel.etcd.recipes.internal;
 
 import dev.pinwheel.etcd.Bytes;
+import dev.pinwheel.etcd.provider.QueueRules;
 import dev.pinwheel.etcd.v3.kv.Condition;
 import dev.pinwheel.etcd.v3.kv.Get;
 import dev.pinwheel.etcd.v3.kv.KeyRange;
@@ -36,13 +37,10 @@ record ReadWriteRules(String name, String prefix, List<KeyRange> blockers) imple
     }
 
     @Override
-    public Txn peek() {
-        return Txn.when().then(newestBlockers(Long.MAX_VALUE));
-    }
-
-    @Override
-    public boolean isTaken(Txn.Result peeked) {
-        return blocker(peeked).isPresent();
+    public Optional<Peek> peek() {
+        return Optional.of(new Peek(
+                Txn.when().then(newestBlockers(Long.MAX_VALUE)),
+                found -> blocker(found).isPresent()));
     }
 
     @Override
@@ -53,19 +51,21 @@ record ReadWriteRules(String name, String prefix, List<KeyRange> blockers) imple
                 .then(StoredKeys.put(key, lease));
         return new Send(
                 enter,
-                result -> result.succeeded() ? decide(key, result.header().revision(), result) : new Gone());
+                result -> result.succeeded()
+                        ? decide(new OwnKey(key, lease, result.header().revision()), result)
+                        : new Gone());
     }
 
-    private Step decide(String key, long entered, Txn.Result result) {
+    private Step decide(OwnKey own, Txn.Result result) {
         long revision = result.header().revision();
         Optional<KeyValue> blocker = blocker(result);
         if (blocker.isEmpty()) {
-            return new Held(key, entered, revision);
+            return new Held(own, revision);
         }
         Send look = new Send(
-                Txn.when(Condition.createRevision(key).is(entered)).then(newestBlockers(entered)),
-                looked -> looked.succeeded() ? decide(key, entered, looked) : new Gone());
-        return new Wait(KeyRange.key(blocker.get().keyBytes()), key, revision, look);
+                own.ifIntact().then(newestBlockers(own.created())),
+                looked -> looked.succeeded() ? decide(own, looked) : new Gone());
+        return new Wait(KeyRange.key(blocker.get().keyBytes()), own, revision, look);
     }
 
     private Get[] newestBlockers(long before) {

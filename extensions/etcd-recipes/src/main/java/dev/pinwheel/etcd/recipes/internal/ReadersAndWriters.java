@@ -1,5 +1,6 @@
 package dev.pinwheel.etcd.recipes.internal;
 
+import dev.pinwheel.etcd.provider.QueueRules;
 import dev.pinwheel.etcd.recipes.EtcdReadWriteLock;
 import dev.pinwheel.etcd.v3.lock.Lock;
 import java.time.Duration;
@@ -10,26 +11,26 @@ record ReadersAndWriters(Context context, String name) implements EtcdReadWriteL
 
     @Override
     public Lock acquireRead() {
-        return acquire(Contender.waiting(context, ReadWriteRules.readers(name))).orElseThrow();
+        return acquire(ReadWriteRules.readers(name), Optional.empty()).orElseThrow();
     }
 
     @Override
     public Lock acquireWrite() {
-        return acquire(Contender.waiting(context, ReadWriteRules.writers(name))).orElseThrow();
+        return acquire(ReadWriteRules.writers(name), Optional.empty()).orElseThrow();
     }
 
     @Override
     public Optional<Lock> tryAcquireRead(Duration atMost) {
-        return acquire(Contender.waiting(context, ReadWriteRules.readers(name), atMost));
+        return acquire(ReadWriteRules.readers(name), Optional.of(atMost));
     }
 
     @Override
     public Optional<Lock> tryAcquireWrite(Duration atMost) {
-        return acquire(Contender.waiting(context, ReadWriteRules.writers(name), atMost));
+        return acquire(ReadWriteRules.writers(name), Optional.of(atMost));
     }
 
-    private static Optional<Lock> acquire(Contender contender) {
-        return contender.acquire((lock, held) -> lock);
+    private Optional<Lock> acquire(QueueRules rules, Optional<Duration> atMost) {
+        return context.acquire(rules, atMost, (lock, key) -> lock);
     }
 
     @Override

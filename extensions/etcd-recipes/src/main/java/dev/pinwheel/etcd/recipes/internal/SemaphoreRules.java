@@ -1,6 +1,7 @@
 package dev.pinwheel.etcd.recipes.internal;
 
 import dev.pinwheel.etcd.Bytes;
+import dev.pinwheel.etcd.provider.QueueRules;
 import dev.pinwheel.etcd.v3.kv.Condition;
 import dev.pinwheel.etcd.v3.kv.Delete;
 import dev.pinwheel.etcd.v3.kv.Get;
@@ -9,6 +10,7 @@ import dev.pinwheel.etcd.v3.kv.KeyValue;
 import dev.pinwheel.etcd.v3.kv.Txn;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.random.RandomGenerator;
 
 /**
@@ -17,18 +19,15 @@ import java.util.random.RandomGenerator;
  */
 record SemaphoreRules(String name, int permits) implements QueueRules {
 
-    int numberOf(Held held) {
-        return Integer.parseInt(held.key().substring(held().length()));
+    int numberOf(String key) {
+        return Integer.parseInt(key.substring(held().length()));
     }
 
     @Override
-    public Txn peek() {
-        return Txn.when().then(Get.prefix(held()), waitersBefore(Long.MAX_VALUE));
-    }
-
-    @Override
-    public boolean isTaken(Txn.Result peeked) {
-        return free(peeked).length <= olderWaiters(peeked).size();
+    public Optional<Peek> peek() {
+        Txn read = Txn.when().then(Get.prefix(held()), waitersBefore(Long.MAX_VALUE));
+        return Optional.of(new Peek(
+                read, found -> free(found).length <= olderWaiters(found).size()));
     }
 
     /** Guesses a number, so that a contender without rivals needs one write. */
@@ -45,49 +44,50 @@ record SemaphoreRules(String name, int permits) implements QueueRules {
         return new Send(enter, result -> {
             long revision = result.header().revision();
             if (result.succeeded()) {
-                return new Held(guess, revision, revision);
+                return new Held(new OwnKey(guess, lease, revision), revision);
             }
             // A restore can bring back the place of an earlier wait, and the contender would wait for itself.
-            return result.get(2).first().isPresent() ? new Gone() : decide(lease, revision, result);
+            return result.get(2).first().isPresent()
+                    ? new Gone()
+                    : decide(new OwnKey(place(lease), lease, revision), result);
         });
     }
 
-    private Step decide(long lease, long entered, Txn.Result result) {
+    private Step decide(OwnKey waiter, Txn.Result result) {
         int[] free = free(result);
         List<KeyValue> older = olderWaiters(result);
         if (older.size() < free.length) {
-            return take(lease, entered, held() + free[older.size()]);
+            return take(waiter, held() + free[older.size()]);
         }
         // Only the first waiter watches the permits, so a release wakes one process.
         KeyRange blockers = older.isEmpty()
                 ? KeyRange.prefix(held())
                 : KeyRange.key(older.get(0).keyBytes());
-        return new Wait(blockers, place(lease), result.header().revision(), look(lease, entered));
+        return new Wait(blockers, waiter, result.header().revision(), look(waiter));
     }
 
-    private Send take(long lease, long entered, String permit) {
-        Txn take = Txn.when(Condition.createRevision(place(lease)).is(entered), Condition.missing(permit))
-                .then(StoredKeys.put(permit, lease), Delete.key(place(lease)));
+    private Send take(OwnKey waiter, String permit) {
+        Txn take = waiter.ifIntact(Condition.missing(permit))
+                .then(StoredKeys.put(permit, waiter.lease()), Delete.key(waiter.key()));
         return new Send(take, result -> {
             long revision = result.header().revision();
-            return result.succeeded() ? new Held(permit, revision, revision) : look(lease, entered);
+            return result.succeeded() ? new Held(new OwnKey(permit, waiter.lease(), revision), revision) : look(waiter);
         });
     }
 
-    private Send look(long lease, long entered) {
-        Txn look = Txn.when(Condition.createRevision(place(lease)).is(entered))
-                .then(Get.prefix(held()), waitersBefore(entered))
+    private Send look(OwnKey waiter) {
+        Txn look = waiter.ifIntact()
+                .then(Get.prefix(held()), waitersBefore(waiter.created()))
                 .otherwise(Get.prefix(held()));
-        return new Send(
-                look, result -> result.succeeded() ? decide(lease, entered, result) : taken(lease, entered, result));
+        return new Send(look, result -> result.succeeded() ? decide(waiter, result) : taken(waiter, result));
     }
 
     /** Finds the permit that a transaction without a response has taken. An older one is from a restored backup. */
-    private static Step taken(long lease, long entered, Txn.Result result) {
+    private static Step taken(OwnKey waiter, Txn.Result result) {
         return result.get(0).entries().stream()
-                .filter(entry -> entry.leaseId() == lease && entry.createRevision() > entered)
-                .<Step>map(own -> new Held(
-                        own.key(), own.createRevision(), result.header().revision()))
+                .filter(entry -> entry.leaseId() == waiter.lease() && entry.createRevision() > waiter.created())
+                .map(permit -> new OwnKey(permit.key(), waiter.lease(), permit.createRevision()))
+                .<Step>map(own -> new Held(own, result.header().revision()))
                 .findFirst()
                 .orElseGet(Gone::new);
     }

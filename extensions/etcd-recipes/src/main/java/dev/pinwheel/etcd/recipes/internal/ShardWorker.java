@@ -27,7 +27,7 @@ final class ShardWorker implements Worker {
         this.support = context.support();
         this.keys = keys;
         this.job = job;
-        this.pauses = support.pauses("the work on the " + keys, true);
+        this.pauses = support.pauses("the work on the " + keys);
         this.membership = joinFirst();
     }
 

@@ -45,7 +45,7 @@ record Holders(EtcdClient etcd, ResultLog log) {
                 entry.end("error", "-", holder);
                 return;
             }
-            String key = Guard.of(acquired.get()).guardKey();
+            String key = Guard.of(acquired.get()).guardKey().utf8();
             entry.end("held", key, holder);
             boolean isHeld;
             try (Lock lock = acquired.get()) {

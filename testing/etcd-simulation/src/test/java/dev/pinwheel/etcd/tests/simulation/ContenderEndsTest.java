@@ -99,7 +99,7 @@ class ContenderEndsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"0, KV/Range", "100, Lease/LeaseGrant", "100, KV/Txn"})
+    @CsvSource({"0, KV/Txn", "100, Lease/LeaseGrant", "100, KV/Txn"})
     void tryAcquire_withASilentMember_failsInTime(long millis, String method) {
         World.run(ONE_MEMBER, world -> {
             EtcdClient client = connected(world);

@@ -122,7 +122,7 @@ class LeaseReuseTest {
                     : client.locks().acquire("lock")) {
                 world.cluster().deleteAll();
                 assertThat(world.awaitUntil(() -> !lock.isHeld(), SECOND)).isTrue();
-                world.sleep(SECOND);
+                world.sleep(Duration.ofMillis(1_600)); // The holder has 1.5 s to stop.
 
                 world.settle();
 

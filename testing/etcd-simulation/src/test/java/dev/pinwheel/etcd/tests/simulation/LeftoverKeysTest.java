@@ -84,7 +84,7 @@ class LeftoverKeysTest {
                 world.sleep(SECOND);
                 world.cluster().restore(backup);
                 assertThat(world.awaitUntil(() -> !lock.isHeld(), MINUTE)).isTrue();
-                world.sleep(SECOND);
+                world.sleep(Duration.ofMillis(1_600)); // The holder has 1.5 s to stop.
                 assertThat(keysOf(world)).isEmpty();
             }
         });

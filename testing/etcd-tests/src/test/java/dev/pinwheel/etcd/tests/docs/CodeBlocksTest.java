@@ -40,7 +40,6 @@ class CodeBlocksTest {
     /** How many Java blocks each page has, so that none loses an example unnoticed. Other pages have none. */
     private static final Map<String, Integer> BLOCKS = Map.ofEntries(
             Map.entry("README.md", 1),
-            Map.entry("docs/migration/from-jetcd.md", 1),
             Map.entry("docs/migration/v2-to-v3.md", 1),
             Map.entry("docs/migration/v2.md", 2),
             Map.entry("docs/production/administration.md", 2),

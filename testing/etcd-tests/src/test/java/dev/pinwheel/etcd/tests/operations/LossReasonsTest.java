@@ -39,8 +39,12 @@ class LossReasonsTest {
     @Tag("real-time")
     void put_whileTheLossIsReported_saysWhyTheLeaseWasLost() {
         try (Lease lease = etcd.leases().grant(TTL);
+                EtcdClient other = Timeouts.lengthen(EtcdClient.builder())
+                        .endpoints(cluster.endpoints())
+                        .transport("jdk")
+                        .build();
                 BlockedLog log = new BlockedLog(lease.id())) {
-            etcd.leases().revoke(lease.id());
+            other.leases().revoke(lease.id());
             log.awaitLoss();
 
             assertThat(lease.isAlive()).isFalse();

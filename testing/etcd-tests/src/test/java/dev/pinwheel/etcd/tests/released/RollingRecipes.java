@@ -1,5 +1,6 @@
 package dev.pinwheel.etcd.tests.released;
 
+import dev.pinwheel.etcd.v3.lock.Elections;
 import dev.pinwheel.etcd.recipes.Recipes;
 import dev.pinwheel.etcd.recipes.Shard;
 import dev.pinwheel.etcd.recipes.Worker;
@@ -25,12 +26,14 @@ final class RollingRecipes implements AutoCloseable {
     final Set<Integer> shards = ConcurrentHashMap.newKeySet();
 
     private final List<Lock> held = new ArrayList<>();
-    private final Recipes recipes;
+    private final Elections elections;
+ private final Recipes recipes;
     private final Session session;
     private final Worker worker;
 
     RollingRecipes(EtcdClient etcd) {
-        recipes = Recipes.of(etcd).withTtl(Timeouts.LONG);
+        elections = etcd.elections().withTtl(Timeouts.LONG);
+ recipes = Recipes.of(etcd).withTtl(Timeouts.LONG);
         session = etcd.leases().openSession(Timeouts.LONG);
         worker = recipes.shards("shards", SHARDS, this::serve);
     }
@@ -57,7 +60,8 @@ final class RollingRecipes implements AutoCloseable {
         held.add(recipes.readWriteLock(prefix + "read").acquireRead());
         held.add(recipes.semaphore(prefix + "permits", 1).acquire());
         held.add(session.claim(Put.of(prefix + "claimed", "")));
-    }
+ held.add(elections.campaign(prefix + "boss", prefix));
+ }
 
     /** Returns the ways in which this instance gets a recipe below a prefix at once. */
     List<String> findFree(String prefix) {
@@ -74,7 +78,18 @@ final class RollingRecipes implements AutoCloseable {
         note(free, "only permit", recipes.semaphore(prefix + "permits", 1).tryAcquire(Duration.ZERO));
         note(free, "second permit", recipes.semaphore(prefix + "permits", 2).tryAcquire(Duration.ZERO));
         note(free, "claim", session.tryClaim(Put.of(prefix + "claimed", ""), Duration.ZERO));
-        return free;
+        if (elections.leader(prefix + "boss").isEmpty()) {
+ free.add("leadership");
+ }
+ return free; }
+
+    /** Returns waits in the queues below a prefix. Each gives its hold up at once. */
+    List<Runnable> waitsFor(String prefix) {
+        return List.of(
+                () -> recipes.readWriteLock(prefix + "written").acquireRead().close(),
+                () -> recipes.readWriteLock(prefix + "read").acquireWrite().close(),
+                () -> recipes.semaphore(prefix + "permits", 1).acquire().close(),
+                () -> elections.campaign(prefix + "boss", "next").close());
     }
 
     /** Reserves a block of ten numbers, and returns its first. */

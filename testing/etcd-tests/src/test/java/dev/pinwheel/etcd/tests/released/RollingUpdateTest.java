@@ -1,5 +1,6 @@
 package dev.pinwheel.etcd.tests.released;
 
+import java.util.concurrent.CompletableFuture;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -27,7 +28,10 @@ import org.junit.jupiter.api.io.TempDir;
 class RollingUpdateTest {
     private static final List<String> FREE_WHILE_HELD = List.of("second reader", "second permit");
 
-    @TempDir
+    /** How many keys {@link RollingRecipes#hold} writes. */
+ private static final int HELD = 6;
+
+ @TempDir
     private Path dir;
 
     @Test
@@ -87,12 +91,18 @@ class RollingUpdateTest {
                 assertThat(instance.nextNumber()).isEqualTo(21);
                 awaitShards(etcd, instance, RollingRecipes.SHARDS / 2);
 
+                List<CompletableFuture<Void>> waits = instance.waitsFor("old/").stream()
+                        .map(wait -> CompletableFuture.runAsync(wait, task -> new Thread(task).start()))
+                        .toList();
+                await().until(() -> etcd.kv().get(Get.prefix("old/")).entries().size() == HELD + waits.size());
+                assertThat(waits).noneMatch(CompletableFuture::isDone);
                 stop(old);
+                waits.forEach(CompletableFuture::join);
             } finally {
                 old.destroyForcibly();
             }
 
-            assertThat(instance.findFree("old/")).hasSize(7);
+            assertThat(instance.findFree("old/")).hasSize(8);
             awaitShards(etcd, instance, RollingRecipes.SHARDS);
         }
     }

@@ -47,7 +47,7 @@ class BrokenLeaseStepsTest {
     private final RandomGenerator random = () -> {
         if (StackWalker.getInstance()
                 .walk(frames ->
-                        frames.limit(10).anyMatch(frame -> frame.getClassName().endsWith("lease.Retries")))) {
+                        frames.limit(10).anyMatch(frame -> frame.getClassName().endsWith("v3.Retries")))) {
             throw cause;
         }
         return ThreadLocalRandom.current().nextLong();

@@ -16,12 +16,16 @@ import dev.pinwheel.etcd.v3.kv.Delete;
 import dev.pinwheel.etcd.v3.kv.Get;
 import dev.pinwheel.etcd.v3.kv.KeyRange;
 import dev.pinwheel.etcd.v3.kv.Put;
-import dev.pinwheel.etcd.v3.lease.Lease;
 import dev.pinwheel.etcd.v3.lease.Leases.Registration;
+import dev.pinwheel.etcd.v3.lease.Session;
+import dev.pinwheel.etcd.v3.lock.Elections;
 import dev.pinwheel.etcd.v3.lock.Lock;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -37,10 +41,13 @@ import org.junit.jupiter.api.Test;
 /** What can go wrong with leases and locks, apart from the cluster. */
 @Tag("real-etcd")
 class LeaseMishapsTest {
+    private static final Duration HANG = Duration.ofSeconds(50);
+
     private record Report(String what, Throwable openedHere) {}
 
     @Test
-    void forgottenLocksAndLeases_areClosedAndReported() {
+    @Tag("slow")
+    void forgottenHandles_stay_andAreReportedUnlessInUse() {
         LinkedBlockingQueue<Report> reports = new LinkedBlockingQueue<>();
         ClientListener listener = new ClientListener() {
             @Override
@@ -48,31 +55,73 @@ class LeaseMishapsTest {
                 reports.add(new Report(what, openedHere));
             }
         };
+        Set<String> told = ConcurrentHashMap.newKeySet();
         try (RealEtcdCommand etcd = RealEtcdCommand.start(V3Clients.VERSION);
                 EtcdClient client = V3Clients.builder()
                         .endpoints(etcd.endpoints())
                         .listener(listener)
                         .build()) {
-            forget(client);
-            await().until(() -> {
+            forget(client, told);
+            await().atMost(HANG).pollInterval(Duration.ofSeconds(1)).until(() -> {
                 System.gc();
-                return reports.size() == 3;
+                return reports.size() >= 4;
             });
-            await().until(() -> client.leases().list(), List::isEmpty);
+
+            assertThat(client.kv().get(Get.prefix("kept/")).entries()).hasSize(6);
+            assertThat(client.leases().list()).hasSize(7);
+            client.leases().list().forEach(client.leases()::revoke);
+            await().atMost(HANG).untilAsserted(() -> assertThat(told).contains("leader", "lease", "key", "LOST"));
             assertThat(reports)
-                    .anyMatch(report -> report.what().equals("the lock \"forgotten\""))
                     .allMatch(report -> Arrays.stream(report.openedHere().getStackTrace())
-                            .anyMatch(frame -> frame.getMethodName().equals("forget")));
+                            .anyMatch(frame -> frame.getMethodName().equals("forget")))
+                    .map(report -> report.what().replaceFirst("lease .*", "lease"))
+                    .containsExactlyInAnyOrder(
+                            "the lock \"kept/lock\"",
+                            "the lease",
+                            "the registration of \"kept/registration\"",
+                            "a session");
         }
     }
 
-    /** The callback refers to the lock, as callbacks often do. */
-    private static void forget(EtcdClient client) {
-        Lock lock = client.locks().acquire("forgotten");
-        lock.onLost(() -> System.out.println(lock.isHeld()));
-        Lease lease = client.leases().grant(Duration.ofSeconds(60));
-        lease.onLost(lease::close);
-        client.async().locks().acquire("other").join().onLost(() -> {});
+    @SuppressWarnings("CheckReturnValue") // That is the mistake.
+    private static void forget(EtcdClient client, Set<String> told) {
+        Duration ttl = Duration.ofSeconds(60);
+        client.async().locks().withTtl(ttl).acquire("kept/lock").join();
+        client.kv()
+                .put(Put.of("kept/lease", "")
+                        .withLease(client.leases().grant(ttl).id()));
+        client.leases().register(Put.of("kept/registration", ""), ttl);
+        client.leases().openSession(ttl).register(Put.of("kept/session", ""));
+
+        client.elections().withTtl(ttl).campaign("kept/election", "me").onLost(() -> told.add("leader"));
+        client.leases().grant(ttl).onLost(() -> told.add("lease"));
+        Session listening = client.leases().openSession(ttl);
+        listening.onState(state -> told.add(state.name()));
+        listening.claim(Put.of("kept/key", "")).onLost(() -> told.add("key"));
+    }
+
+    @Test
+    @Tag("slow")
+    @SuppressWarnings("try") // The observation only has to stay open.
+    void observe_afterItsRoleWasAway_goesOn() {
+        try (RealEtcdCommand etcd = RealEtcdCommand.start(V3Clients.VERSION, "--auth");
+                EtcdClient root = client(etcd, "root", "root")) {
+            root.auth().users().add("guest", "guest");
+            root.auth().users().grant("guest", "root");
+            List<Optional<String>> leaders = new CopyOnWriteArrayList<>();
+            try (EtcdClient guest = client(etcd, "guest", "guest");
+                    Elections.Observation observation = guest.elections().observe("boss", leaders::add)) {
+                root.auth().users().revoke("guest", "root");
+                await().atMost(HANG).until(() -> guest.clientStats().watches() == 0);
+
+                try (Lock leadership = root.elections().campaign("boss", "next")) {
+                    root.auth().users().grant("guest", "root");
+                    await().atMost(HANG)
+                            .untilAsserted(
+                                    () -> assertThat(leaders).containsExactly(Optional.empty(), Optional.of("next")));
+                }
+            }
+        }
     }
 
     @Test // K4

@@ -158,24 +158,6 @@ class SessionsOnRealEtcdTest {
         assertThat(etcd.kv().get(Get.prefix("binary/")).entries()).isEmpty();
     }
 
-    @Test
-    void forgottenSession_isClosed_butNotWhileOneOfItsKeysIsKept() {
-        EtcdClient etcd = SERVER.client();
-        Registration kept = etcd.leases().openSession(TTL).register(Put.of("kept", "1"));
-        forget(etcd);
-        await().until(() -> {
-            System.gc();
-            return etcd.kv().get("forgotten").isEmpty();
-        });
-        kept.update("2");
-    }
-
-    private static void forget(EtcdClient etcd) {
-        Session session = etcd.leases().openSession(TTL);
-        session.onState(state -> session.state());
-        session.register(Put.of("forgotten", "1"));
-    }
-
     /** A second name of the member lets the client repeat a request that is held back. */
     private EtcdClient.Builder connect(RealEtcdCommand etcd) {
         String endpoint = etcd.endpoints().get(0).toString();

@@ -1,4 +1,4 @@
-package dev.pinwheel.etcd.internal.v3.lock;
+package dev.pinwheel.etcd.internal.v3.hold;
 
 import dev.pinwheel.etcd.internal.runtime.Futures;
 import dev.pinwheel.etcd.internal.stream.Source;
@@ -36,14 +36,9 @@ final class PredecessorWatch implements Source.Listener<WatchEvent> {
      */
     static CompletableFuture<Void> deletionIn(Queues queues, KeyRange range, long revision) {
         PredecessorWatch listener = new PredecessorWatch(queues, range, revision);
-        Source watch = queues.services()
-                .lease()
-                .watches()
+        Source watch = queues.watches()
                 .openSkippingPast(
-                        queues.operations().watched(range, queues.calls().onEngine()),
-                        WatchOptions.after(revision).withoutPuts(),
-                        listener,
-                        listener::compare);
+                        queues.watched(range), WatchOptions.after(revision).withoutPuts(), listener, listener::compare);
         watch.request(1);
         Futures.whenDone(listener.woken, (done, cancelled) -> watch.cancel());
         return listener.woken;

@@ -1,11 +1,12 @@
-package dev.pinwheel.etcd.internal.v3.lock;
+package dev.pinwheel.etcd.internal.v3.hold;
 
 import static java.util.Objects.requireNonNull;
 
-import dev.pinwheel.etcd.Bytes;
 import dev.pinwheel.etcd.DeadlineExceededException;
 import dev.pinwheel.etcd.EtcdException;
+import dev.pinwheel.etcd.RefusedException;
 import dev.pinwheel.etcd.RefusedException.Reason;
+import dev.pinwheel.etcd.internal.engine.ApiCall;
 import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.runtime.Caller;
 import dev.pinwheel.etcd.internal.runtime.Deadline;
@@ -15,19 +16,27 @@ import dev.pinwheel.etcd.internal.runtime.Timer;
 import dev.pinwheel.etcd.internal.v3.Refusals;
 import dev.pinwheel.etcd.internal.v3.Retries;
 import dev.pinwheel.etcd.internal.v3.WorkFailures;
-import dev.pinwheel.etcd.internal.v3.lease.LeasePool;
-import dev.pinwheel.etcd.internal.v3.lease.LeaseUse;
-import dev.pinwheel.etcd.v3.kv.KeyRange;
+import dev.pinwheel.etcd.internal.v3.kv.KvOperations;
+import dev.pinwheel.etcd.provider.QueueRules;
+import dev.pinwheel.etcd.provider.QueueRules.Gone;
+import dev.pinwheel.etcd.provider.QueueRules.Held;
+import dev.pinwheel.etcd.provider.QueueRules.OwnKey;
+import dev.pinwheel.etcd.provider.QueueRules.Send;
+import dev.pinwheel.etcd.provider.QueueRules.Step;
+import dev.pinwheel.etcd.provider.QueueRules.Wait;
+import dev.pinwheel.etcd.v3.kv.Txn;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Does what a {@link Contender} decides, until it is first in its queue. Leaves no key and no lease behind if that does
- * not happen (L5). Thread-safe.
+ * Does what a {@link Contender} decides, until it holds a key of its queue. Leaves no key and no lease behind if that
+ * does not happen (L5). Thread-safe.
  *
  * <p>An outage does not end the wait, unless no member has ever answered the client: then the endpoints may be wrong.
  */
@@ -36,8 +45,7 @@ final class Acquisition {
     private static final Duration MAX_WAIT = Duration.ofSeconds(30);
 
     private final Queues queues;
-    private final LockQueue queue;
-    private final Bytes value;
+    private final QueueRules rules;
     private final Duration ttl;
     private final Optional<WaitLimit> limit;
     private final Optional<Caller> waiting;
@@ -48,26 +56,20 @@ final class Acquisition {
     // Only the steps use the fields below.
     private Contender state;
     private @Nullable LeaseUse lease;
-    private @Nullable CompletableFuture<Void> ownDeletion;
+    private @Nullable OwnKeyWatch watch;
     private @Nullable CompletableFuture<?> running; // The current task. The results of earlier ones are dropped.
     private boolean hasHadLease;
     private Timer.Task timeout = Timer.Task.NEVER;
 
     private Acquisition(
-            Queues queues,
-            LockQueue queue,
-            Bytes value,
-            Duration ttl,
-            Optional<Duration> atMost,
-            Optional<Caller> waiting) {
+            Queues queues, QueueRules rules, Duration ttl, Optional<Duration> atMost, Optional<Caller> waiting) {
         this.waiting = waiting;
         this.queues = queues;
-        this.queue = queue;
-        this.value = value;
+        this.rules = rules;
         this.ttl = ttl;
         this.limit = atMost.map(time -> new WaitLimit(Deadline.in(queues.calls().runtime(), time)));
         this.state = atMost.filter(Duration::isZero).isPresent() ? Contender.once() : Contender.waiting();
-        this.retries = new Retries("acquiring the " + queue, queues.calls());
+        this.retries = new Retries("acquiring the " + rules, queues.calls());
     }
 
     /**
@@ -78,13 +80,8 @@ final class Acquisition {
      * @return empty if the time is up. Cancelling it leaves the queue
      */
     static CompletableFuture<Optional<HeldPlace>> start(
-            Queues queues,
-            LockQueue queue,
-            Bytes value,
-            Duration ttl,
-            Optional<Duration> atMost,
-            Optional<Caller> waiting) {
-        Acquisition acquisition = new Acquisition(queues, queue, value, ttl, atMost, waiting);
+            Queues queues, QueueRules rules, Duration ttl, Optional<Duration> atMost, Optional<Caller> waiting) {
+        Acquisition acquisition = new Acquisition(queues, rules, ttl, atMost, waiting);
         CompletableFuture<Optional<HeldPlace>> result = acquisition.result;
         queues.services().open().waitsUntil(result);
         Futures.whenDone(result, (held, failure) -> {
@@ -119,17 +116,20 @@ final class Acquisition {
     private void act() {
         Contender.Task task = state.task();
         if (task instanceof Contender.Peek) {
-            request(queues.isTaken(queue), isTaken -> state.peeked(isTaken));
+            rules.peek().ifPresentOrElse(this::peek, () -> advance(state.peeked(false)));
         } else if (task instanceof Contender.Grant) {
             leave();
             request(takeLease(), this::granted);
         } else if (task instanceof Contender.Enter) {
-            request(queues.write(queue, lease(), value, waiting), this::arrived);
-        } else if (task instanceof Contender.Look) {
-            request(queues.look(queue, lease().id(), state.entered()), this::arrived);
-        } else if (task instanceof Contender.Wait wait) {
-            sleep(deletionOf(wait.place()), MAX_WAIT);
+            send(rules.enter(lease().id(), queues.calls().random()), true);
+        } else if (task instanceof Contender.Request request) {
+            send(request.send(), false);
+        } else if (task instanceof Contender.Sleep sleep) {
+            waitFor(sleep.step());
         } else if (task instanceof Contender.Pause pause) {
+            if (pause.then() instanceof Contender.Grant) {
+                leave(); // Its key must not block others during the pause.
+            }
             Duration time = retries.pauseAfter(pause.failure());
             sleep(new CompletableFuture<>(), time);
         } else if (task instanceof Contender.Fail fail) {
@@ -137,27 +137,55 @@ final class Acquisition {
         } else if (task instanceof Contender.GiveUp) {
             end(isGone -> result.complete(Optional.empty()));
         } else {
-            hold();
+            hold(((Contender.Win) task).held());
         }
     }
 
     /** What has ended the first lease may have ended all idle ones. */
     private CompletableFuture<LeaseUse> takeLease() {
-        LeasePool pool = queues.leases().pool();
-        return queue.kind() == LockQueue.Kind.LOCK && !hasHadLease
-                ? pool.take(queues.calls(), ttl)
-                : pool.takeNew(queues.calls(), ttl);
+        LeasePool pool = queues.services().pool();
+        return rules.isElection() || hasHadLease ? pool.takeNew(queues.calls(), ttl) : pool.take(queues.calls(), ttl);
     }
 
-    private CompletableFuture<Void> deletionOf(QueuePlace.Behind place) {
-        return PredecessorWatch.deletionIn(
-                queues, KeyRange.key(place.predecessor().keyBytes()), place.revision());
+    private void peek(QueueRules.Peek peek) {
+        request(
+                queues.calls().startInBackground(queues.operations().commit(peek.txn())),
+                found -> state.peeked(peek.isTaken().test(found)));
     }
 
-    private void hold() {
-        CompletableFuture<Void> deletion = requireNonNull(ownDeletion, "set with the place");
-        if (!result.complete(Optional.of(HeldPlace.of(queue, lease(), state.entered(), deletion)))) {
-            leave();
+    private void send(Send send, boolean isEntry) {
+        LeaseUse use = lease();
+        boolean isRepeatable = !KvOperations.isReadOnly(List.of(send.txn())) && (!isEntry || rules.isEntryRepeatable());
+        ApiCall<Txn.Result> commit = isRepeatable
+                ? queues.operations().commitRepeatably(send.txn())
+                : queues.operations().commit(send.txn());
+        ApiCall<Txn.Result> call = new ApiCall<>(commit.request(), (request, response) -> {
+            Txn.Result found = commit.reader().read(request, response);
+            if (isRepeatable && (response.isRepeated() || (isEntry && !found.succeeded()))) {
+                use.retire(); // Another copy may still arrive.
+            }
+            return found;
+        });
+        request(
+                queues.calls().startInBackground(call, isEntry ? waiting : Optional.empty()),
+                found -> arrived(send.next().apply(found)));
+    }
+
+    private void waitFor(Wait wait) {
+        OwnKeyWatch own = follow(wait.own());
+        own.waitsAt(wait.revision());
+        sleep(PredecessorWatch.deletionIn(queues, wait.blockers(), wait.revision()), MAX_WAIT);
+        if (own.loss().isDone()) { // The response was slower than the watch.
+            losePlaceAt(own.loss(), () -> watch == own);
+        }
+    }
+
+    private void hold(Held held) {
+        OwnKeyWatch own = follow(held.own());
+        own.holdsAt(held.revision());
+        HeldPlace place = new HeldPlace(queues, rules, lease(), own);
+        if (!result.complete(Optional.of(place))) {
+            place.discard();
         }
     }
 
@@ -169,7 +197,7 @@ final class Acquisition {
     private void failAfter(Duration time, CompletableFuture<?> sent) {
         Runnable late = () -> {
             if (running == sent) {
-                advance(state.failed(unanswered(time), false));
+                advance(state.failed(unanswered(time), false, rules));
             }
         };
         timeout = queues.calls().timer().after(time, () -> steps.execute(late));
@@ -177,7 +205,7 @@ final class Acquisition {
 
     private DeadlineExceededException unanswered(Duration time) {
         return new DeadlineExceededException(
-                "the time to acquire the " + queue + " is up, and no member has answered for " + time.toMillis()
+                "the time to acquire the " + rules + " is up, and no member has answered for " + time.toMillis()
                         + " ms; if the members are slow, give more time, or a longer responseTimeout",
                 state.outcome());
     }
@@ -193,55 +221,80 @@ final class Acquisition {
                 task,
                 (found, failure) -> steps.execute(() -> {
                     if (running == task) {
-                        advance(failure == null ? next.apply(found) : failed(failure));
+                        advance(failure == null ? read(found, next) : failed(failure));
                     } else if (found instanceof LeaseUse unused) {
                         unused.discard();
                     }
                 }));
     }
 
-    /** Waits until an outage is over, or a full disk has space again: a contender waits as long as it takes. */
+    private <T> Contender read(T found, Function<T, Contender> next) {
+        try {
+            return next.apply(found);
+        } catch (RefusedException refusal) {
+            return state.task() instanceof Contender.Peek ? failed(refusal) : state.blocked(refusal);
+        }
+    }
+
     private Contender failed(Throwable failure) {
         if (lease != null) {
             lease.retire();
         }
+        if (state.task() instanceof Contender.Request request && failure instanceof EtcdException known) {
+            Optional<Send> other = request.send().instead().apply(known);
+            if (other.isPresent()) {
+                return state.arrived(other.get(), rules);
+            }
+        }
         return Refusals.is(failure, Reason.LEASE_NOT_FOUND)
                 ? lostPlace()
-                : state.failed(failure, queues.calls().isOutage(failure) || Refusals.is(failure, Reason.OUT_OF_SPACE));
+                : state.failed(failure, queues.isRetryable(failure), rules);
     }
 
     private Contender lostPlace() {
+        if (watch != null) {
+            var unused = queues.deleteIfOverwritten(watch.own(), lease());
+        }
         boolean wasIdle = lease != null && lease.isReused() && state.task() instanceof Contender.Enter;
-        return wasIdle ? state.gotEndedLease() : state.lostPlace(queue);
+        return wasIdle ? state.gotEndedLease() : state.lostPlace(rules);
     }
 
     private Contender granted(LeaseUse granted) {
-        if (queue.kind() == LockQueue.Kind.ELECTION) {
-            granted.retire(); // A leader writes its key again and again, and stays for long.
+        if (rules.isElection()) {
+            granted.retire();
         }
         hasHadLease = true;
         lease = granted;
-        follow(granted.loss(), granted);
+        losePlaceAt(granted.loss(), () -> lease == granted);
         return state.granted();
     }
 
-    private Contender arrived(QueuePlace place) {
+    private Contender arrived(Step step) {
         retries.succeeded();
-        if (ownDeletion == null && place instanceof QueuePlace.Entered own) {
-            String key = queue.keyOf(lease().id());
-            lease().hasKey(queues.namespace() + key, own.entered());
-            ownDeletion = queues.deletion(key, own.entered(), own.revision());
-            follow(ownDeletion, lease());
-        }
-        return state.arrived(place, queue);
+        boolean isTooLate = step instanceof Held && !lease().lease().isAlive(); // As after a pause of the process.
+        return step instanceof Gone || isTooLate ? lostPlace() : state.arrived(step, rules);
     }
 
-    private void follow(CompletableFuture<?> loss, LeaseUse contender) {
+    /** Follows the key that the contender has now. A waiter for a permit has another key than its holder. */
+    private OwnKeyWatch follow(OwnKey own) {
+        if (watch != null && watch.own().equals(own)) {
+            return watch;
+        }
+        stopWatch();
+        OwnKeyWatch next = new OwnKeyWatch(queues, own);
+        watch = next;
+        lease().hasKey(queues.namespace() + own.key(), own.created());
+        // During a request, the contender may have deleted the key itself. The response tells.
+        losePlaceAt(next.loss(), () -> watch == next && state.task() instanceof Contender.Sleep);
+        return next;
+    }
+
+    private void losePlaceAt(CompletableFuture<?> loss, BooleanSupplier isRelevant) {
         Futures.whenDone(
                 loss,
                 (lost, failure) -> steps.execute(() -> {
-                    if (lease == contender) {
-                        advance(failure == null ? lostPlace() : state.failed(failure, false));
+                    if (isRelevant.getAsBoolean() && !state.hasEnded()) {
+                        advance(failure == null ? lostPlace() : state.failed(failure, false, rules));
                     }
                 }));
     }
@@ -270,7 +323,7 @@ final class Acquisition {
 
     private void onInternalError(Throwable thrown) {
         if (result.completeExceptionally(
-                WorkFailures.internalError("acquiring the " + queue, thrown, state.outcome()))) {
+                WorkFailures.internalError("acquiring the " + rules, thrown, state.outcome()))) {
             leave();
         } else {
             Futures.log(thrown);
@@ -283,11 +336,15 @@ final class Acquisition {
             lease.discard();
             lease = null;
         }
-        if (ownDeletion != null) {
-            ownDeletion.cancel(false);
-            ownDeletion = null;
-        }
+        stopWatch();
         stopTask();
+    }
+
+    private void stopWatch() {
+        if (watch != null) {
+            watch.stop();
+            watch = null;
+        }
     }
 
     private void stopTask() {

@@ -1,8 +1,10 @@
-package dev.pinwheel.etcd.internal.v3.lease;
+package dev.pinwheel.etcd.internal.v3.hold;
 
 import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.runtime.Futures;
 import dev.pinwheel.etcd.internal.runtime.Timer;
+import dev.pinwheel.etcd.internal.v3.lease.KeptLease;
+import dev.pinwheel.etcd.internal.v3.lease.KeptLeases;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -50,7 +52,7 @@ public final class LeasePool {
     }
 
     /** Lends an idle lease with this time to live, or else a new one. */
-    public CompletableFuture<LeaseUse> take(Calls calls, Duration ttl) {
+    CompletableFuture<LeaseUse> take(Calls calls, Duration ttl) {
         for (Optional<LeaseUse> use = takeIdle(ttl); use.isPresent(); use = takeIdle(ttl)) {
             KeptLease lease = use.get().lease();
             if (lease.isRenewedInTime()) {
@@ -66,7 +68,7 @@ public final class LeasePool {
         for (Entry entry : idle) {
             if (entry.wantedTtl.equals(ttl)) {
                 idle.remove(entry);
-                LeaseUse use = new LeaseUse(leases, entry.lease, new LeftoverKeys(background, entry.lease));
+                LeaseUse use = new LeaseUse(leases, this, entry.lease, new LeftoverKeys(background, entry.lease));
                 entry.use = use;
                 return Optional.of(use);
             }
@@ -75,13 +77,13 @@ public final class LeasePool {
     }
 
     /** Lends a new lease; see {@link KeptLeases#grant}. */
-    public CompletableFuture<LeaseUse> takeNew(Calls calls, Duration ttl) {
+    CompletableFuture<LeaseUse> takeNew(Calls calls, Duration ttl) {
         return leases.grant(calls, ttl, lease -> add(lease, ttl), LeaseUse::discard);
     }
 
     private LeaseUse add(KeptLease lease, Duration ttl) {
         Entry entry = new Entry(lease, ttl);
-        LeaseUse first = new LeaseUse(leases, lease, null);
+        LeaseUse first = new LeaseUse(leases, this, lease, null);
         entry.use = first;
         reusable.put(lease.id(), entry);
         entry.retirement = background.timer().after(TIME_FOR_REUSE, () -> retire(lease.id()));
@@ -104,17 +106,6 @@ public final class LeasePool {
             idle.addFirst(entry);
         }
         return entry != null;
-    }
-
-    /** The application attaches a key to a lease. If that is the lease of a lock, the key has to end with the hold. */
-    void attaching(long id) {
-        Entry entry = reusable.get(id);
-        if (entry != null) {
-            LeaseUse use = entry.use;
-            if (use == null || use.holdsLock()) { // Before that, a recipe writes its own keys.
-                retire(id);
-            }
-        }
     }
 
     /** Lends a lease no more. Revokes it now if it is idle. */

@@ -1,4 +1,4 @@
-package dev.pinwheel.etcd.internal.v3.lease;
+package dev.pinwheel.etcd.internal.v3.hold;
 
 import dev.pinwheel.etcd.Bytes;
 import dev.pinwheel.etcd.EtcdException;
@@ -6,6 +6,8 @@ import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.runtime.Futures;
 import dev.pinwheel.etcd.internal.runtime.Timer;
 import dev.pinwheel.etcd.internal.v3.kv.KvOperations;
+import dev.pinwheel.etcd.internal.v3.lease.KeptLease;
+import dev.pinwheel.etcd.internal.v3.lease.LeaseOperations;
 import dev.pinwheel.etcd.v3.kv.Condition;
 import dev.pinwheel.etcd.v3.kv.Delete;
 import dev.pinwheel.etcd.v3.kv.KeyRange;

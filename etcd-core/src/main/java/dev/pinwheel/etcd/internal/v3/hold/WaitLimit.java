@@ -1,4 +1,4 @@
-package dev.pinwheel.etcd.internal.v3.lock;
+package dev.pinwheel.etcd.internal.v3.hold;
 
 import dev.pinwheel.etcd.internal.engine.CallOptions;
 import dev.pinwheel.etcd.internal.engine.Calls;

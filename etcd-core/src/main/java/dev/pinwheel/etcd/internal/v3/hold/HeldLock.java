@@ -1,0 +1,142 @@
+package dev.pinwheel.etcd.internal.v3.hold;
+
+import dev.pinwheel.etcd.Bytes;
+import dev.pinwheel.etcd.LockLostException;
+import dev.pinwheel.etcd.Outcome;
+import dev.pinwheel.etcd.internal.observe.UnclosedResources;
+import dev.pinwheel.etcd.internal.v3.kv.Guard;
+import dev.pinwheel.etcd.internal.v3.lease.LeaseServices;
+import dev.pinwheel.etcd.v3.lock.Lock;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/**
+ * A {@link Hold} as the application has it. Subclasses add the methods of a leadership, an exclusive key and a shard.
+ * Thread-safe.
+ */
+public class HeldLock implements Lock, Guard {
+    /** Removes the key of a hold that was closed. */
+    public interface Release {
+        /** Removes the key, and waits for that even if interrupted. Returns false if etcd shows that it was lost. */
+        boolean release();
+
+        /** Removes the key in the background. */
+        default void discard() {}
+    }
+
+    private final LeaseServices services;
+    private final Hold hold;
+    private final Release release;
+    private final AtomicBoolean isClosed = new AtomicBoolean();
+    private volatile UnclosedResources.Tracking tracking = () -> {};
+    private volatile boolean isLossReported;
+
+    /** Gives a hold to the application. */
+    public HeldLock(LeaseServices services, Hold hold, Release release) {
+        this.services = services;
+        this.hold = hold;
+        this.release = release;
+    }
+
+    /** Reports the lock if the application forgets it. The stack trace shows where the application has acquired it. */
+    public final UnclosedResources.Tracking reportIfForgotten(Throwable openedHere) {
+        tracking = services.unclosed().report(this, "the " + hold, openedHere);
+        return tracking;
+    }
+
+    /** Returns the hold behind this lock. */
+    public final Hold hold() {
+        return hold;
+    }
+
+    @Override
+    public final long fencingToken() {
+        if (!isHeld()) {
+            throw hold.exception(Outcome.NOT_APPLIED);
+        }
+        return hold.token();
+    }
+
+    @Override
+    public final boolean isHeld() {
+        if (isClosed.get()) {
+            return false;
+        }
+        boolean isHeld = hold.isHeld();
+        if (!isHeld) {
+            isLossReported = true;
+        }
+        return isHeld;
+    }
+
+    @Override
+    public final void onLost(Runnable action) {
+        tracking.closed(); // A lock with an action is not forgotten.
+        services.notices().after(hold.notice(), isClosed::get, action);
+    }
+
+    @Override
+    public final Bytes guardKey() {
+        return hold.key();
+    }
+
+    @Override
+    public final long guardLease() {
+        return hold.leaseId();
+    }
+
+    @Override
+    public final LockLostException lost(Outcome outcome) {
+        isLossReported = true;
+        hold.lose(Hold.GONE);
+        return hold.exception(outcome);
+    }
+
+    /** The application has got an exception that tells of the loss, so {@link #close} need not throw. */
+    protected final void lossReported() {
+        isLossReported = true;
+    }
+
+    @Override
+    public void close() {
+        close(Outcome.NOT_APPLIED);
+    }
+
+    /** Releases the lock. If it was lost unnoticed, throws an exception with this outcome. */
+    public final void close(Outcome ifLost) {
+        if (!stop()) {
+            return;
+        }
+        boolean seemedHeld = hold.close();
+        boolean wasThere = release.release();
+        if (seemedHeld && wasThere) {
+            return;
+        }
+        hold.wasLost(Hold.GONE);
+        if (!isLossReported) {
+            throw new LockLostException(
+                    "the " + hold
+                            + " was lost before it was closed, so another process may have worked at the same time: "
+                            + hold.lossReason().orElseThrow(),
+                    ifLost);
+        }
+    }
+
+    /** Releases the lock in the background. */
+    public final void discard() {
+        if (stop()) {
+            hold.close();
+            release.discard();
+        }
+    }
+
+    private boolean stop() {
+        tracking.closed();
+        return isClosed.compareAndSet(false, true);
+    }
+
+    /** Returns what messages call the lock, such as {@code lock "printer"}. */
+    @Override
+    public final String toString() {
+        return hold.toString();
+    }
+}

@@ -1,0 +1,100 @@
+package dev.pinwheel.etcd.internal.v3.hold;
+
+import dev.pinwheel.etcd.Bytes;
+import dev.pinwheel.etcd.internal.engine.ApiCall;
+import dev.pinwheel.etcd.internal.engine.Calls;
+import dev.pinwheel.etcd.internal.runtime.Caller;
+import dev.pinwheel.etcd.internal.runtime.Futures;
+import dev.pinwheel.etcd.provider.QueueRules;
+import dev.pinwheel.etcd.provider.QueueRules.OwnKey;
+import dev.pinwheel.etcd.v3.kv.Delete;
+import dev.pinwheel.etcd.v3.kv.Txn;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/** The key that a contender has won in a queue, with its lease. Follows both, and gives them up. Thread-safe. */
+public final class HeldPlace implements HeldLock.Release {
+    private final Queues queues;
+    private final LeaseUse lease;
+    private final OwnKeyWatch watch;
+    private final Hold hold;
+
+    /** Takes over the lease and the watch of a contender. */
+    HeldPlace(Queues queues, QueueRules rules, LeaseUse lease, OwnKeyWatch watch) {
+        Bytes key = Bytes.utf8(queues.namespace() + watch.own().key());
+        this.queues = queues;
+        this.lease = lease;
+        this.watch = watch;
+        this.hold = new Hold(rules.toString(), key, watch.own().created(), lease.lease());
+        queues.services().open().add(hold);
+        Futures.onSuccess(hold.loss(), reason -> lost(rules, reason));
+        Futures.onSuccess(lease.loss(), hold::lose);
+        Futures.whenDone(
+                watch.loss(),
+                (reason, failure) -> hold.lose(failure == null ? reason : String.valueOf(failure.getMessage())));
+    }
+
+    /** Returns whether the key is still held, and tells of its loss. */
+    public Hold hold() {
+        return hold;
+    }
+
+    /** Returns the key, as the rules know it. */
+    public OwnKey own() {
+        return watch.own();
+    }
+
+    private void lost(QueueRules rules, String reason) {
+        queues.services().open().remove(hold);
+        watch.stop();
+        // A late entry or a restore could leave a key on the lease, long before the application closes its lock.
+        queues.calls().timer().after(lease.lease().margin(), lease::discard);
+        String what = (rules.isElection() ? "the leadership of " : "") + rules;
+        queues.calls().events().lockLost(rules.name(), what, reason);
+    }
+
+    @Override
+    public boolean release() {
+        stopFollowing();
+        Caller caller = new Caller(Runnable::run, queues.calls().runtime());
+        Calls together = queues.calls().asOne();
+        boolean wasHeld = hold.lossReason().isEmpty() && caller.await(delete(together, caller));
+        if (!wasHeld) {
+            lease.retire();
+            queues.calls().runtime().awaitEnd(queues.with(together).deleteIfOverwritten(own(), lease));
+        }
+        queues.calls().runtime().awaitEnd(lease.giveBack(together));
+        return wasHeld;
+    }
+
+    /** Returns whether the key was held until now, as far as that is known. */
+    private CompletableFuture<Boolean> delete(Calls calls, Caller waiting) {
+        ApiCall<Txn.Result> leave =
+                queues.operations().commitRepeatably(own().ifIntact().then(Delete.key(own().key())));
+        ApiCall<Boolean> left = new ApiCall<>(leave.request(), (request, response) -> {
+            boolean isDeleted = leave.reader().read(request, response).succeeded();
+            if (response.isRepeated()) {
+                lease.retire();
+            }
+            return isDeleted || response.isRepeated();
+        });
+        return queues.leases()
+                .inThisCluster(calls.startInBackground(left, Optional.of(waiting)))
+                .exceptionally(unanswered -> {
+                    lease.retire();
+                    return true;
+                });
+    }
+
+    @Override
+    public void discard() {
+        hold.close();
+        stopFollowing();
+        lease.discard();
+    }
+
+    private void stopFollowing() {
+        queues.services().open().remove(hold);
+        watch.stop();
+    }
+}

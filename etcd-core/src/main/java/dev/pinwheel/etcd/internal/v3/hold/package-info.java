@@ -1,0 +1,14 @@
+/**
+ * Holding a key: what locks, leaderships, exclusive keys and recipes have in common.
+ *
+ * <p>A {@link dev.pinwheel.etcd.internal.v3.hold.Hold} knows whether a key is still held, and the application has it as
+ * a {@link dev.pinwheel.etcd.internal.v3.hold.HeldLock}.
+ *
+ * <p>Most keys are won in a queue. Its {@link dev.pinwheel.etcd.provider.QueueRules} know the requests and what the
+ * responses mean. {@link dev.pinwheel.etcd.internal.v3.hold.Contender} decides what to do next, and
+ * {@link dev.pinwheel.etcd.internal.v3.hold.Acquisition} does it.
+ */
+@NullMarked
+package dev.pinwheel.etcd.internal.v3.hold;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,76 @@
+package dev.pinwheel.etcd.internal.v3.lock;
+
+import dev.pinwheel.etcd.Bytes;
+import dev.pinwheel.etcd.provider.QueueRules;
+import dev.pinwheel.etcd.v3.kv.Condition;
+import dev.pinwheel.etcd.v3.kv.Get;
+import dev.pinwheel.etcd.v3.kv.KeyRange;
+import dev.pinwheel.etcd.v3.kv.KeyValue;
+import dev.pinwheel.etcd.v3.kv.Put;
+import dev.pinwheel.etcd.v3.kv.Txn;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.random.RandomGenerator;
+
+/** The rules of an election for one candidate. Data below its name does not disturb it; see {@link CandidatePage}. */
+record ElectionRules(LockQueue queue, Bytes value) implements QueueRules {
+    @Override
+    public String name() {
+        return queue.name();
+    }
+
+    @Override
+    public boolean isEntryRepeatable() {
+        return true;
+    }
+
+    @Override
+    public boolean isElection() {
+        return true;
+    }
+
+    @Override
+    public Send enter(long lease, RandomGenerator random) {
+        String key = queue.keyOf(lease);
+        Get any = Get.range(queue.contenders()).limit(1);
+        Txn enter = Txn.when(Condition.missing(key))
+                .then(Put.of(key, value).withLease(lease), Get.key(key), any)
+                .otherwise(Get.key(key), any);
+        return new Send(enter, result -> {
+            int first = result.succeeded() ? 1 : 0;
+            KeyValue entry = result.get(first).first().orElseThrow();
+            Get.Result all = result.get(first + 1);
+            OwnKey own = new OwnKey(key, lease, entry.createRevision());
+            boolean isAlone = all.entries().equals(List.of(entry)) && !all.hasMore();
+            return isAlone && own.isIntact(entry)
+                    ? new Held(own, result.header().revision())
+                    : look(own, CandidatePage.first(queue));
+        });
+    }
+
+    /** Searches for an older candidate. The pages need no common revision, because none can enter before this one. */
+    private Send look(OwnKey own, CandidatePage page) {
+        return new Send(
+                own.ifIntact().then(page.read()),
+                result -> result.succeeded() ? decide(own, page, result) : new Gone(),
+                failure -> page.smallerAfter(failure).map(smaller -> look(own, smaller)));
+    }
+
+    private Step decide(OwnKey own, CandidatePage page, Txn.Result result) {
+        long revision = result.header().revision();
+        Optional<KeyValue> before = result.get(0).entries().stream()
+                .filter(other -> queue.isContender(other) && other.createRevision() < own.created())
+                .max(Comparator.comparingLong(KeyValue::createRevision));
+        if (before.isPresent()) {
+            return new Wait(
+                    KeyRange.key(before.get().keyBytes()), own, revision, look(own, CandidatePage.first(queue)));
+        }
+        return page.next(result.get(0)).<Step>map(next -> look(own, next)).orElseGet(() -> new Held(own, revision));
+    }
+
+    @Override
+    public String toString() {
+        return queue.toString();
+    }
+}

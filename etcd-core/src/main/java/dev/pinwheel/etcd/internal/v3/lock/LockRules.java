@@ -1,0 +1,106 @@
+package dev.pinwheel.etcd.internal.v3.lock;
+
+import dev.pinwheel.etcd.RefusedException;
+import dev.pinwheel.etcd.provider.QueueRules;
+import dev.pinwheel.etcd.v3.kv.Condition;
+import dev.pinwheel.etcd.v3.kv.Get;
+import dev.pinwheel.etcd.v3.kv.Get.SortKey;
+import dev.pinwheel.etcd.v3.kv.Get.SortOrder;
+import dev.pinwheel.etcd.v3.kv.KeyRange;
+import dev.pinwheel.etcd.v3.kv.KeyValue;
+import dev.pinwheel.etcd.v3.kv.Put;
+import dev.pinwheel.etcd.v3.kv.Txn;
+import java.util.Optional;
+import java.util.random.RandomGenerator;
+
+/**
+ * The rules of a lock. Data below its name is a mistake, which is reported: contenders of other programs would wait for
+ * it for ever.
+ */
+record LockRules(LockQueue queue) implements QueueRules {
+    static LockRules of(String name) {
+        return new LockRules(LockQueue.lock(name));
+    }
+
+    @Override
+    public String name() {
+        return queue.name();
+    }
+
+    @Override
+    public Optional<Peek> peek() {
+        return Optional.of(new Peek(
+                Txn.when().then(oldest()),
+                found -> found.get(0).first().filter(queue::isContender).isPresent()));
+    }
+
+    @Override
+    public boolean isEntryRepeatable() {
+        return true;
+    }
+
+    @Override
+    public Send enter(long lease, RandomGenerator random) {
+        String key = queue.keyOf(lease);
+        Txn enter = Txn.when(Condition.missing(key))
+                .then(newest(), oldest(), Put.of(key, "").withLease(lease))
+                .otherwise(Get.key(key), oldest());
+        return new Send(
+                enter,
+                result -> result.succeeded()
+                        ? decide(new OwnKey(key, lease, result.header().revision()), result)
+                        : enteredBefore(key, lease, result));
+    }
+
+    /** An earlier attempt has written the key. */
+    private Step enteredBefore(String key, long lease, Txn.Result result) {
+        KeyValue entry = result.get(0).first().orElseThrow();
+        OwnKey own = new OwnKey(key, lease, entry.createRevision());
+        return own.isIntact(entry) && result.get(1).first().equals(Optional.of(entry))
+                ? new Held(own, result.header().revision())
+                : look(own);
+    }
+
+    private Send look(OwnKey own) {
+        Txn look = own.ifIntact().then(newest().createdBetween(0, own.created() - 1), oldest());
+        return new Send(look, result -> result.succeeded() ? decide(own, result) : new Gone());
+    }
+
+    /** Reads a response that begins with the key directly before the contender, and the oldest one. */
+    private Step decide(OwnKey own, Txn.Result result) {
+        long revision = result.header().revision();
+        Optional<KeyValue> before = result.get(0).first();
+        if (before.isEmpty()) {
+            return new Held(own, revision);
+        }
+        result.get(1).first().ifPresent(this::requireContender);
+        requireContender(before.get());
+        return new Wait(KeyRange.key(before.get().keyBytes()), own, revision, look(own));
+    }
+
+    private void requireContender(KeyValue entry) {
+        if (!queue.isContender(entry)) {
+            throw new RefusedException(
+                    RefusedException.Reason.ALREADY_EXISTS,
+                    this + " cannot be acquired, because of the key " + entry.keyBytes() + ": all keys below \""
+                            + queue.prefix() + "\" must belong to the lock; choose another name, or delete the key");
+        }
+    }
+
+    private Get newest() {
+        return Get.prefix(queue.prefix())
+                .sortBy(SortKey.CREATE_REVISION, SortOrder.DESCENDING)
+                .limit(1);
+    }
+
+    private Get oldest() {
+        return Get.prefix(queue.prefix())
+                .sortBy(SortKey.CREATE_REVISION, SortOrder.ASCENDING)
+                .limit(1);
+    }
+
+    @Override
+    public String toString() {
+        return queue.toString();
+    }
+}

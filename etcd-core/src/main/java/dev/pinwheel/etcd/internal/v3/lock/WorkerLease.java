@@ -1,0 +1,65 @@
+package dev.pinwheel.etcd.internal.v3.lock;
+
+import dev.pinwheel.etcd.Bytes;
+import dev.pinwheel.etcd.CallCancelledException;
+import dev.pinwheel.etcd.EtcdException;
+import dev.pinwheel.etcd.internal.runtime.Futures;
+import dev.pinwheel.etcd.internal.v3.WorkFailures;
+import dev.pinwheel.etcd.internal.v3.hold.Hold;
+import dev.pinwheel.etcd.internal.v3.hold.Queues;
+import dev.pinwheel.etcd.internal.v3.lease.KeptLease;
+import dev.pinwheel.etcd.provider.RecipeSupport;
+import java.util.concurrent.CompletableFuture;
+
+/** The lease of a worker of {@code etcd-recipes}, which has a key for each of its shards. Thread-safe. */
+record WorkerLease(Queues queues, KeptLease lease) implements RecipeSupport.OwnLease {
+    @Override
+    public long id() {
+        return lease.id();
+    }
+
+    @Override
+    public boolean isAlive() {
+        return lease.isAlive();
+    }
+
+    @Override
+    public CompletableFuture<?> loss() {
+        return lease.loss();
+    }
+
+    @Override
+    public RecipeSupport.Claim claim(String name, String key, long token) {
+        Hold hold = new Hold("lock " + Bytes.utf8(key), Bytes.utf8(queues.namespace() + key), token, lease);
+        Futures.onSuccess(hold.loss(), reason -> queues.calls().events().lockLost(name, hold.toString(), reason));
+        return new ClaimedKey(queues.services().lease(), hold);
+    }
+
+    @Override
+    public void revoke() {
+        end();
+    }
+
+    @Override
+    public void discard() {
+        queues.leases().discard(lease);
+    }
+
+    @Override
+    public EtcdException abandon(EtcdException failure) {
+        if (failure instanceof CallCancelledException) {
+            discard(); // The caller wants to go on.
+            return failure;
+        } else if (queues.calls().isOutage(failure)) {
+            discard(); // The revocation would not be answered either.
+            return WorkFailures.unknown(failure);
+        }
+        return end() ? failure : WorkFailures.unknown(failure);
+    }
+
+    private boolean end() {
+        CompletableFuture<Boolean> isGone = queues.leases().end(lease, queues.calls());
+        queues.calls().runtime().awaitEnd(isGone);
+        return isGone.join();
+    }
+}

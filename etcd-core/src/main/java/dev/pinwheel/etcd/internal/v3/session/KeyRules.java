@@ -1,0 +1,45 @@
+package dev.pinwheel.etcd.internal.v3.session;
+
+import dev.pinwheel.etcd.WatchPosition;
+import dev.pinwheel.etcd.internal.v3.lease.KeptLease;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a {@link KeptKey} does when others change its key. A {@link RegisteredKey} goes on, and a {@link KeyOwnership}
+ * ends. The defaults are those of a key that goes on. Messages call the key by {@code toString}.
+ */
+interface KeyRules {
+    /**
+     * etcd has answered the first write, and has the key. Returns false to give up, because it is another one.
+     *
+     * @param whenLost runs if the key is later lost for good
+     */
+    default boolean begin(KeyState state, @Nullable KeptLease lease, WatchPosition position, Runnable whenLost) {
+        return true;
+    }
+
+    /** Returns whether the key ends as it was last seen, instead of being written again. */
+    default boolean endsWith(KeyState state) {
+        return false;
+    }
+
+    /** Returns whether the key is lost for good. Calls nothing that can block. */
+    default boolean isLost() {
+        return false;
+    }
+
+    /** The client can no longer keep the key. */
+    default void abort(String reason) {}
+
+    /** The key is given up. */
+    default void close() {}
+
+    /** The key is absent, outdated or taken, and will be written again if it goes on. */
+    default void missing(String reason) {}
+
+    /** The key is back. */
+    default void restored() {}
+
+    /** Returns the exception for a write after the end of the key. */
+    RuntimeException closed();
+}

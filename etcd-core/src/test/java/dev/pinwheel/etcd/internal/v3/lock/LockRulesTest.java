@@ -1,0 +1,115 @@
+package dev.pinwheel.etcd.internal.v3.lock;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.pinwheel.etcd.Bytes;
+import dev.pinwheel.etcd.RefusedException;
+import dev.pinwheel.etcd.provider.QueueRules.Gone;
+import dev.pinwheel.etcd.provider.QueueRules.Held;
+import dev.pinwheel.etcd.provider.QueueRules.OwnKey;
+import dev.pinwheel.etcd.provider.QueueRules.Send;
+import dev.pinwheel.etcd.provider.QueueRules.Step;
+import dev.pinwheel.etcd.provider.QueueRules.Wait;
+import dev.pinwheel.etcd.v3.kv.Get;
+import dev.pinwheel.etcd.v3.kv.Header;
+import dev.pinwheel.etcd.v3.kv.KeyRange;
+import dev.pinwheel.etcd.v3.kv.KeyValue;
+import dev.pinwheel.etcd.v3.kv.Txn;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * What the responses of a lock or an election mean. The contender has the lease 0xff, and has entered at revision 7.
+ */
+class LockRulesTest {
+    private static final long REVISION = 9;
+    private static final Send ENTER = LockRules.of("a").enter(0xff, new Random(1));
+    private static final Held FIRST = new Held(new OwnKey("a/ff", 0xff, 7), REVISION);
+    private static final KeyValue OWN = entry("a/ff", 7, 0xff);
+    private static final KeyValue OVERWRITTEN = entry("a/ff", 7, 0);
+    private static final KeyValue HOLDER = entry("a/1", 3, 1);
+    private static final KeyValue NEXT = entry("a/2", 5, 2);
+    private static final KeyValue DATA = entry("a/data", 4, 0);
+
+    @Test
+    void entry_showsThePredecessor() {
+        assertThat(next(ENTER, true, found(), found()))
+                .isEqualTo(new Held(new OwnKey("a/ff", 0xff, REVISION), REVISION));
+        assertWaitsForNext(next(ENTER, true, found(NEXT), found(HOLDER)));
+    }
+
+    @Test
+    void entryByAnEarlierAttempt_keepsThePlace() {
+        assertThat(next(ENTER, false, found(OWN), found(OWN))).isEqualTo(FIRST);
+        assertThat(next(ENTER, false, found(OVERWRITTEN), found(OVERWRITTEN))).isInstanceOf(Send.class);
+    }
+
+    @Test
+    void look_readsThePlace() {
+        Send look = (Send) next(ENTER, false, found(OWN), found(HOLDER));
+
+        assertThat(next(look, true, found(), found(OWN))).isEqualTo(FIRST);
+        assertWaitsForNext(next(look, true, found(NEXT), found(HOLDER)));
+        assertThat(next(look, false)).isEqualTo(new Gone());
+    }
+
+    static Stream<KeyValue> foreignKeys() {
+        return Stream.of(DATA, entry("a/3", 4, 4), entry("a/b/5", 4, 5));
+    }
+
+    @ParameterizedTest
+    @MethodSource("foreignKeys")
+    void foreignKey_isRefusedByName(KeyValue foreign) {
+        assertThatThrownBy(() -> next(ENTER, true, found(foreign), found(HOLDER)))
+                .isInstanceOf(RefusedException.class)
+                .hasMessageContaining(foreign.key());
+        assertThatThrownBy(() -> next(ENTER, true, found(NEXT), found(foreign)))
+                .isInstanceOf(RefusedException.class)
+                .hasMessageContaining(foreign.key());
+    }
+
+    @Test
+    void candidate_isFirstAtOnceOnlyIfItIsAlone() {
+        Send enter = new ElectionRules(LockQueue.election("a"), Bytes.utf8("")).enter(0xff, new Random(1));
+        Get.Result more = new Get.Result(header(), List.of(OWN), 2, true, REVISION);
+
+        assertThat(next(enter, false, found(OWN), found(OWN))).isEqualTo(FIRST);
+        assertThat(next(enter, false, found(OWN), more)).isInstanceOf(Send.class);
+        assertThat(next(enter, false, found(OWN), found(DATA))).isInstanceOf(Send.class);
+        assertThat(next(enter, false, found(OVERWRITTEN), found(OVERWRITTEN))).isInstanceOf(Send.class);
+    }
+
+    @Test // L3: lower-case hexadecimal without leading zeros.
+    void keys_haveTheFormatOfGosConcurrencyPackage() {
+        assertThat(LockQueue.lock("a").keyOf(0x0abcL)).isEqualTo("a/abc");
+        assertThat(LockQueue.lock("a").isContender(HOLDER)).isTrue();
+        assertThatThrownBy(() -> LockQueue.lock("")).hasMessageContaining("the name of the lock is empty");
+    }
+
+    private static void assertWaitsForNext(Step step) {
+        assertThat(step)
+                .isInstanceOfSatisfying(
+                        Wait.class, wait -> assertThat(wait.blockers()).isEqualTo(KeyRange.key("a/2")));
+    }
+
+    private static Step next(Send send, boolean succeeded, Get.Result... results) {
+        return send.next().apply(new Txn.Result(header(), succeeded, List.of(results)));
+    }
+
+    private static KeyValue entry(String key, long created, long lease) {
+        return new KeyValue(Bytes.utf8(key), Bytes.utf8(""), created, created, 1, lease);
+    }
+
+    private static Header header() {
+        return Header.of(1, 2, REVISION, 3);
+    }
+
+    private static Get.Result found(KeyValue... entries) {
+        return new Get.Result(header(), List.of(entries), entries.length, false, REVISION);
+    }
+}
