@@ -283,7 +283,7 @@ final class Acquisition {
         stopWatch();
         OwnKeyWatch next = new OwnKeyWatch(queues, own);
         watch = next;
-        lease().hasKey(queues.namespace() + own.key(), own.created());
+        lease().entered(own.created());
         // During a request, the contender may have deleted the key itself. The response tells.
         losePlaceAt(next.loss(), () -> watch == next && state.task() instanceof Contender.Sleep);
         return next;

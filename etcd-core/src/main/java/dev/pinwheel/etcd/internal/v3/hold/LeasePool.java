@@ -68,7 +68,7 @@ public final class LeasePool {
         for (Entry entry : idle) {
             if (entry.wantedTtl.equals(ttl)) {
                 idle.remove(entry);
-                LeaseUse use = new LeaseUse(leases, this, entry.lease, new LeftoverKeys(background, entry.lease));
+                LeaseUse use = new LeaseUse(leases, this, entry.lease, true);
                 entry.use = use;
                 return Optional.of(use);
             }
@@ -83,7 +83,7 @@ public final class LeasePool {
 
     private LeaseUse add(KeptLease lease, Duration ttl) {
         Entry entry = new Entry(lease, ttl);
-        LeaseUse first = new LeaseUse(leases, this, lease, null);
+        LeaseUse first = new LeaseUse(leases, this, lease, false);
         entry.use = first;
         reusable.put(lease.id(), entry);
         entry.retirement = background.timer().after(TIME_FOR_REUSE, () -> retire(lease.id()));
@@ -95,6 +95,11 @@ public final class LeasePool {
             }
         });
         return first;
+    }
+
+    /** Plans the deletion of the keys that a reused lease had before a revision. */
+    Timer.Task checkLater(KeptLease lease, long entered) {
+        return new LeftoverKeys(background, lease, entered).checkLater();
     }
 
     /** Takes a lease back that has no key. Returns false if it is retired. */

@@ -1,13 +1,12 @@
 package dev.pinwheel.etcd.internal.v3.hold;
 
-import dev.pinwheel.etcd.Bytes;
 import dev.pinwheel.etcd.internal.engine.Calls;
+import dev.pinwheel.etcd.internal.runtime.Timer;
 import dev.pinwheel.etcd.internal.v3.lease.KeptLease;
 import dev.pinwheel.etcd.internal.v3.lease.KeptLeases;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A lease of the {@link LeasePool} while one contender has it. Once the use has ended, it can no longer affect the
@@ -17,15 +16,16 @@ final class LeaseUse {
     private final KeptLeases leases;
     private final LeasePool pool;
     private final KeptLease lease;
-    private final @Nullable LeftoverKeys leftovers; // A new lease has none.
+    private final boolean isReused;
     private final CompletableFuture<String> loss = new CompletableFuture<>();
     private final AtomicBoolean hasEnded = new AtomicBoolean();
+    private volatile Timer.Task leftovers = Timer.Task.NEVER;
 
-    LeaseUse(KeptLeases leases, LeasePool pool, KeptLease lease, @Nullable LeftoverKeys leftovers) {
+    LeaseUse(KeptLeases leases, LeasePool pool, KeptLease lease, boolean isReused) {
         this.leases = leases;
         this.pool = pool;
         this.lease = lease;
-        this.leftovers = leftovers;
+        this.isReused = isReused;
     }
 
     KeptLease lease() {
@@ -39,7 +39,7 @@ final class LeaseUse {
 
     /** Returns whether the lease was idle before. Another client may have revoked it unnoticed in that time. */
     boolean isReused() {
-        return leftovers != null;
+        return isReused;
     }
 
     /** Completes as {@link KeptLease#loss} does, unless the lease has returned to the pool before. */
@@ -52,14 +52,10 @@ final class LeaseUse {
         return lease.lossReason();
     }
 
-    /**
-     * The contender had only this key at a revision. Other keys that the lease had at the first call are left over.
-     *
-     * @param key with all namespaces
-     */
-    void hasKey(String key, long revision) {
-        if (leftovers != null) {
-            leftovers.allUpTo(revision, Bytes.utf8(key));
+    /** The contender has created a key at a revision. Keys from before its first one are left over. */
+    void entered(long revision) {
+        if (isReused && leftovers.equals(Timer.Task.NEVER)) {
+            leftovers = pool.checkLater(lease, revision);
         }
     }
 
@@ -99,9 +95,7 @@ final class LeaseUse {
     }
 
     private boolean end() {
-        if (leftovers != null) {
-            leftovers.stop();
-        }
+        leftovers.cancel();
         return !hasEnded.getAndSet(true);
     }
 }

@@ -5,9 +5,11 @@ import dev.pinwheel.etcd.CallCancelledException;
 import dev.pinwheel.etcd.EtcdException;
 import dev.pinwheel.etcd.internal.runtime.Futures;
 import dev.pinwheel.etcd.internal.v3.WorkFailures;
+import dev.pinwheel.etcd.internal.v3.hold.HeldLock;
 import dev.pinwheel.etcd.internal.v3.hold.Hold;
 import dev.pinwheel.etcd.internal.v3.hold.Queues;
 import dev.pinwheel.etcd.internal.v3.lease.KeptLease;
+import dev.pinwheel.etcd.internal.v3.lease.LeaseServices;
 import dev.pinwheel.etcd.provider.RecipeSupport;
 import java.util.concurrent.CompletableFuture;
 
@@ -61,5 +63,27 @@ record WorkerLease(Queues queues, KeptLease lease) implements RecipeSupport.OwnL
         CompletableFuture<Boolean> isGone = queues.leases().end(lease, queues.calls());
         queues.calls().runtime().awaitEnd(isGone);
         return isGone.join();
+    }
+
+    /** One of several keys of a lease as a lock, such as a shard. Its owner watches and deletes the key. */
+    private static final class ClaimedKey extends HeldLock implements RecipeSupport.Claim {
+        ClaimedKey(LeaseServices services, Hold hold) {
+            super(services, hold, () -> true);
+        }
+
+        @Override
+        public CompletableFuture<?> loss() {
+            return hold().notice();
+        }
+
+        @Override
+        public void lose() {
+            hold().lose(Hold.GONE);
+        }
+
+        @Override
+        public void close() {
+            discard();
+        }
     }
 }

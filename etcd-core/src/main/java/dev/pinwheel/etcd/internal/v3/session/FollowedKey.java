@@ -10,6 +10,7 @@ import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.runtime.Futures;
 import dev.pinwheel.etcd.internal.v3.Refusals;
 import dev.pinwheel.etcd.internal.v3.WorkFailures;
+import dev.pinwheel.etcd.internal.v3.hold.KeyWatch;
 import dev.pinwheel.etcd.internal.v3.lease.KeptLease;
 import dev.pinwheel.etcd.internal.v3.session.KeyWrites.Answer;
 import dev.pinwheel.etcd.v3.kv.Put;
@@ -20,14 +21,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The key of a registration as the client knows it. Passes each response on to its {@link KeyState}, its watch and its
- * reports. Only the steps of the registration call it, except for {@link #position}.
+ * rules. Only the steps of the registration call it, except for {@link #position}.
  */
 final class FollowedKey {
     private record Write(Put put, CompletableFuture<Answer> answer) {}
 
     private final KeyHost host;
     private final KeyWatch watch;
-    private final KeyReports reports;
+    private final KeyRules rules;
     private volatile @Nullable WatchPosition position;
     private KeyState state;
     private boolean mayRead = true;
@@ -35,10 +36,10 @@ final class FollowedKey {
     private boolean isAttachingInDoubt;
     private @Nullable Write lastWrite;
 
-    FollowedKey(KeyHost host, Bytes value, KeyWatch watch, KeyReports reports) {
+    FollowedKey(KeyHost host, Bytes value, KeyWatch watch, KeyRules rules) {
         this.host = host;
         this.watch = watch;
-        this.reports = reports;
+        this.rules = rules;
         this.state = KeyState.of(host.writes().key(), value);
     }
 
@@ -58,7 +59,7 @@ final class FollowedKey {
 
     void leaseLost(String reason) {
         state = state.leaseLost();
-        reports.leaseLost(reason);
+        rules.leaseLost(reason);
     }
 
     /**
@@ -167,7 +168,7 @@ final class FollowedKey {
             position = new WatchPosition(ApiVersion.V3, answer.position().clusterId(), now.writtenAt());
         }
         state = now;
-        reports.found(now.finding());
+        rules.found(now.finding());
         if (mayRead) {
             watch.seenAt(answer.position());
         } else {
@@ -177,7 +178,7 @@ final class FollowedKey {
 
     private void cannotRead() {
         mayRead = false;
-        reports.cannotRead();
+        rules.cannotRead();
         watch.refused();
     }
 }

@@ -14,6 +14,7 @@ import dev.pinwheel.etcd.internal.runtime.Timer;
 import dev.pinwheel.etcd.internal.v3.Refusals;
 import dev.pinwheel.etcd.internal.v3.Retries;
 import dev.pinwheel.etcd.internal.v3.WorkFailures;
+import dev.pinwheel.etcd.internal.v3.hold.KeyWatch;
 import dev.pinwheel.etcd.internal.v3.lease.KeptLease;
 import dev.pinwheel.etcd.internal.v3.lease.KeptLeases;
 import dev.pinwheel.etcd.internal.v3.lease.LeaseServices;
@@ -46,10 +47,11 @@ final class KeptKey {
     private final Queue<KeyChange> changes = new ArrayDeque<>();
     private final Retries retries;
     private final FollowedKey key;
-    private final KeyReports reports;
+
     private @Nullable KeptLease lease;
     private @Nullable CompletableFuture<?> request;
     private Timer.Task next = Timer.Task.NEVER;
+    private boolean wasWritten;
     private boolean isClosed;
 
     /** Writes nothing yet. */
@@ -60,10 +62,10 @@ final class KeptKey {
         this.first = put;
         this.rules = rules;
         this.retries = new Retries("writing the " + this + " again", calls);
-        this.reports = new KeyReports(rules, put.keyBytes());
+
         KeyWatch watch = new KeyWatch(
                 services, host.writes().watched(calls), host.isShared(), event -> true, steps, this::advance);
-        this.key = new FollowedKey(host, put.valueBytes(), watch, reports);
+        this.key = new FollowedKey(host, put.valueBytes(), watch, rules);
         if (host.isShared()) {
             retries.logNothing(); // The session limits what its keys log.
         }
@@ -137,7 +139,7 @@ final class KeptKey {
             changes.remove();
         }
         KeyChange change = changes.peek();
-        if (change == null && !reports.wasRegistered()) {
+        if (change == null && !wasWritten) {
             return; // The first write was cancelled.
         }
         Optional<Calls> caller = Optional.ofNullable(change).map(KeyChange::begin);
@@ -205,14 +207,15 @@ final class KeptKey {
     private void answered(Put put, Answer answer, @Nullable KeyChange change) {
         retries.succeeded();
         boolean hasValue = key.answered(put, answer);
-        if (!reports.wasRegistered() && !rules.begin(key.state(), lease, answer.position(), this::discard)) {
+        if (!wasWritten && !rules.begin(key.state(), lease, answer.position(), this::discard)) {
             KeyChange claim = changes.remove();
             end(waiting -> rules.closed());
             claim.done().complete(null);
-        } else if (hasValue && change != null && lease == null && !reports.wasRegistered()) {
+        } else if (hasValue && change != null && lease == null && !wasWritten) {
             change.sent(true); // The lost lease will delete the key, so write it again with a new one.
         } else if (hasValue && change != null) {
-            reports.registered();
+            wasWritten = true;
+            rules.written();
             change.done().complete(null);
         } else if (change != null) {
             change.sent(answer.isRepeated());
@@ -239,7 +242,7 @@ final class KeptKey {
     /** Tries again later. A caller who waits for a change gets a refusal at once, and an outage at the deadline. */
     private void fail(Throwable failure, @Nullable KeyChange change) {
         if (failure instanceof IllegalStateException clientClosed) {
-            reports.ended(clientClosed);
+            rules.abort(clientClosed);
             end(waiting -> clientClosed);
             return;
         }
@@ -248,7 +251,7 @@ final class KeptKey {
                 : change.retries().pauseWithinDeadline(failure);
         if (change != null && pause.isEmpty()) {
             Throwable result = change.retries().result(failure);
-            if (!reports.wasRegistered()) {
+            if (!wasWritten) {
                 failToStart(change, result);
                 return;
             }
@@ -277,9 +280,8 @@ final class KeptKey {
 
     private void endWithInternalError(Throwable thrown) {
         if (!isClosed) {
-            rules.abort("the client has failed: " + thrown);
+            rules.abort(WorkFailures.internalError("the " + this, thrown, Outcome.NOT_APPLIED));
             end(change -> WorkFailures.internalError("the " + this, thrown, change.outcome()));
-            reports.ended(WorkFailures.internalError("the " + this, thrown, Outcome.NOT_APPLIED));
         }
     }
 

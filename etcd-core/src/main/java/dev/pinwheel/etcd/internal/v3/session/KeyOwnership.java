@@ -73,8 +73,8 @@ final class KeyOwnership implements KeyRules {
     }
 
     @Override
-    public void abort(String reason) {
-        hold().ifPresent(now -> now.lose(reason));
+    public void abort(Throwable reason) {
+        hold().ifPresent(now -> now.lose(String.valueOf(reason.getMessage())));
     }
 
     /** The holder of a lost key may still be working, so only the application closes such a hold. */

@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * What a {@link KeptKey} does when others change its key. A {@link RegisteredKey} goes on, and a {@link KeyOwnership}
- * ends. The defaults are those of a key that goes on. Messages call the key by {@code toString}.
+ * ends. Messages call the key by {@code toString}.
  */
 interface KeyRules {
     /**
@@ -28,17 +28,22 @@ interface KeyRules {
         return false;
     }
 
-    /** The client can no longer keep the key. */
-    default void abort(String reason) {}
+    /** A write of a caller has succeeded. */
+    default void written() {}
+
+    /** A response has shown the key. */
+    default void found(KeyState.Finding finding) {}
+
+    default void leaseLost(String reason) {}
+
+    /** The user may not read the key. */
+    default void cannotRead() {}
 
     /** The key is given up. */
     default void close() {}
 
-    /** The key is absent, outdated or taken, and will be written again if it goes on. */
-    default void missing(String reason) {}
-
-    /** The key is back. */
-    default void restored() {}
+    /** The client can no longer keep the key, although it was not closed. */
+    void abort(Throwable reason);
 
     /** Returns the exception for a write after the end of the key. */
     RuntimeException closed();

@@ -2,22 +2,84 @@ package dev.pinwheel.etcd.internal.v3.session;
 
 import dev.pinwheel.etcd.Bytes;
 import dev.pinwheel.etcd.internal.observe.ClientEvents;
+import dev.pinwheel.etcd.internal.v3.session.KeyState.Finding;
+import java.lang.System.Logger.Level;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The rules of a registration: it writes its key again after a loss, and reports both. Thread-safe.
- *
- * @param isLogged tells whether the next report goes to the log, too
+ * The rules of a registration: it goes on after a loss, and reports once what happens to its key (O4). Not thread-safe.
  */
-record RegisteredKey(Bytes key, ClientEvents events, BooleanSupplier isLogged) implements KeyRules {
-    @Override
-    public void missing(String reason) {
-        events.registrationLost(key, reason, isLogged.getAsBoolean());
+final class RegisteredKey implements KeyRules {
+    private static final System.Logger LOG = System.getLogger("dev.pinwheel.etcd");
+    private static final String AGAIN = "; it is written again as soon as possible";
+
+    private final Bytes key;
+    private final ClientEvents events;
+    private final BooleanSupplier isLogged;
+    private @Nullable Finding reported; // Null until the key was written for the first time.
+    private boolean hasWarned;
+
+    /** {@code isLogged} tells whether the next report goes to the log, too. */
+    RegisteredKey(Bytes key, ClientEvents events, BooleanSupplier isLogged) {
+        this.key = key;
+        this.events = events;
+        this.isLogged = isLogged;
     }
 
     @Override
-    public void restored() {
-        events.registrationRestored(key, isLogged.getAsBoolean());
+    public void written() {
+        if (reported == null) {
+            reported = Finding.CURRENT;
+        }
+    }
+
+    @Override
+    public void found(Finding finding) {
+        switch (finding) {
+            case CURRENT -> restored();
+            case MISSING -> lost(finding, "the key was deleted" + AGAIN);
+            case OUTDATED -> lost(finding, "the key has an older value, as after a restore" + AGAIN);
+            case TAKEN -> lost(finding, "another process has written the key; it is written again once it is absent");
+        }
+    }
+
+    @Override
+    public void leaseLost(String reason) {
+        lost(Finding.MISSING, reason + AGAIN);
+    }
+
+    @Override
+    public void abort(Throwable reason) {
+        if (reported != null) {
+            events.registrationLost(key, reason.getMessage() + "; register the key again", isLogged.getAsBoolean());
+        }
+    }
+
+    @Override
+    public void cannotRead() {
+        if (!hasWarned) {
+            hasWarned = true;
+            LOG.log(
+                    Level.WARNING,
+                    "the user may not read the registered key " + key + ", so the client does not notice if it is"
+                            + " deleted or replaced, and a late write can undo an update; grant the right to read it");
+        }
+    }
+
+    private void lost(Finding finding, String reason) {
+        boolean isNews = reported == Finding.CURRENT || (finding == Finding.TAKEN && reported != Finding.TAKEN);
+        if (reported != null && isNews) {
+            reported = finding;
+            events.registrationLost(key, reason, isLogged.getAsBoolean());
+        }
+    }
+
+    private void restored() {
+        if (reported != null && reported != Finding.CURRENT) {
+            reported = Finding.CURRENT;
+            events.registrationRestored(key, isLogged.getAsBoolean());
+        }
     }
 
     @Override

@@ -13,19 +13,13 @@ final class SwitchedOff {
     private static final Map<String, String> RULES = Map.ofEntries(
             Map.entry("a call fails because the cluster is slow", "the client takes a slow member for a dead one"),
             Map.entry("an idle client sends more because the cluster is slow", "the client repeats a late probe"),
-            Map.entry("a hold is lost because the cluster is slow", "the client takes a slow member for a dead one"),
-            Map.entry(
-                    "a lost lease is revoked before its holder has had time to stop", "the client revokes it at once"),
-            Map.entry(
-                    "a holder does not learn that its key was overwritten", "a holder's watch reports only deletions"));
+            Map.entry("a hold is lost because the cluster is slow", "the client takes a slow member for a dead one"));
 
     /** The kinds of day that the searches leave out, unless one asks for them. */
     private static final Map<Day, String> DAYS = Map.of();
 
     /** The faults that the searches leave out. */
-    private static final Map<Fault, String> FAULTS = Map.of(
-            Fault.ROLE_AWAY, "an observation of an election ends silently when it is refused",
-            Fault.OTHERS_OVERWRITE_HELD_KEY, "a key that has left its lease still counts as held");
+    private static final Map<Fault, String> FAULTS = Map.of();
 
     private SwitchedOff() {}
 

@@ -1,4 +1,4 @@
-package dev.pinwheel.etcd.internal.v3.session;
+package dev.pinwheel.etcd.internal.v3.hold;
 
 import dev.pinwheel.etcd.WatchPosition;
 import dev.pinwheel.etcd.internal.runtime.Timer;
@@ -14,8 +14,8 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Tells a registration when it has to read its key. Only the steps of the registration call it. */
-final class KeyWatch {
+/** Tells a holder, a registration or a claim when it has to read its key. Only their steps call it. */
+public final class KeyWatch {
     /** A watch can miss a restore, and some versions of etcd lose a deletion after a compaction. */
     private static final Duration MAX_WAIT = Duration.ofSeconds(30);
 
@@ -37,10 +37,10 @@ final class KeyWatch {
      * Watches nothing yet.
      *
      * @param isAligned whether the regular reads are due at the same time as those of other keys, and so share requests
-     * @param isRelevant whether an event makes a read due
+     * @param isRelevant gets each event as a step, and says whether it makes a read due
      * @param whenDue runs as a step when a read may have become due
      */
-    KeyWatch(
+    public KeyWatch(
             LeaseServices services,
             WatchedRange range,
             boolean isAligned,
@@ -56,7 +56,7 @@ final class KeyWatch {
     }
 
     /** Returns whether a read is due. It has to begin now, and so sees all changes that were reported until now. */
-    boolean beginRead() {
+    public boolean beginRead() {
         boolean wasDue = isDue || changed > known;
         isDue = false;
         changed = 0;
@@ -64,7 +64,7 @@ final class KeyWatch {
     }
 
     /** A response has shown the key at this position. */
-    void seenAt(WatchPosition position) {
+    public void seenAt(WatchPosition position) {
         known = position.revision();
         readRegularly();
         if (watch == null) {
@@ -73,19 +73,19 @@ final class KeyWatch {
     }
 
     /** The read or the watch has failed. */
-    void failed() {
+    public void failed() {
         readAfter(Retries.pause(++failures, services.environment().random()), false);
     }
 
     /** The user may not read the key. That can change. */
-    void refused() {
+    public void refused() {
         stop();
         isDue = false;
         changed = 0;
         readRegularly();
     }
 
-    void stop() {
+    public void stop() {
         next.cancel();
         if (watch != null) {
             watch.source.cancel();
