@@ -27,6 +27,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -149,6 +150,17 @@ class CoverageTest {
                 new Step(new AtRequest(request), "a", new Disturb(fault, 0)));
 
         assertThat(result.trace().lines()).anyMatch(line -> line.contains(commit));
+    }
+
+    @Test
+    void doubtfulWrites_meetTheSequelOfAWrite() {
+        List<String> steps = IntStream.range(0, 6)
+                .mapToObj(variant -> new Step(new At(0), "a", new Disturb(Fault.DOUBTFUL_WRITES, variant)))
+                .flatMap(step -> play(Set.of(), "campaign", step).trace().lines().stream())
+                .filter(line -> line.contains(" step "))
+                .toList();
+
+        assertThat(steps).anyMatch(line -> line.contains("_ITS_"));
     }
 
     @Test

@@ -59,6 +59,7 @@ public enum Fault {
         world.network().cutOff(at.client);
         at.later(() -> world.network().reconnect(at.client));
     }),
+    DOUBTFUL_WRITES(DoubtfulWrites::begin),
     RELEASE_HELD_REQUESTS((world, at) -> world.releaseHeld()),
 
     OTHERS_PUT((world, at) -> world.cluster().put(at.dataKey(), at.newValue())),
@@ -137,6 +138,7 @@ public enum Fault {
                         OTHERS_REVOKE_ITS_LEASE,
                         ROLE_AWAY,
                         CUT_LARGE_MESSAGES,
+                        DOUBTFUL_WRITES,
                         CANCEL,
                         TIME_OUT,
                         CLOSE_CLIENT)

@@ -30,6 +30,10 @@ public final class RandomScripts {
             Fault.OTHERS_PUT_ITS_KEY,
             Fault.OTHERS_OVERWRITE_HELD_KEY);
 
+    /** These are trouble only if they meet a request. */
+    private static final List<Fault> MAY_TROUBLE =
+            List.of(Fault.ROLE_AWAY, Fault.CUT_LARGE_MESSAGES, Fault.DOUBTFUL_WRITES);
+
     /** What leaves a client in doubt about a request, so that its next requests belong to the same operation. */
     static final List<Mishap> DOUBTS = List.of(
             Mishap.RESPONSE_LOST,
@@ -71,7 +75,7 @@ public final class RandomScripts {
         needsLoad = light.isEmpty();
         faults = new ArrayList<>(some(
                 Stream.of(Fault.values())
-                        .filter(fault -> hasTrouble || !fault.isTrouble())
+                        .filter(fault -> hasTrouble || !(fault.isTrouble() || MAY_TROUBLE.contains(fault)))
                         .toList(),
                 2,
                 14));
@@ -147,8 +151,11 @@ public final class RandomScripts {
     private void use(Usage usage) {
         View view = one(usage.views());
         int guards = random.nextInt(3) == 0 ? view.guards() : 0;
-        if (!mishaps.isEmpty() && random.nextInt(4) == 0) {
+        int aim = random.nextInt(8);
+        if (!mishaps.isEmpty() && aim == 0) {
             hitOneOperation(newRequest(guards));
+        } else if (!mishaps.isEmpty() && aim == 1) {
+            add(new Script.Disturb(Fault.DOUBTFUL_WRITES, random.nextInt(1000)));
         } else {
             hitAnyRequests(guards);
         }

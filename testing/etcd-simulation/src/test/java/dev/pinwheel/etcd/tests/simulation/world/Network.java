@@ -29,6 +29,7 @@ public final class Network {
     private final List<Request> requests = new ArrayList<>();
     private final List<Request> withoutLeader = new ArrayList<>();
     private final List<Runnable> held = new ArrayList<>();
+    private final List<Consumer<Request>> listeners = new ArrayList<>();
     private Function<Request, Mishap> mishaps = request -> Mishap.NONE;
     private Optional<Cluster> otherCluster = Optional.empty();
     private long lastArrival;
@@ -131,6 +132,11 @@ public final class Network {
         change(client, "work again", Connection::resume);
     }
 
+    /** Adds a listener that sees each request before its mishap is decided. It must not block. */
+    public void beforeRequest(Consumer<Request> listener) {
+        listeners.add(listener);
+    }
+
     /** Loses every other request that its client aborts on the way. */
     public void loseAbortedRequests() {
         losesAbortedRequests = true;
@@ -227,6 +233,7 @@ public final class Network {
     }
 
     Mishap mishapOf(Request request) {
+        listeners.forEach(listener -> listener.accept(request));
         Mishap mishap = mishaps.apply(request);
         if (mishap == Mishap.NONE
                 && scheduler.nanos() < rotatesUntil
