@@ -100,7 +100,7 @@ class DayTest {
             world.network().resetConnections("raw");
             RawCall last = RawCall.unary(world, 0, "Auth/Authenticate", login -> login.text(1, "user"));
 
-            assertEndsBetween(world, last, ofMillis(7_980), ofMillis(8_000));
+            assertEndsBetween(world, last, ofMillis(7_980), ofSeconds(8));
         });
     }
 

@@ -54,7 +54,7 @@ public final class Network {
             latency = dice.millis(20, 40);
         }
         if (options.has(Day.NARROW_LINKS)) {
-            timeOfAByte = Duration.ofNanos(8_000 / dice.oneOf(MEGABITS));
+            timeOfAByte = Duration.ofNanos(8_000L / dice.oneOf(MEGABITS));
         }
     }
 
