@@ -56,7 +56,9 @@ class RangeWatchPublisherTckTest {
                 while (true) {
                     byte[] message = stream.receivedAtAnyTime();
                     Request request = FakeWatches.request(message);
-                    if (request.kind() == Request.Kind.CREATE) {
+                    if (FakeWatches.isPing(message)) { // The stream has been silent for some seconds.
+                        stream.send(FakeWatches.refused("mvcc: watcher range is empty"));
+                    } else if (request.kind() == Request.Kind.CREATE) {
                         long id = FakeWatches.idOf(message);
                         stream.send(FakeWatches.created(id, request.number()));
                         stream.send(FakeWatches.puts(

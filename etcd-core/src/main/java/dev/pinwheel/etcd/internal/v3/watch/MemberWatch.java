@@ -87,6 +87,10 @@ final class MemberWatch {
         return !options.hasPuts() || !options.hasDeletes();
     }
 
+    boolean isCut() {
+        return isCut;
+    }
+
     /** Returns the first revision that the request has asked for. */
     long start() {
         return start(next, isEarly);

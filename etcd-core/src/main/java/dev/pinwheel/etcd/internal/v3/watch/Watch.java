@@ -9,6 +9,7 @@ import dev.pinwheel.etcd.internal.runtime.Futures;
 import dev.pinwheel.etcd.internal.runtime.Timer;
 import dev.pinwheel.etcd.internal.stream.EventSource;
 import dev.pinwheel.etcd.internal.v3.GrpcStream;
+import dev.pinwheel.etcd.internal.v3.GrpcStream.End.Kind;
 import dev.pinwheel.etcd.internal.v3.wire.WatchedChange;
 import dev.pinwheel.etcd.v3.kv.Header;
 import dev.pinwheel.etcd.v3.watch.WatchEvent;
@@ -378,10 +379,21 @@ final class Watch implements EventSource {
         });
     }
 
+    /**
+     * A server has ended the stream because of a response that is too large, and does not say for which watch. So each
+     * watch tries a stream of its own.
+     *
+     * @param isFinal whether the response was for this watch, and the member had cut it as far as it can
+     */
+    void tooLarge(MemberWatch by, boolean isFinal, GrpcStream.End how) {
+        steps.addIfCurrent(by, () -> isBehind = true);
+        ended(by, new GrpcStream.End(isFinal ? Kind.REFUSED : Kind.LOST, how.exception()));
+    }
+
     /** The member has ended this watch, or has not created it. */
     void ended(MemberWatch by, GrpcStream.End how) {
         steps.addIfCurrent(by, () -> {
-            if (how.kind() == GrpcStream.End.Kind.REFUSED) {
+            if (how.kind() == Kind.REFUSED) {
                 endNow(how.exception());
             } else {
                 leaveMember();

@@ -116,10 +116,10 @@ final class WatchResponses implements GrpcStream.Listener {
         groups.progressed(id, revision).ifPresent(stream::cancel);
     }
 
-    /** Another attempt would get the same change, so the watches end. */
+    /** Another attempt would get the same change, so the watches end. No other may join them meanwhile. */
     private void tooLarge(long id) {
         stream.ifOpen(open -> tell(
-                groups.find(id),
+                groups.receiving(id),
                 one -> one.watch()
                         .ended(
                                 one,

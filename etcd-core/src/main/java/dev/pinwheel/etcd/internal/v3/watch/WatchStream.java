@@ -259,7 +259,9 @@ final class WatchStream {
     /** The member or the connection has ended the stream. */
     void ended(GrpcStream.End end) {
         requests.execute(() -> {
-            if (watches.isFinal(end)) {
+            if (watches.isTooLarge(end)) {
+                endAll(one -> one.watch().tooLarge(one, isOwn && one.isCut(), end));
+            } else if (watches.isFinal(end)) {
                 endAll(one -> one.watch().ended(one, end));
             } else {
                 close();

@@ -225,14 +225,19 @@ public final class Watches implements AutoCloseable {
         }
     }
 
+    /** Returns whether a stream has ended because a response was too large. Members then have to cut theirs. */
+    boolean isTooLarge(GrpcStream.End end) {
+        boolean isTooLarge = String.valueOf(end.exception().get().getMessage()).contains(TOO_LARGE);
+        if (isTooLarge) {
+            areResponsesCut = true;
+        }
+        return isTooLarge;
+    }
+
     /** Counts the end of a stream. Returns whether its watches have to end, too. */
     boolean isFinal(GrpcStream.End end) {
         int rounds = failures.incrementAndGet() / streams.endpoints().size();
         RuntimeException reason = end.exception().get();
-        if (String.valueOf(reason.getMessage()).contains(TOO_LARGE)) {
-            areResponsesCut = true;
-            return false;
-        }
         return switch (end.kind()) {
             case COMPLETED, LOST -> false;
             case INVALID -> rounds >= ROUNDS_OF_ANOTHER_SERVER;
