@@ -37,6 +37,11 @@ public final class ActiveFaults {
 
     /** Returns the first fault that applies to a request. Decodes the request only if there are faults. */
     public Optional<FaultHit> hit(RequestRecord record) {
+        return hit(record, fault -> true);
+    }
+
+    /** Does the same as {@link #hit(RequestRecord)}, and skips the faults that make no sense for the request. */
+    public Optional<FaultHit> hit(RequestRecord record, Predicate<Fault> fits) {
         if (faults.isEmpty()) {
             return Optional.empty();
         }
@@ -44,7 +49,8 @@ public final class ActiveFaults {
         return hit(fault -> !(fault.fault() instanceof Fault.OfConnection)
                 && (received.isGrpc() || !(fault.fault() instanceof Fault.OfGrpc))
                 && (!record.isProbe() || fault.target().count().isEmpty())
-                && fault.target().includes(received));
+                && fault.target().includes(received)
+                && fits.test(fault.fault()));
     }
 
     /** Returns whether a fault resets the new connection of a member. */

@@ -312,8 +312,8 @@ public sealed interface Fault {
     /**
      * Answers a request for a v3 watch as if the revisions that it needs had been compacted: with a message that the
      * watch is created, and another one that it is cancelled. Use it with
-     * {@code Requests.path("/etcdserverpb.Watch/Watch")}. Other calls get the error "required revision has been
-     * compacted".
+     * {@code Requests.path("/etcdserverpb.Watch/Watch")}. It skips the messages that create no watch, such as requests
+     * for progress. Other calls get the error "required revision has been compacted".
      *
      * @param revision the compacted revision that the client sees, at least 1
      * @throws IllegalArgumentException if {@code revision} is less than 1

@@ -96,7 +96,7 @@ final class CallListener implements GrpcListener {
     private void receive(byte[] message) {
         RequestRecord record = recorder.record(call.method(), message);
         call.received(record, message.length);
-        if (faults.failsInstead(record)) {
+        if (faults.failsInstead(record, message)) {
             return;
         }
         try {

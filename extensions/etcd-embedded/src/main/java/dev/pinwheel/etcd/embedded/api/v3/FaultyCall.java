@@ -13,19 +13,22 @@ import java.util.Optional;
 /** Sends the responses of a gRPC call, unless a fault applies. Used on the server's thread only. */
 final class FaultyCall {
     private final GrpcCall call;
+    private final V3Member member;
     private final ActiveFaults faults;
     private Optional<FaultHit> responseFault = Optional.empty();
     private Duration delay = Duration.ZERO;
     private Runnable onEnd = () -> {};
 
-    FaultyCall(GrpcCall call, ActiveFaults faults) {
+    FaultyCall(GrpcCall call, V3Member member, ActiveFaults faults) {
         this.call = call;
+        this.member = member;
         this.faults = faults;
     }
 
     /** Applies a fault to a message of the client. Returns whether that replaces the execution of the request. */
-    boolean failsInstead(RequestRecord record) {
-        Optional<FaultHit> hit = faults.hit(record);
+    boolean failsInstead(RequestRecord record, byte[] message) {
+        Optional<FaultHit> hit = faults.hit(
+                record, fault -> !(fault instanceof Fault.CompactedWatch) || CompactedWatch.fits(call, message));
         if (hit.isEmpty()) {
             return false;
         }
@@ -35,7 +38,7 @@ final class FaultyCall {
             return false;
         }
         record.changedNothing();
-        respondInstead(hit.get());
+        respondInstead(hit.get(), message);
         return true;
     }
 
@@ -56,12 +59,12 @@ final class FaultyCall {
         }
     }
 
-    private void respondInstead(FaultHit hit) {
+    private void respondInstead(FaultHit hit, byte[] request) {
         Fault fault = hit.fault();
         if (fault instanceof Fault.Status status) {
             call.end(new GrpcStatus(status.code(), status.message()));
         } else if (fault instanceof Fault.CompactedWatch watch) {
-            CompactedWatch.answer(call, watch.revision());
+            CompactedWatch.answer(call, member, request, watch.revision());
         } else if (fault instanceof Fault.StallBeforeHead) {
             stall(hit);
         } else if (fault instanceof Fault.Answer answer) {

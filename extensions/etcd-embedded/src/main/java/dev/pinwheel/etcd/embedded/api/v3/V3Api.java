@@ -38,7 +38,8 @@ public final class V3Api {
 
     /** Returns a handler that records the messages of clients, and applies faults to them. */
     public GrpcHandler handler(String name, RequestJournal journal, ActiveFaults faults) {
-        return grpc -> open(grpc, new FaultyCall(grpc, faults), new CallRecorder(name, journal, grpc.metadata()));
+        return grpc ->
+                open(grpc, new FaultyCall(grpc, member, faults), new CallRecorder(name, journal, grpc.metadata()));
     }
 
     private GrpcListener open(GrpcCall grpc, FaultyCall faults, CallRecorder recorder) {
