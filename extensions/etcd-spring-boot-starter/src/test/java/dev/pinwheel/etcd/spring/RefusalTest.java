@@ -21,6 +21,7 @@ import org.springframework.boot.context.properties.EnableConfigurationProperties
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.cloud.context.config.annotation.RefreshScope;
 import org.springframework.cloud.context.environment.EnvironmentChangeEvent;
+import org.springframework.cloud.context.properties.ConfigurationPropertiesRebinder;
 import org.springframework.cloud.context.refresh.ContextRefresher;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationListener;
@@ -41,7 +42,7 @@ class RefusalTest extends ApplicationFixture {
         @Value("#{${expression:1} + 1}")
         void setExpression(int value) {}
 
-        @Scheduled(cron = "${cron:-}")
+        @Scheduled(cron = "${cron:0 0 3 * * *}", zone = "${zone:UTC}")
         @Scheduled(fixedDelayString = "${delay:PT1H}")
         void job() {}
 
@@ -105,8 +106,11 @@ class RefusalTest extends ApplicationFixture {
                 List.of("argument", SECRET, "argument is missing or"),
                 List.of("parameter", SECRET, "parameter is missing or"),
                 List.of("expression", SECRET, "expression is missing or"),
-                List.of("cron", SECRET, "not a valid cron expression"),
-                List.of("delay", SECRET, "not a valid duration"),
+                List.of("cron", SECRET, ". cron is missing or is not a valid schedule"),
+                List.of("cron", "", "not a valid schedule"),
+                List.of("zone", "Europe/Munich", ". zone is missing or"),
+                List.of("delay", SECRET, "not a valid schedule"),
+                List.of("delay", "0", "not a valid schedule"),
                 List.of("pool/size", SECRET, "pool.size in etcd key"),
                 List.of("pool/size", "0", "pool.size in etcd key"),
                 List.of("feature", "on", "NoClassDefFoundError"),
@@ -123,6 +127,33 @@ class RefusalTest extends ApplicationFixture {
 
         await().until(context.getBean(Shop.class)::getColor, "red"::equals);
         await().until(() -> states(context), List.of("current")::equals);
+    }
+
+    @Test
+    void placeholdersThatDouble_areRefusedUntilTheyAreGone(CapturedOutput output) {
+        StringBuilder doubling = new StringBuilder("p0=\n");
+        for (int i = 1; i <= 40; i++) {
+            doubling.append("p%d=${p%d}${p%d}\n".formatted(i, i - 1, i - 1));
+        }
+        etcd.kv().put("app/unused.properties", doubling.toString());
+        Shop shop = start(IMPORT).getBean(Shop.class);
+
+        assertThat(logOf(output, () -> etcd.kv().put("app/shop/color", "red")))
+                .contains("more than 10000 placeholders");
+        etcd.kv().put("app/unused.properties", "p40=${p0:}");
+
+        await().until(shop::getColor, "red"::equals);
+    }
+
+    @Test
+    void failureOfARebinding_isForgottenAfterTheRollback(CapturedOutput output) {
+        sources.add(Beans.class);
+        ApplicationContext context = start(OPTIONAL_IMPORT);
+
+        assertThat(logOf(output, () -> etcd.kv().put("app/pool/size", "0"))).contains("configuration refused");
+
+        assertThat(context.getBean(ConfigurationPropertiesRebinder.class).getErrors())
+                .isEmpty();
     }
 
     @Test

@@ -11,18 +11,24 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.commons.logging.LogFactory;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.beans.factory.InitializingBean;
 import org.springframework.beans.factory.annotation.Value;
+import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.cloud.context.config.annotation.RefreshScope;
+import org.springframework.cloud.context.environment.EnvironmentChangeEvent;
 import org.springframework.cloud.context.refresh.ContextRefresher;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Bean;
 import org.springframework.core.env.Environment;
 import org.springframework.core.env.PropertySource;
 
@@ -135,6 +141,51 @@ class ReloadTest extends ApplicationFixture {
 
         awaitLog(output, "a record or a constructor binds them: fixed.size");
         awaitLog(output, ": fixed.size, limits.maxSize" + System.lineSeparator());
+    }
+
+    @Test
+    void change_bindsOnlyItsBeans_andThenTellsListeners() {
+        sources.add(WithRoutes.class);
+        ConfigurableApplicationContext context = start(OPTIONAL_IMPORT);
+        Shop shop = context.getBean(Shop.class);
+        CompletableFuture<String> seen = new CompletableFuture<>();
+        context.addApplicationListener(event -> {
+            if (event instanceof EnvironmentChangeEvent change) {
+                seen.complete(change.getKeys() + " " + shop.getColor());
+            }
+        });
+
+        etcd.kv().put("app/shop/color", "red");
+
+        assertThat(seen).succeedsWithin(LIMIT).isEqualTo("[shop.color] red");
+        assertThat(context.getBean(Routes.class).bindings).hasValue(1);
+    }
+
+    static class WithRoutes {
+        @Bean
+        @ConfigurationProperties("routes")
+        Routes routes() {
+            return new Routes();
+        }
+    }
+
+    static class Routes implements InitializingBean {
+        final AtomicInteger bindings = new AtomicInteger();
+
+        @Override
+        public void afterPropertiesSet() {
+            bindings.incrementAndGet();
+        }
+    }
+
+    @Test
+    void profileWithPlaceholderOfItsOwnName_stopsNoReload() {
+        etcd.kv().put("app/application.yml", "spring.profiles.active: ${spring.profiles.active:dev}");
+        ApplicationContext context = start(IMPORT);
+
+        etcd.kv().put("app/shop/color", "red");
+
+        awaitColor(context, "red");
     }
 
     @Test

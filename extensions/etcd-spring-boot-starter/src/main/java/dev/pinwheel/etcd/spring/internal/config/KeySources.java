@@ -154,14 +154,22 @@ public final class KeySources {
     private void warnAbout(Pattern names, Stream<StoredProperty> properties, String reason) {
         List<String> found = properties
                 .filter(property -> names.matcher(property.name()).matches())
-                // A copy of the application's own files says again what is true already.
-                .filter(property -> !environment
-                        .resolvePlaceholders(property.value().toString())
-                        .equals(environment.resolvePlaceholders("${" + property.name() + ":}")))
+                .filter(property -> !repeatsEnvironment(property))
                 .map(StoredProperty::toString)
                 .toList();
         if (!found.isEmpty()) {
             warnings.add("these properties have no effect, " + reason + ": " + Names.list(found));
+        }
+    }
+
+    /** A copy of the application's own files says again what is true already. */
+    private boolean repeatsEnvironment(StoredProperty property) {
+        try {
+            return environment
+                    .resolvePlaceholders(property.value().toString())
+                    .equals(environment.resolvePlaceholders("${" + property.name() + ":}"));
+        } catch (IllegalArgumentException circular) {
+            return false;
         }
     }
 

@@ -1,5 +1,7 @@
 package dev.pinwheel.etcd.spring.internal.reload;
 
+import dev.pinwheel.etcd.spi.ServerText;
+import dev.pinwheel.etcd.spring.internal.client.SetupException;
 import dev.pinwheel.etcd.spring.internal.config.Decryption;
 import dev.pinwheel.etcd.spring.internal.config.Names;
 import dev.pinwheel.etcd.spring.internal.config.SourceGroup;
@@ -162,12 +164,20 @@ final class Change {
         return property != null && property.getValue() instanceof String text && text.contains("${");
     }
 
-    private static Optional<String> resolve(ConfigurationPropertyName name, ConfigurableEnvironment environment) {
+    /** Refuses new values that are too costly to resolve. Old ones are no reason, or nothing could correct them. */
+    private Optional<String> resolve(ConfigurationPropertyName name, ConfigurableEnvironment environment) {
+        LimitedPlaceholders placeholders = new LimitedPlaceholders(environment);
         try {
-            return Optional.ofNullable(Binder.get(environment)
+            return Optional.ofNullable(new Binder(ConfigurationPropertySources.get(environment), placeholders)
                     .bind(name, Bindable.of(String.class))
                     .orElse(null));
-        } catch (BindException circular) {
+        } catch (BindException circularOrCostly) {
+            if (placeholders.hasGivenUp() && environment.equals(after)) {
+                throw new SetupException(
+                        ServerText.printable(name.toString()) + " expands to more than "
+                                + LimitedPlaceholders.MAX_LOOKUPS + " placeholders.",
+                        "Nest them less deeply.");
+            }
             return Optional.empty();
         }
     }

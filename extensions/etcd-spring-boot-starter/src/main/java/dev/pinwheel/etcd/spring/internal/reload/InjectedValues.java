@@ -9,8 +9,6 @@ import java.lang.reflect.Modifier;
 import java.lang.reflect.Parameter;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -22,14 +20,11 @@ import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.config.DependencyDescriptor;
-import org.springframework.beans.factory.config.EmbeddedValueResolver;
 import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.context.annotation.Bean;
 import org.springframework.core.MethodParameter;
 import org.springframework.core.annotation.AnnotatedElementUtils;
-import org.springframework.format.datetime.standard.DurationFormatterUtils;
 import org.springframework.scheduling.annotation.Scheduled;
-import org.springframework.scheduling.support.CronExpression;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
@@ -48,8 +43,12 @@ final class InjectedValues {
             return ScopedProxyUtils.isScopedTarget(bean) ? ScopedProxyUtils.getOriginalBeanName(bean) : bean;
         }
 
-        Stream<String> names() {
-            return PLACEHOLDER.matcher(text).results().map(match -> match.group(1));
+        Stream<String> namesIn(Change change) {
+            return PLACEHOLDER
+                    .matcher(text)
+                    .results()
+                    .map(match -> match.group(1))
+                    .filter(name -> change.affects("${" + name + "}"));
         }
     }
 
@@ -123,24 +122,16 @@ final class InjectedValues {
 
     private void addSchedules(String bean, Method method) {
         for (Scheduled schedule : method.getAnnotationsByType(Scheduled.class)) {
-            addSchedule(
-                    bean,
+            String text = String.join(
+                    " ",
                     schedule.cron(),
-                    "cron expression",
-                    cron -> cron.equals(Scheduled.CRON_DISABLED) ? cron : CronExpression.parse(cron));
-            Stream.of(schedule.fixedDelayString(), schedule.fixedRateString(), schedule.initialDelayString())
-                    .forEach(text -> addSchedule(bean, text, "duration", DurationFormatterUtils::detectAndParse));
-        }
-    }
-
-    private void addSchedule(String bean, String text, String expected, Function<String, Object> parser) {
-        if (change.affects(text)) {
-            places.add(new Place(bean, text, expected, () -> {
-                String resolved = new EmbeddedValueResolver(factory).resolveStringValue(text);
-                if (resolved != null && !resolved.isEmpty()) {
-                    Objects.requireNonNull(parser.apply(resolved));
-                }
-            }));
+                    schedule.zone(),
+                    schedule.fixedDelayString(),
+                    schedule.fixedRateString(),
+                    schedule.initialDelayString());
+            if (change.affects(text)) {
+                places.add(new Place(bean, text, "schedule", () -> ScheduleCheck.run(schedule, factory)));
+            }
         }
     }
 
@@ -149,7 +140,7 @@ final class InjectedValues {
         for (Place place : places) {
             if (!works(place)) {
                 throw new SetupException(
-                        Names.list(place.names().toList()) + " is missing or is not a valid " + place.expected()
+                        Names.list(place.namesIn(change).toList()) + " is missing or is not a valid " + place.expected()
                                 + " for the bean " + place.beanName() + ".",
                         Reload.REMEDY);
             }
@@ -172,8 +163,7 @@ final class InjectedValues {
     List<String> keptBySingletons() {
         return places.stream()
                 .filter(place -> factory.containsSingleton(place.bean()))
-                .flatMap(Place::names)
-                .filter(name -> change.affects("${" + name + "}"))
+                .flatMap(place -> place.namesIn(change))
                 .distinct()
                 .sorted()
                 .toList();
