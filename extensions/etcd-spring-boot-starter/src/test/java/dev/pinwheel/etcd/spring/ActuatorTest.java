@@ -34,8 +34,11 @@ import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.cloud.endpoint.RefreshEndpoint;
 import org.springframework.context.ApplicationContext;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Lazy;
 import org.springframework.context.annotation.Primary;
+import org.springframework.context.annotation.Scope;
 import org.springframework.core.io.ClassPathResource;
 import org.springframework.security.crypto.encrypt.Encryptors;
 import org.springframework.test.util.ReflectionTestUtils;
@@ -94,7 +97,7 @@ class ActuatorTest extends ApplicationFixture {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void twoClients_haveAnIndicatorEach(boolean hasPrimary) {
+    void secondClientThatIsDown_hasAnEntryThatIsNotDown(boolean hasPrimary) {
         sources.add(hasPrimary ? PrimaryClient.class : FirstClient.class);
         sources.add(ClosedClient.class);
         ApplicationContext context = start();
@@ -102,11 +105,54 @@ class ActuatorTest extends ApplicationFixture {
         Object composite = context.getBean(hasPrimary ? "etcdClientsHealthContributor" : "etcdHealthContributor");
 
         assertThat(healthOf(ReflectionTestUtils.invokeMethod(composite, "getContributor", "closed")))
-                .startsWith("DOWN");
+                .startsWith("UNKNOWN")
+                .contains("closed");
         Object first = hasPrimary
                 ? context.getBean("etcdHealthIndicator")
                 : ReflectionTestUtils.invokeMethod(composite, "getContributor", "first");
         await().until(() -> healthOf(first).startsWith("UP"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void prototypeAndLazyClients_areNotBuiltForTheHealth(boolean hasPrimary) {
+        sources.addAll(
+                List.of(hasPrimary ? PrimaryClient.class : FirstClient.class, TenantClients.class, LazyClient.class));
+        ConfigurableApplicationContext context = start();
+        Object composite = context.getBean(hasPrimary ? "etcdClientsHealthContributor" : "etcdHealthContributor");
+        Object lazy = ReflectionTestUtils.invokeMethod(composite, "getContributor", "lazy");
+
+        assertThat(ReflectionTestUtils.<Object>invokeMethod(composite, "getContributor", "tenant"))
+                .isNull();
+        assertThat(healthOf(lazy)).startsWith("UNKNOWN");
+        assertThat(context.getBeanFactory().containsSingleton("lazy")).isFalse();
+        context.getBean("lazy");
+        await().until(() -> healthOf(lazy).startsWith("UP"));
+    }
+
+    @Test
+    void onlyClientBesideAPrototype_decidesTheStatus() {
+        sources.addAll(List.of(ClosedClient.class, TenantClients.class));
+        Object composite = start().getBean("etcdHealthContributor");
+
+        assertThat(healthOf(ReflectionTestUtils.invokeMethod(composite, "getContributor", "closed")))
+                .startsWith("DOWN");
+    }
+
+    static class TenantClients {
+        @Bean
+        @Scope("prototype")
+        EtcdClient tenant(String endpoint) {
+            return builder(endpoint).build();
+        }
+    }
+
+    static class LazyClient {
+        @Bean
+        @Lazy
+        EtcdClient lazy(@Value("${pinwheel.etcd.endpoints}") String endpoint) {
+            return builder(endpoint).build();
+        }
     }
 
     static class FirstClient {
@@ -154,7 +200,7 @@ class ActuatorTest extends ApplicationFixture {
 
     @Test
     @Tag("slow")
-    void refreshEndpoint_whileEtcdIsAway_returns503() {
+    void refreshWithoutEtcd_is200UntilAnOptionalImportWasRead() {
         sources.set(0, WithActuator.class);
         member.kill();
         ApplicationContext context = start(
@@ -162,7 +208,17 @@ class ActuatorTest extends ApplicationFixture {
                 "pinwheel.etcd.config.watch=false",
                 "management.endpoints.web.exposure.include=refresh");
 
-        assertThat(context.getBean(WaitingRefresh.class).refresh().getStatus()).isEqualTo(503);
+        WaitingRefresh endpoint = context.getBean(WaitingRefresh.class);
+
+        WebEndpointResponse<Object> response = endpoint.refresh();
+        assertThat(response.getStatus()).isEqualTo(200);
+        assertThat(response.getBody()).isEqualTo(Set.of());
+
+        member.restart();
+        await().until(() ->
+                endpoint.refresh().getStatus() == 200 && health(context).contains("configuration=CURRENT"));
+        member.kill();
+        assertThat(endpoint.refresh().getStatus()).isEqualTo(503);
     }
 
     @Test

@@ -2,9 +2,8 @@ package dev.pinwheel.etcd.spring.internal.actuator;
 
 import dev.pinwheel.etcd.spring.internal.config.ConfigStatus;
 import dev.pinwheel.etcd.v3.EtcdClient;
-import java.util.Map;
-import java.util.TreeMap;
 import java.util.function.Supplier;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.actuate.autoconfigure.health.ConditionalOnEnabledHealthIndicator;
 import org.springframework.boot.actuate.health.CompositeHealthContributor;
 import org.springframework.boot.actuate.health.Health;
@@ -25,24 +24,24 @@ public class Boot3HealthConfiguration {
     @Bean
     @ConditionalOnSingleCandidate(EtcdClient.class)
     @ConditionalOnMissingBean(name = {"etcdHealthIndicator", "etcdHealthContributor"})
-    CompositeHealthContributor etcdClientsHealthContributor(EtcdClient primary, Map<String, EtcdClient> clients) {
-        Map<String, EtcdClient> others = new TreeMap<>(clients);
-        others.values().remove(primary);
-        return CompositeHealthContributor.fromMap(others, etcd -> indicator(() -> HealthReport.of(etcd)));
+    CompositeHealthContributor etcdClientsHealthContributor(EtcdClient primary, ConfigurableListableBeanFactory beans) {
+        return CompositeHealthContributor.fromMap(
+                new ClientReports(beans).beside(primary), Boot3HealthConfiguration::indicator);
     }
 
     @Bean
     @ConditionalOnSingleCandidate(EtcdClient.class)
     @ConditionalOnMissingBean(name = {"etcdHealthIndicator", "etcdHealthContributor"})
     HealthIndicator etcdHealthIndicator(EtcdClient etcd, ConfigStatus config) {
-        return indicator(() -> HealthReport.of(etcd, config));
+        return indicator(() -> HealthReport.of(etcd).with(config));
     }
 
     @Bean
     @ConditionalOnBean(EtcdClient.class)
     @ConditionalOnMissingBean(name = {"etcdHealthIndicator", "etcdHealthContributor"})
-    CompositeHealthContributor etcdHealthContributor(Map<String, EtcdClient> clients, ConfigStatus config) {
-        return CompositeHealthContributor.fromMap(clients, etcd -> indicator(() -> HealthReport.of(etcd, config)));
+    CompositeHealthContributor etcdHealthContributor(ConfigurableListableBeanFactory beans, ConfigStatus config) {
+        return CompositeHealthContributor.fromMap(
+                new ClientReports(beans).all(config), Boot3HealthConfiguration::indicator);
     }
 
     private static HealthIndicator indicator(Supplier<HealthReport> reports) {

@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.TreeMap;
+import org.springframework.beans.BeansException;
 
 /** What the health indicator says, in every version of Spring Boot. */
 record HealthReport(String status, Map<String, String> details) {
@@ -18,17 +19,20 @@ record HealthReport(String status, Map<String, String> details) {
      * The configuration never makes it {@code DOWN}: one wrong value would take down all instances at once, and a
      * missing import is one that the application has called optional.
      */
-    static HealthReport of(EtcdClient etcd, ConfigStatus config) {
-        HealthReport cluster = of(etcd);
+    HealthReport with(ConfigStatus config) {
         return config.report()
                 .map(report -> {
-                    Map<String, String> details = new LinkedHashMap<>(cluster.details);
-                    details.put("configuration", report.state() + ": " + report.detail());
+                    Map<String, String> all = new LinkedHashMap<>(details);
+                    all.put("configuration", report.state() + ": " + report.detail());
                     boolean isIncomplete = config.hasNothing() || report.state() == ConfigStatus.State.NEVER_READ;
-                    return new HealthReport(
-                            isIncomplete && cluster.status.equals("UP") ? "UNKNOWN" : cluster.status, details);
+                    return new HealthReport(isIncomplete && status.equals("UP") ? "UNKNOWN" : status, all);
                 })
-                .orElse(cluster);
+                .orElse(this);
+    }
+
+    /** Keeps the details, with a status that does not take the application down. */
+    HealthReport neverDown() {
+        return status.equals("DOWN") ? new HealthReport("UNKNOWN", details) : this;
     }
 
     static HealthReport of(EtcdClient etcd) {
@@ -39,7 +43,7 @@ record HealthReport(String status, Map<String, String> details) {
                     .forEach(member ->
                             details.put(member.endpoint().toString(), member.status() + ": " + member.description()));
             return new HealthReport(health.isAvailable() ? "UP" : "DOWN", details);
-        } catch (EtcdException | IllegalStateException e) {
+        } catch (EtcdException | IllegalStateException | BeansException e) {
             return new HealthReport("DOWN", Map.of("error", String.valueOf(e.getMessage())));
         }
     }

@@ -38,6 +38,12 @@ public final class ConfigStatus {
         return hasNothing;
     }
 
+    /** Returns whether all imports are optional, and no read of them has ever succeeded. */
+    public boolean hasNeverRead() {
+        return hasNothing
+                && report().filter(now -> now.state() == State.NEVER_READ).isPresent();
+    }
+
     public void applied(Report next) {
         hasNothing = false;
         report = next;

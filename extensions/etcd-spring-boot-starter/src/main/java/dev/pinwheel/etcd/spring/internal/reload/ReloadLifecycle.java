@@ -73,7 +73,9 @@ final class ReloadLifecycle implements SmartLifecycle, ApplicationListener<Envir
         if (now == null) {
             return imports.isEmpty() ? new Outcome.Applied(List.of()) : ConfigWatch.STOPPED;
         }
-        return now.watch().refreshAndWait();
+        Outcome outcome = now.watch().refreshAndWait();
+        // An application that runs without its optional imports still has other sources to refresh.
+        return outcome instanceof Outcome.NotRead && status.hasNeverRead() ? new Outcome.Applied(List.of()) : outcome;
     }
 
     /** Runs before Spring Cloud binds the beans again. */

@@ -1,0 +1,55 @@
+package dev.pinwheel.etcd.spring.internal.actuator;
+
+import dev.pinwheel.etcd.spring.internal.config.ConfigStatus;
+import dev.pinwheel.etcd.v3.EtcdClient;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import org.springframework.beans.factory.BeanFactoryUtils;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+
+/**
+ * The health of an application's clients, by the names of their beans. It builds no client: prototypes have no entry,
+ * and a lazy client is {@code UNKNOWN} until the application uses it.
+ */
+final class ClientReports {
+    private final ConfigurableListableBeanFactory beans;
+    private final List<String> names;
+
+    ClientReports(ConfigurableListableBeanFactory beans) {
+        this.beans = beans;
+        names = List.of(BeanFactoryUtils.beanNamesForTypeIncludingAncestors(beans, EtcdClient.class, false, false));
+    }
+
+    /** Returns the reports of the clients beside the primary one, which alone decides the application's status. */
+    Map<String, Supplier<HealthReport>> beside(EtcdClient primary) {
+        Map<String, Supplier<HealthReport>> reports = new TreeMap<>();
+        for (String name : names) {
+            if (!isBuilt(name) || !primary.equals(beans.getBean(name))) {
+                reports.put(name, () -> report(name).neverDown());
+            }
+        }
+        return reports;
+    }
+
+    /** Returns the reports of an application without a primary client. Of several clients, none decides the status. */
+    Map<String, Supplier<HealthReport>> all(ConfigStatus config) {
+        Map<String, Supplier<HealthReport>> reports = new TreeMap<>();
+        for (String name : names) {
+            reports.put(
+                    name, () -> (names.size() == 1 ? report(name) : report(name).neverDown()).with(config));
+        }
+        return reports;
+    }
+
+    private HealthReport report(String name) {
+        return isBuilt(name)
+                ? HealthReport.of(beans.getBean(name, EtcdClient.class))
+                : new HealthReport("UNKNOWN", Map.of("client", "not built yet"));
+    }
+
+    private boolean isBuilt(String name) {
+        return beans.containsSingleton(name) || !beans.containsLocalBean(name);
+    }
+}
