@@ -96,11 +96,17 @@ class ImportTest extends ApplicationFixture {
                 "pinwheel.etcd.ssl.bundel=a",
                 "pinwheel.etcd.config.watch=true",
                 "pinwheel.etcd.other.name=a",
+                "pinwheel.etcd.discovery.enable=true",
+                "pinwheel.etcd.discovery.metadata.zone=eu",
+                "pinwheel.etcd.lockregistry.tll=5s",
+                "pinwheel.etcd.shedlock.enable=true",
+                "pinwheel.etcd.shedlock.prefix=jobs/",
                 "pinwheel.etcd.responseTimeout=5s");
 
         assertThat(output)
                 .contains("addresses belong in pinwheel.etcd.endpoints")
-                .contains("does not know them: pinwheel.etcd.endpoint, pinwheel.etcd.ssl.bundel"
+                .contains("does not know them: pinwheel.etcd.discovery.enable, pinwheel.etcd.endpoint,"
+                        + " pinwheel.etcd.lockregistry.tll, pinwheel.etcd.shedlock.enable, pinwheel.etcd.ssl.bundel"
                         + System.lineSeparator());
     }
 

@@ -1,11 +1,15 @@
 package dev.pinwheel.etcd.spring.internal.client;
 
 import dev.pinwheel.etcd.spi.ServerText;
+import dev.pinwheel.etcd.spring.internal.discovery.DiscoveryProperties;
+import dev.pinwheel.etcd.spring.internal.locks.LockRegistryConfiguration;
+import dev.pinwheel.etcd.spring.internal.locks.ShedLockConfiguration;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import org.apache.commons.logging.LogFactory;
+import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
 import org.springframework.boot.context.properties.source.IterableConfigurationPropertySource;
@@ -13,13 +17,21 @@ import org.springframework.core.env.Environment;
 
 /** Finds misspelled names in {@code pinwheel.etcd} and its groups. Other groups may belong to other configurations. */
 final class UnknownSettings {
-    private static final ConfigurationPropertyName PREFIX = ConfigurationPropertyName.of(EtcdProperties.PREFIX);
+    private static final List<Class<?>> GROUPS = List.of(
+            EtcdProperties.class,
+            DiscoveryProperties.class,
+            LockRegistryConfiguration.Settings.class,
+            ShedLockConfiguration.Settings.class);
 
     private UnknownSettings() {}
 
     static void warn(Environment environment) {
-        List<ConfigurationPropertyName> known =
-                namesIn(EtcdProperties.class, PREFIX).toList();
+        List<ConfigurationPropertyName> known = GROUPS.stream()
+                .flatMap(group -> namesIn(
+                        group,
+                        ConfigurationPropertyName.of(group.getAnnotation(ConfigurationProperties.class)
+                                .value())))
+                .toList();
         List<String> unknown = StreamSupport.stream(
                         ConfigurationPropertySources.get(environment).spliterator(), false)
                 .filter(IterableConfigurationPropertySource.class::isInstance)
