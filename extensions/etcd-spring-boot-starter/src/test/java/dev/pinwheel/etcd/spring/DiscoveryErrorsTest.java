@@ -1,13 +1,20 @@
 package dev.pinwheel.etcd.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 import static org.springframework.boot.availability.ReadinessState.ACCEPTING_TRAFFIC;
 import static org.springframework.boot.availability.ReadinessState.REFUSING_TRAFFIC;
 
+import dev.pinwheel.etcd.Credentials;
+import dev.pinwheel.etcd.RefusedException;
+import dev.pinwheel.etcd.auth.PermissionType;
 import dev.pinwheel.etcd.v3.EtcdClient;
+import dev.pinwheel.etcd.v3.kv.KeyRange;
 import java.lang.reflect.Proxy;
+import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
@@ -15,8 +22,11 @@ import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.boot.availability.AvailabilityChangeEvent;
 import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.cloud.client.discovery.DiscoveryClient;
+import org.springframework.cloud.client.discovery.ReactiveDiscoveryClient;
 import org.springframework.cloud.client.discovery.event.HeartbeatEvent;
 import org.springframework.cloud.client.discovery.event.InstanceRegisteredEvent;
+import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
 
 /** Only a shutdown ends the threads that register the instance and follow the services. */
@@ -55,6 +65,62 @@ class DiscoveryErrorsTest extends DiscoveryFixture {
         awaitHosts(startShop(HOST, PORT), "shop", "shop.test");
 
         assertThat(output).contains("cannot register", "discovery cannot read", "OutOfMemoryError: on purpose");
+    }
+
+    @Test
+    void listenerThatBlocks_stopsNeither() {
+        ConfigurableApplicationContext context = startShop(HOST, PORT, LONG_TTL);
+        awaitHosts(context, "shop", "shop.test");
+        CompletableFuture<Void> end = new CompletableFuture<>();
+        context.addApplicationListener(event -> {
+            if (event instanceof HeartbeatEvent || event instanceof InstanceRegisteredEvent) {
+                end.join();
+            }
+        });
+
+        try {
+            for (int round = 0; round < 2; round++) {
+                AvailabilityChangeEvent.publish(context, REFUSING_TRAFFIC);
+                awaitHosts(context, "shop");
+                AvailabilityChangeEvent.publish(context, ACCEPTING_TRAFFIC);
+                awaitHosts(context, "shop", "shop.test");
+            }
+        } finally {
+            end.complete(null);
+        }
+    }
+
+    @Test
+    @Tag("slow") // Waits for the pause after a failure.
+    void refusedFirstRead_failsTheProbeUntilTheRightIsThere(CapturedOutput output) {
+        add("pay", "a");
+        etcd.auth().users().add("app", SECRET);
+        etcd.auth().roles().add("app");
+        etcd.auth().users().grant("app", "app");
+        enableAuthentication();
+        ApplicationContext context =
+                startShop(HOST, PORT, "pinwheel.etcd.username=app", "pinwheel.etcd.password=" + SECRET);
+        DiscoveryClient discovery = context.getBean(DiscoveryClient.class);
+
+        assertThatThrownBy(discovery::probe)
+                .isInstanceOf(RefusedException.class)
+                .hasMessageContaining("the right to read services/");
+        assertThat(context.getBean(ReactiveDiscoveryClient.class)
+                        .reactiveProbe()
+                        .toFuture())
+                .failsWithin(LIMIT)
+                .withThrowableThat()
+                .withCauseInstanceOf(RefusedException.class);
+        assertThat(hosts(context, "pay")).isEmpty();
+        awaitLog(output, "the right to read and write services/shop/");
+
+        try (EtcdClient root = builder(member.uri().toString())
+                .credentials(new Credentials("root", SECRET))
+                .build()) {
+            root.auth().roles().grant("app", PermissionType.READ, KeyRange.prefix("services/"));
+        }
+        await().ignoreException(RefusedException.class).until(discovery::getServices, List.of("pay")::equals);
+        assertThat(output).containsOnlyOnce("discovery cannot read");
     }
 
     @Test

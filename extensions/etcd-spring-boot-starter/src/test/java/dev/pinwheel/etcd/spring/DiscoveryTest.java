@@ -138,6 +138,25 @@ class DiscoveryTest extends DiscoveryFixture {
     }
 
     @Test
+    @Tag("slow")
+    @Tag("real-time")
+    void shutdownAfterAnOutage_leavesWithoutTheGrace() {
+        ConfigurableApplicationContext shop = startShop(HOST, PORT, LONG_TTL);
+        ApplicationContext caller = startShop(DISCOVERY + "outage-grace=1h");
+        awaitHosts(caller, "shop", "shop.test");
+
+        member.pause();
+        await().during(Duration.ofSeconds(10))
+                .until(() -> !hosts(caller, "shop").isEmpty());
+        member.resume();
+        add("pay", "a");
+        awaitHosts(caller, "pay", "a");
+        shop.close();
+
+        awaitHosts(caller, "shop");
+    }
+
+    @Test
     void switchesAndOwnBeans_leaveOutTheirParts() {
         ApplicationContextRunner off = new ApplicationContextRunner()
                 .withConfiguration(AutoConfigurations.of(EtcdDiscoveryAutoConfiguration.class))

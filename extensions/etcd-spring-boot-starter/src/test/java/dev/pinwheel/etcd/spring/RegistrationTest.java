@@ -2,6 +2,7 @@ package dev.pinwheel.etcd.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import static org.springframework.boot.availability.ReadinessState.ACCEPTING_TRAFFIC;
 import static org.springframework.boot.availability.ReadinessState.REFUSING_TRAFFIC;
 
@@ -13,12 +14,15 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.availability.AvailabilityChangeEvent;
 import org.springframework.boot.availability.LivenessState;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
+import org.springframework.cloud.client.serviceregistry.AutoServiceRegistrationAutoConfiguration;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.util.ClassUtils;
 
 class RegistrationTest extends DiscoveryFixture {
     /** The keys and values are a stored format. */
@@ -38,6 +42,37 @@ class RegistrationTest extends DiscoveryFixture {
         String address = key.substring(key.lastIndexOf('/') + 1);
         assertThat(entry.value()).isEqualTo("{\"Op\":0,\"Addr\":\"" + address + "\",\"Metadata\":" + metadata + "}");
         assertThat(etcd.leases().times(entry.leaseId()).granted()).hasSeconds(15);
+    }
+
+    @Test
+    void propertyThatTheWebServerDoesNotKnow_isNoTls() {
+        assumeTrue(ClassUtils.isPresent("org.springframework.boot.web.server.Ssl", null), "needs Boot's web server");
+        startShop(HOST, PORT, "server.ssl.keystore-dir=/etc/tls");
+
+        assertThat(awaitKey(KEY).value()).doesNotContain("secure");
+    }
+
+    @Test
+    void failFastOfSpringCloud_findsTheRegistration() {
+        sources.add(WithAutoRegistration.class);
+        startShop(HOST, PORT, "spring.cloud.service-registry.auto-registration.fail-fast=true");
+
+        awaitKey(KEY);
+    }
+
+    @ImportAutoConfiguration(AutoServiceRegistrationAutoConfiguration.class)
+    static class WithAutoRegistration {}
+
+    @Test
+    void shutdown_leavesTheKeyOfANewerProcess(CapturedOutput output) {
+        ConfigurableApplicationContext context = startShop(HOST, PORT, LONG_TTL);
+        awaitLog(output, "registered in etcd");
+        etcd.kv().put(KEY, "{\"Addr\":\"shop.test:8080\"}");
+        KeyValue newer = awaitKey(KEY);
+
+        context.close();
+
+        assertThat(etcd.kv().get(KEY)).contains(newer);
     }
 
     @Test
@@ -91,6 +126,7 @@ class RegistrationTest extends DiscoveryFixture {
         member.kill();
         ApplicationContext context = startShop(HOST, PORT);
         assertThat(hosts(context, "shop")).isEmpty();
+        assertThat(context.getBean(DiscoveryClient.class).getServices()).isEmpty();
         awaitLog(output, "cannot register");
 
         member.restart();

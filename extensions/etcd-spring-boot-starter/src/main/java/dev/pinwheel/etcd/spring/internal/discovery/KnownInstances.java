@@ -21,7 +21,7 @@ import org.springframework.cloud.client.ServiceInstance;
  *
  * <p>An outage expires the leases of instances that still serve, and they need some time to register again. So the
  * instances from before an outage stay for a grace period after it. One that has written its key since then has reached
- * etcd, and leaves at once when that key is deleted.
+ * etcd, and leaves at once when that key is deleted. The {@link Registrar} relies on that.
  */
 final class KnownInstances {
     /** A mirror is confirmed every five seconds, and the election of a leader can delay that. */
@@ -63,14 +63,19 @@ final class KnownInstances {
         }
     }
 
+    /** Notes a write of a key, which {@link #update} misses if the key is deleted right afterwards. */
+    void written(KeyValue entry) {
+        beforeOutage.computeIfPresent(
+                entry.keyBytes(), (key, old) -> old.entry().equals(entry) ? old : null);
+    }
+
     /** Takes all entries below the prefix, and returns the instances of each service in the order of their keys. */
     Map<String, List<ServiceInstance>> update(List<KeyValue> entries) {
         Map<Bytes, Known> next = new HashMap<>();
         for (KeyValue entry : entries) {
             Known known = read(entry, stored.get(entry.keyBytes()));
             next.put(entry.keyBytes(), known);
-            beforeOutage.computeIfPresent(
-                    entry.keyBytes(), (key, old) -> old.entry().equals(entry) ? old : null);
+            written(entry);
         }
         if (isInOutage && !next.equals(stored)) {
             lastChangeInOutage = outageEnd;

@@ -12,10 +12,14 @@ import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.cloud.commons.util.InetUtils;
 import org.springframework.cloud.commons.util.InetUtilsProperties;
 import org.springframework.core.env.Environment;
+import org.springframework.util.ClassUtils;
 import org.springframework.util.StringUtils;
 
 /** Finds out how others reach this application. */
 final class LocalInstance {
+    /** Boot 4 has this class only together with a web server. */
+    private static final String SSL_SETTINGS = "org.springframework.boot.web.server.Ssl";
+
     private final DiscoveryProperties properties;
     private final Environment environment;
     private final String name;
@@ -96,10 +100,12 @@ final class LocalInstance {
         }
     }
 
-    /** As in Boot, any property below {@code server.ssl} switches TLS on. */
+    /** As in Boot, any property below {@code server.ssl} that the web server knows switches TLS on. */
     private static boolean serverHasTls(Binder binder) {
+        Bindable<?> settings = ClassUtils.isPresent(SSL_SETTINGS, null)
+                ? Bindable.of(ClassUtils.resolveClassName(SSL_SETTINGS, null))
+                : Bindable.mapOf(String.class, Object.class);
         return binder.bind("server.ssl.enabled", Boolean.class)
-                .orElseGet(() -> binder.bind("server.ssl", Bindable.mapOf(String.class, Object.class))
-                        .isBound());
+                .orElseGet(() -> binder.bind("server.ssl", settings).isBound());
     }
 }

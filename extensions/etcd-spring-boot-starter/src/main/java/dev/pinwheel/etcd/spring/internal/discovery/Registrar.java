@@ -1,5 +1,6 @@
 package dev.pinwheel.etcd.spring.internal.discovery;
 
+import dev.pinwheel.etcd.EtcdException;
 import dev.pinwheel.etcd.spi.ServerText;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import dev.pinwheel.etcd.v3.kv.Put;
@@ -30,20 +31,24 @@ final class Registrar implements SmartLifecycle, ApplicationListener<Availabilit
     /** Limits how long an outage delays the shutdown. */
     private static final Duration DEADLINE = Duration.ofSeconds(5);
 
+    /** Leaves most of that time for the deletion, which matters more than the read before it. */
+    private static final Duration READ_DEADLINE = Duration.ofSeconds(1);
+
     private final EtcdClient etcd;
     private final DiscoveryProperties properties;
     private final EndpointFormat format;
     private final LocalInstance local;
-    private final ApplicationEventPublisher events;
+    private final ApplicationEventPublisher publisher;
     private volatile boolean isReady;
     private volatile @Nullable Worker worker;
 
-    Registrar(EtcdClient etcd, DiscoveryProperties properties, LocalInstance local, ApplicationEventPublisher events) {
+    Registrar(
+            EtcdClient etcd, DiscoveryProperties properties, LocalInstance local, ApplicationEventPublisher publisher) {
         this.etcd = etcd.withDeadline(DEADLINE);
         this.properties = properties;
         this.format = new EndpointFormat(properties.prefix(), JsonParserFactory.getJsonParser());
         this.local = local;
-        this.events = events;
+        this.publisher = publisher;
     }
 
     @Override
@@ -88,6 +93,8 @@ final class Registrar implements SmartLifecycle, ApplicationListener<Availabilit
         private final Instance instance;
         private final Put put;
         private final String key;
+        private final Failures failures;
+        private final EventThread events = new EventThread(publisher);
         private final Semaphore changes = new Semaphore(0);
         private final Thread thread = new Thread(this::run, "etcd-registration");
         private volatile boolean isStopped;
@@ -95,12 +102,11 @@ final class Registrar implements SmartLifecycle, ApplicationListener<Availabilit
         /** The time in nanoseconds until which callers may still choose this instance. */
         private volatile long knownUntil = System.nanoTime();
 
-        private boolean hasFailed;
-
         Worker(Instance instance) {
             this.instance = instance;
             this.put = format.write(instance);
             this.key = ServerText.printable(put.keyBytes().utf8());
+            this.failures = new Failures("read and write " + properties.prefix() + instance.getServiceId() + "/");
         }
 
         private void run() {
@@ -117,37 +123,43 @@ final class Registrar implements SmartLifecycle, ApplicationListener<Availabilit
             }
         }
 
-        @SuppressWarnings("try") // The registration only has to stay open.
         private void stayRegisteredWhileReady() throws InterruptedException {
-            try (Registration unused = etcd.leases().register(put, properties.ttl())) {
-                hasFailed = false;
+            try (Registration registration = etcd.leases().register(put, properties.ttl())) {
+                failures.clear();
                 LOG.info("registered in etcd as " + key);
-                announce();
+                events.publish(new InstanceRegisteredEvent<>(Registrar.this, instance));
                 while (isReady && !isStopped) {
                     changes.acquire();
                 }
                 LOG.info("ending the registration of " + key);
+                writeAgain(registration);
             } catch (InterruptedException stopped) {
                 throw stopped;
             } catch (Throwable e) {
-                if (!hasFailed && !isStopped) {
-                    LOG.warn("cannot register " + key + " for now, and will try again: " + Failures.reason(e));
+                if (failures.add(e) && !isStopped) {
+                    LOG.warn("cannot register " + key + " for now, and will try again: " + failures.reason(e));
                 }
-                hasFailed = true;
                 boolean unused = changes.tryAcquire(PAUSE_MILLIS, TimeUnit.MILLISECONDS);
                 return;
             }
             knownUntil = System.nanoTime() + properties.shutdownDelay().toNanos();
         }
 
-        private void announce() {
+        /**
+         * Shows callers that the following deletion is no expiry, for which they would keep this instance after an
+         * outage. Leaves the key alone if a newer process with the same address has written it.
+         */
+        private void writeAgain(Registration registration) {
             try {
-                events.publishEvent(new InstanceRegisteredEvent<>(Registrar.this, instance));
-            } catch (Throwable e) {
-                LOG.warn("a listener for InstanceRegisteredEvent has failed", e);
+                etcd.withDeadline(READ_DEADLINE)
+                        .kv()
+                        .get(put.keyBytes().utf8())
+                        .filter(entry ->
+                                entry.modRevision() <= registration.position().revision())
+                        .ifPresent(entry -> registration.update(entry.valueBytes()));
+            } catch (EtcdException e) {
+                LOG.info("callers may keep " + key + " for a while: " + e.getMessage());
             }
-            Thread.interrupted(); // A listener's interrupt must not end the thread. That of stop() comes with
-            // isStopped.
         }
 
         /** Deletes the key, and gives the callers time to learn of that. */
@@ -155,12 +167,13 @@ final class Registrar implements SmartLifecycle, ApplicationListener<Availabilit
             isStopped = true;
             changes.release();
             try {
-                thread.join(DEADLINE.toMillis() + PAUSE_MILLIS);
+                thread.join(DEADLINE.toMillis());
                 TimeUnit.NANOSECONDS.sleep(knownUntil - System.nanoTime());
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
             } finally {
                 thread.interrupt();
+                events.stop();
             }
         }
     }

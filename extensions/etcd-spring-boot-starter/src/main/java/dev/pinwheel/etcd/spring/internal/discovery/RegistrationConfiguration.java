@@ -4,9 +4,11 @@ import dev.pinwheel.etcd.v3.EtcdClient;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.cloud.client.serviceregistry.AutoServiceRegistration;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Fallback;
 
 /** The registration of this instance, unless the application has its own. */
 @Configuration(proxyBeanMethods = false)
@@ -19,5 +21,13 @@ public class RegistrationConfiguration {
     @Bean
     Registrar etcdRegistrar(EtcdClient etcd, DiscoveryProperties properties, ApplicationContext context) {
         return new Registrar(etcd, properties, new LocalInstance(properties, context.getEnvironment()), context);
+    }
+
+    /** With {@code fail-fast}, Spring Cloud fails the start unless there is exactly one such bean to choose. */
+    @Bean
+    @Fallback
+    @ConditionalOnBooleanProperty("spring.cloud.service-registry.auto-registration.fail-fast")
+    AutoServiceRegistration etcdAutoServiceRegistration() {
+        return new AutoServiceRegistration() {};
     }
 }

@@ -1,15 +1,21 @@
 package dev.pinwheel.etcd.spring.internal.discovery;
 
+import dev.pinwheel.etcd.RefusedException;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import dev.pinwheel.etcd.v3.kv.KeyRange;
+import dev.pinwheel.etcd.v3.watch.KeyChange;
 import dev.pinwheel.etcd.v3.watch.Mirror;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Semaphore;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
+import org.jspecify.annotations.Nullable;
 import org.springframework.boot.json.JsonParserFactory;
 import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.client.discovery.event.HeartbeatEvent;
@@ -27,21 +33,28 @@ final class ServiceDirectory implements AutoCloseable {
     private final EtcdClient etcd;
     private final String prefix;
     private final ConfigurableApplicationContext context;
-    private final Semaphore changes = new Semaphore(0);
+    private final EventThread events;
+    private final BlockingQueue<KeyChange> changes = new LinkedBlockingQueue<>();
     private final CompletableFuture<Void> firstRead = new CompletableFuture<>();
     private final Thread thread = new Thread(this::run, "etcd-discovery");
     private volatile Map<String, List<ServiceInstance>> services = Map.of();
     private volatile boolean isClosed;
 
+    /** Why the services are unknown. Null after the first read, and while etcd is merely away. */
+    private volatile @Nullable RefusedException refusal;
+
     // Only the thread uses the fields below.
     private final KnownInstances known;
+    private final Failures failures;
     private long version;
-    private boolean hasFailed;
+    private boolean hasRead;
 
     ServiceDirectory(EtcdClient etcd, DiscoveryProperties properties, ConfigurableApplicationContext context) {
         this.etcd = etcd;
         this.prefix = properties.prefix();
         this.context = context;
+        this.events = new EventThread(context);
+        this.failures = new Failures("read " + prefix);
         EndpointFormat format = new EndpointFormat(prefix, JsonParserFactory.getJsonParser());
         this.known = new KnownInstances(format, properties.outageGrace(), LOG::warn);
     }
@@ -60,7 +73,13 @@ final class ServiceDirectory implements AutoCloseable {
         return services.getOrDefault(service, List.of());
     }
 
+    /** Throws if etcd refuses the first read, so that Spring Cloud's health indicator shows a mistake in the rights. */
     List<String> names() {
+        RefusedException refused = refusal;
+        if (refused != null) {
+            throw new RefusedException(
+                    refused.reason(), "discovery cannot read " + prefix + ": " + failures.reason(refused));
+        }
         return List.copyOf(services.keySet());
     }
 
@@ -84,53 +103,55 @@ final class ServiceDirectory implements AutoCloseable {
     }
 
     private void follow(Mirror mirror) throws InterruptedException {
-        mirror.onChange(entries -> changes.release());
-        if (hasFailed) {
-            hasFailed = false;
+        var unused = mirror.onKeyChanges(revision -> changes.addAll(revision.keys()));
+        if (failures.clear()) {
             known.outage(System.nanoTime());
             LOG.info("discovery reads " + prefix + " again");
         }
+        List<KeyChange> latest = new ArrayList<>();
         while (!isClosed) {
-            changes.drainPermits();
             if (mirror.age().compareTo(KnownInstances.AGE_IN_OUTAGE) > 0) {
                 known.outage(System.nanoTime());
             } else {
                 known.noOutage(System.nanoTime());
             }
-            Map<String, List<ServiceInstance>> before = services;
-            services = known.update(mirror.entries());
-            firstRead.complete(null);
-            if (!services.equals(before)) {
-                announceChange();
-            }
-            boolean unused = changes.tryAcquire(PAUSE_MILLIS, TimeUnit.MILLISECONDS);
+            changes.drainTo(latest);
+            latest.stream()
+                    .filter(KeyChange.Updated.class::isInstance)
+                    .map(KeyChange::entry)
+                    .forEach(known::written);
+            latest.clear();
+            offer(known.update(mirror.entries()));
+            Optional.ofNullable(changes.poll(PAUSE_MILLIS, TimeUnit.MILLISECONDS))
+                    .ifPresent(latest::add);
+        }
+    }
+
+    private void offer(Map<String, List<ServiceInstance>> next) {
+        boolean hasChanged = !next.equals(services) || refusal != null;
+        services = next;
+        refusal = null;
+        hasRead = true;
+        firstRead.complete(null);
+        // Spring Cloud Gateway, for example, builds its routes again after this event.
+        if (hasChanged && context.isRunning()) {
+            events.publish(new HeartbeatEvent(this, ++version));
         }
     }
 
     private void failed(Throwable failure) {
-        if (!hasFailed && !isClosed) {
+        refusal = !hasRead && failure instanceof RefusedException refused ? refused : null;
+        if (failures.add(failure) && !isClosed) {
             LOG.warn("discovery cannot read " + prefix + " for now, and keeps the " + services.size()
-                    + " services that it knows: " + Failures.reason(failure));
+                    + " services that it knows: " + failures.reason(failure));
         }
-        hasFailed = true;
         firstRead.complete(null);
-    }
-
-    /** Spring Cloud Gateway, for example, builds its routes again after this event. */
-    private void announceChange() {
-        try {
-            if (context.isRunning()) {
-                context.publishEvent(new HeartbeatEvent(this, ++version));
-            }
-        } catch (Throwable e) {
-            LOG.warn("a listener for HeartbeatEvent has failed", e);
-        }
-        Thread.interrupted(); // A listener's interrupt must not end the thread. That of close() comes with isClosed.
     }
 
     @Override
     public void close() {
         isClosed = true;
+        events.stop();
         thread.interrupt();
         try {
             thread.join(MAX_CLOSE_MILLIS);

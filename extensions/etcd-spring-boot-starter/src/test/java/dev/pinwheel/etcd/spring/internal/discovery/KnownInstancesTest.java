@@ -47,6 +47,16 @@ class KnownInstancesTest {
     }
 
     @Test
+    void keyWrittenAndDeletedBetweenTwoUpdates_leavesAtOnce() {
+        at(0, A, B);
+        known.outage(10);
+
+        known.written(entry("a", 3));
+
+        assertThat(at(11)).containsExactly("b");
+    }
+
+    @Test
     void secondOutage_duringTheGrace_keepsOldAndNewInstances() {
         at(0, A);
         known.outage(10);

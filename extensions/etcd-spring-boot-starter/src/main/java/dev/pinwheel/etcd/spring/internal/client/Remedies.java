@@ -1,0 +1,24 @@
+package dev.pinwheel.etcd.spring.internal.client;
+
+import dev.pinwheel.etcd.RefusedException;
+import dev.pinwheel.etcd.spi.ServerText;
+
+/** Tells the operator what to do when etcd refuses the work of a background thread. */
+public final class Remedies {
+    private Remedies() {}
+
+    /**
+     * Returns the message of a refusal with its remedy.
+     *
+     * @param right what the work needs, such as "read services/"
+     */
+    public static String explain(RefusedException refusal, String right) {
+        if (refusal.reason() == RefusedException.Reason.WRONG_PASSWORD) {
+            return refusal.getMessage() + ". Check pinwheel.etcd.username and pinwheel.etcd.password";
+        }
+        if (refusal.reason() == RefusedException.Reason.PERMISSION_DENIED) {
+            return refusal.getMessage() + ". The user needs the right to " + ServerText.printable(right);
+        }
+        return String.valueOf(refusal.getMessage());
+    }
+}

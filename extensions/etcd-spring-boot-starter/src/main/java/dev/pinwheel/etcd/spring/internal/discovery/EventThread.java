@@ -1,0 +1,48 @@
+package dev.pinwheel.etcd.spring.internal.discovery;
+
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import org.apache.commons.logging.LogFactory;
+import org.springframework.context.ApplicationEvent;
+import org.springframework.context.ApplicationEventPublisher;
+import org.springframework.scheduling.concurrent.CustomizableThreadFactory;
+
+/**
+ * Publishes events of one kind, so that a slow listener cannot hold up discovery or the registration. While listeners
+ * are busy, only the latest event waits. The thread ends when it is idle.
+ */
+final class EventThread {
+    private final ApplicationEventPublisher publisher;
+    private final ThreadPoolExecutor executor;
+
+    EventThread(ApplicationEventPublisher publisher) {
+        this.publisher = publisher;
+        CustomizableThreadFactory threads = new CustomizableThreadFactory("etcd-events-");
+        threads.setDaemon(true);
+        executor = new ThreadPoolExecutor(
+                0,
+                1,
+                1,
+                TimeUnit.SECONDS,
+                new ArrayBlockingQueue<>(1),
+                threads,
+                new ThreadPoolExecutor.DiscardOldestPolicy());
+    }
+
+    void publish(ApplicationEvent event) {
+        executor.execute(() -> {
+            try {
+                publisher.publishEvent(event);
+            } catch (Throwable e) {
+                LogFactory.getLog(EventThread.class)
+                        .warn("a listener for " + event.getClass().getSimpleName() + " has failed", e);
+            }
+        });
+    }
+
+    /** Interrupts a listener that still runs, and drops later events. */
+    void stop() {
+        executor.shutdownNow();
+    }
+}
