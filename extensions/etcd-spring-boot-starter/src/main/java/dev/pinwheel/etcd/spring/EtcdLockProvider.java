@@ -5,15 +5,14 @@ import static java.util.Objects.requireNonNull;
 import dev.pinwheel.etcd.EtcdException;
 import dev.pinwheel.etcd.spi.ServerText;
 import dev.pinwheel.etcd.spring.internal.locks.JobRun;
+import dev.pinwheel.etcd.spring.internal.locks.RunningJobs;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import dev.pinwheel.etcd.v3.kv.Kv;
 import dev.pinwheel.etcd.v3.kv.Put;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
-import java.util.Set;
 import java.util.UUID;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 import net.javacrumbs.shedlock.core.AbstractSimpleLock;
@@ -23,6 +22,7 @@ import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.SimpleLock;
 import net.javacrumbs.shedlock.support.LockException;
 import net.javacrumbs.shedlock.support.Utils;
+import org.slf4j.LoggerFactory;
 
 /**
  * Keeps ShedLock's locks in etcd. It needs only ShedLock and a client, not Spring. Thread-safe.
@@ -34,25 +34,42 @@ import net.javacrumbs.shedlock.support.Utils;
  * <p>The writes are {@linkplain Kv#exactlyOnce exactly-once}, so a late request cannot take a lock again. If etcd is
  * not available, the methods throw a {@link LockException}. If a lock then stays behind, this provider takes it again
  * after {@code lockAtLeastFor}, and others after {@code lockAtMostFor}.
+ *
+ * <p>{@linkplain #close Close} the provider before its client, so that running jobs can release their locks. Spring
+ * does that if both are beans.
  */
-public final class EtcdLockProvider implements ExtensibleLockProvider {
+public final class EtcdLockProvider implements ExtensibleLockProvider, AutoCloseable {
     /** A call that has begun before the end of a lock must still find its key, or it would repeat the job. */
     private static final Duration KEPT_FOR_SLOW_CALLS = Duration.ofMinutes(1);
 
+    private static final Duration DEFAULT_CLOSE_TIMEOUT = Duration.ofSeconds(30);
+
     private final Kv kv;
     private final String prefix;
+    private final Duration closeTimeout;
     private final String process = Utils.getHostname() + "/" + UUID.randomUUID() + "/";
     private final AtomicLong attempts = new AtomicLong();
-    private final Set<String> running = ConcurrentHashMap.newKeySet();
+    private final RunningJobs running = new RunningJobs();
+
+    /**
+     * Creates a provider whose {@link #close} waits at most 30 s. Sends no request.
+     *
+     * @param prefix comes before the name of each lock, such as {@code "shedlock/shop/"}
+     */
+    public EtcdLockProvider(EtcdClient etcd, String prefix) {
+        this(etcd, prefix, DEFAULT_CLOSE_TIMEOUT);
+    }
 
     /**
      * Creates a provider. Sends no request.
      *
      * @param prefix comes before the name of each lock, such as {@code "shedlock/shop/"}
+     * @param closeTimeout how long {@link #close} waits for running jobs; zero for not at all
      */
-    public EtcdLockProvider(EtcdClient etcd, String prefix) {
+    public EtcdLockProvider(EtcdClient etcd, String prefix, Duration closeTimeout) {
         this.kv = requireNonNull(etcd, "etcd").kv().exactlyOnce();
         this.prefix = requireNonNull(prefix, "prefix");
+        this.closeTimeout = requireNonNull(closeTimeout, "closeTimeout");
     }
 
     @Override
@@ -60,7 +77,9 @@ public final class EtcdLockProvider implements ExtensibleLockProvider {
         // If this call is slow, another process may do the job and release the lock meanwhile. That lock still counts.
         Instant asked = ClockProvider.now();
         Held held = new Held(times, process + attempts.incrementAndGet());
-        running.add(held.owner);
+        if (!running.add(held.owner)) {
+            return Optional.empty();
+        }
         boolean isTaken = false;
         try {
             isTaken = held.keep("take", stored -> stored.isEmpty() || !asked.isBefore(end(stored.get())));
@@ -70,6 +89,24 @@ public final class EtcdLockProvider implements ExtensibleLockProvider {
             }
         }
         return isTaken ? Optional.of(held) : Optional.empty();
+    }
+
+    /**
+     * Waits a limited time until the running jobs have released their locks. From now on, this provider takes no locks,
+     * so ShedLock skips its jobs. It never releases the lock of a job that still runs, and does not close the client.
+     */
+    @Override
+    public void close() {
+        int remaining = running.close(closeTimeout);
+        if (remaining > 0) {
+            // ShedLock brings SLF4J. Boot no longer passes on the JDK's log when it destroys beans.
+            LoggerFactory.getLogger(getClass())
+                    .warn(
+                            "the shutdown goes on while jobs still hold {} of the locks below {};"
+                                    + " these locks may stay until their lockAtMostFor",
+                            remaining,
+                            ServerText.printable(prefix));
+        }
     }
 
     private Instant end(JobRun run) {
@@ -92,14 +129,24 @@ public final class EtcdLockProvider implements ExtensibleLockProvider {
             // A shutdown interrupts the job, and must not leave its lock behind.
             boolean wasInterrupted = Thread.interrupted();
             try {
-                Instant end = lockConfiguration.getUnlockTime();
-                write("release", lasting(end, end).keepLease(), this::isOwn);
+                release();
+            } catch (LockException failure) {
+                if (!Thread.interrupted()) {
+                    throw failure;
+                }
+                wasInterrupted = true;
+                release();
             } finally {
                 running.remove(owner);
                 if (wasInterrupted) {
                     Thread.currentThread().interrupt();
                 }
             }
+        }
+
+        private void release() {
+            Instant end = lockConfiguration.getUnlockTime();
+            write("release", lasting(end, end).keepLease(), this::isOwn);
         }
 
         @Override
@@ -139,7 +186,7 @@ public final class EtcdLockProvider implements ExtensibleLockProvider {
                     }
                     return holds;
                 });
-            } catch (EtcdException failure) {
+            } catch (EtcdException | IllegalStateException failure) { // A closed client throws the second.
                 throw new LockException(
                         "cannot " + verb + " the lock " + ServerText.printable(key) + ": " + failure.getMessage(),
                         failure);

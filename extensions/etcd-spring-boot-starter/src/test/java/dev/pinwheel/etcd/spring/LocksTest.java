@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import dev.pinwheel.etcd.recipes.EtcdReentrantLock;
 import dev.pinwheel.etcd.recipes.Recipes;
 import dev.pinwheel.etcd.v3.kv.Get;
 import dev.pinwheel.etcd.v3.kv.KeyValue;
@@ -27,10 +28,9 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
-import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Import;
 import org.springframework.context.event.EventListener;
 import org.springframework.integration.leader.event.AbstractLeaderEvent;
-import org.springframework.integration.support.leader.LockRegistryLeaderInitiator;
 import org.springframework.integration.support.locks.LockRegistry;
 
 /** The beans for Spring Integration and ShedLock. {@code etcd-tests} tests the provider itself. */
@@ -46,13 +46,9 @@ class LocksTest extends ApplicationFixture {
     @ImportAutoConfiguration(EtcdLocksAutoConfiguration.class)
     static class WithLocks {}
 
+    @Import(Leadership.class)
     static class Candidate {
         final List<String> events = new CopyOnWriteArrayList<>();
-
-        @Bean
-        LockRegistryLeaderInitiator leader(LockRegistry locks) {
-            return new LockRegistryLeaderInitiator(locks);
-        }
 
         @EventListener
         void on(AbstractLeaderEvent event) {
@@ -75,7 +71,7 @@ class LocksTest extends ApplicationFixture {
 
     @Test
     void names_areStoredBelowTheApplication_andNeverNest() {
-        ApplicationContext context = start(NAME, REGISTRY, SHEDLOCK);
+        ApplicationContext context = start(NAME, REGISTRY, SHEDLOCK, "spring.lifecycle.timeout-per-shutdown-phase=0s");
         LockRegistry locks = context.getBean(LockRegistry.class);
 
         for (String name : List.of("a/b", "a", "a%2Fb")) {
@@ -105,6 +101,22 @@ class LocksTest extends ApplicationFixture {
     }
 
     @Test
+    void lock_guardsWritesAsInTheGuide() {
+        LockRegistry locks = start(NAME, REGISTRY).getBean(LockRegistry.class);
+
+        EtcdReentrantLock lock = (EtcdReentrantLock) locks.obtain("order-7");
+        lock.lock();
+        try {
+            etcd.kv().guardedBy(lock.held()).put("orders/7", "shipped");
+        } finally {
+            lock.unlock();
+        }
+
+        assertThat(entries("orders/")).extracting(KeyValue::value).containsExactly("shipped");
+        assertThat(entries("locks/")).isEmpty();
+    }
+
+    @Test
     void leaderEvents_followAShutdownAndALoss() {
         sources.add(Candidate.class);
         // Only a release, not the end of the lease, can let the second instance lead in time.
@@ -112,6 +124,7 @@ class LocksTest extends ApplicationFixture {
         await().untilAsserted(() -> assertThat(events(first)).containsExactly("OnGrantedEvent"));
         ApplicationContext second = start(NAME, REGISTRY, "pinwheel.etcd.lock-registry.ttl=10m");
         assertThat(events(second)).isEmpty();
+        await().until(first.getBean(Leadership.class)::isLeader);
 
         first.close();
         await().untilAsserted(() -> assertThat(events(second)).containsExactly("OnGrantedEvent"));

@@ -94,7 +94,8 @@ class StoredFormatTest extends ApplicationFixture {
                 "pinwheel.etcd.discovery.enabled=true",
                 "pinwheel.etcd.discovery.shutdown-delay=0s",
                 "pinwheel.etcd.lock-registry.enabled=true",
-                "pinwheel.etcd.shedlock.enabled=true");
+                "pinwheel.etcd.shedlock.enabled=true",
+                "spring.lifecycle.timeout-per-shutdown-phase=0s"); // The jobs never end.
         return start(Stream.concat(common, Stream.of(properties)).toArray(String[]::new));
     }
 

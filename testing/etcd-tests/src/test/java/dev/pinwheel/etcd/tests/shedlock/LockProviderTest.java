@@ -204,6 +204,29 @@ class LockProviderTest {
     }
 
     @Test
+    void interruptDuringTheRelease_doesNotLeaveTheLock() {
+        Thread job = Thread.currentThread();
+        AtomicBoolean interrupts = new AtomicBoolean();
+        try (EtcdClient client = V3Clients.builder()
+                .endpoints(cluster.endpoints())
+                .observer(call -> {
+                    if (interrupts.getAndSet(false)) {
+                        job.interrupt();
+                    }
+                    return CallObserver.Observation.NONE;
+                })
+                .build()) {
+            SimpleLock lock = lock(new EtcdLockProvider(client, "jobs/"), ZERO).orElseThrow();
+
+            interrupts.set(true);
+            lock.unlock();
+
+            assertThat(Thread.interrupted()).isTrue();
+        }
+        assertThat(lock(second, ZERO)).isPresent();
+    }
+
+    @Test
     void foreignKey_isNamedAndKept_withoutItsValue() {
         etcd.kv().put("jobs/report", "the secret of others");
 

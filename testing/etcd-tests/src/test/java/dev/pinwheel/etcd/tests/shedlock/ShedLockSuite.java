@@ -14,6 +14,7 @@ import net.javacrumbs.shedlock.test.support.AbstractExtensibleLockProviderIntegr
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** ShedLock's own tests of a provider, unchanged. They sleep. */
@@ -33,6 +34,29 @@ abstract class ShedLockSuite extends AbstractExtensibleLockProviderIntegrationTe
     @AfterEach
     void disconnect() {
         etcd.close();
+    }
+
+    // The next three tests need several calls to end before a lock of 2 s does.
+
+    @Test
+    @Tag("real-time")
+    @Override
+    public void shouldLockAtLeastFor() throws InterruptedException {
+        super.shouldLockAtLeastFor();
+    }
+
+    @Test
+    @Tag("real-time")
+    @Override
+    public void shouldBeAbleToExtendLock() {
+        super.shouldBeAbleToExtendLock();
+    }
+
+    @Test
+    @Tag("real-time")
+    @Override
+    public void shouldBeAbleToExtendMultipleTimes() {
+        super.shouldBeAbleToExtendMultipleTimes();
     }
 
     @Override

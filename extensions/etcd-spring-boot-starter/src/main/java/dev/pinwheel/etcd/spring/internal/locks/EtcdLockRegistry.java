@@ -3,17 +3,21 @@ package dev.pinwheel.etcd.spring.internal.locks;
 import static java.util.Objects.requireNonNull;
 
 import dev.pinwheel.etcd.recipes.Recipes;
+import dev.pinwheel.etcd.v3.EtcdClient;
+import java.time.Duration;
 import java.util.concurrent.locks.Lock;
 import org.springframework.integration.support.locks.LockRegistry;
 
-/** Gives Spring Integration reentrant locks. It keeps no objects, so none have to expire. */
+/** Gives Spring Integration reentrant locks. It keeps no locks, so none have to expire. */
 final class EtcdLockRegistry implements LockRegistry {
     private final Recipes recipes;
     private final String prefix;
+    private final TimedTries tries;
 
-    EtcdLockRegistry(Recipes recipes, String prefix) {
-        this.recipes = recipes;
+    EtcdLockRegistry(EtcdClient etcd, Duration ttl, String prefix) {
+        this.recipes = Recipes.of(etcd).withTtl(ttl);
         this.prefix = prefix;
+        this.tries = new TimedTries(etcd.async().kv(), prefix);
     }
 
     @Override
@@ -26,6 +30,7 @@ final class EtcdLockRegistry implements LockRegistry {
         if (name.isEmpty()) {
             throw new IllegalArgumentException("lockKey is empty; give at least one character");
         }
-        return recipes.reentrantLock(prefix + LockSetup.withoutSlashes(name));
+        String stored = prefix + LockSetup.withoutSlashes(name);
+        return new RegistryLock(stored, recipes.reentrantLock(stored), tries);
     }
 }

@@ -1,6 +1,5 @@
 package dev.pinwheel.etcd.spring.internal.locks;
 
-import dev.pinwheel.etcd.recipes.Recipes;
 import dev.pinwheel.etcd.spring.internal.client.SetupException;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import java.time.Duration;
@@ -55,7 +54,6 @@ public class LockRegistryConfiguration {
         LockSetup.requireLibrary(
                 context, ENABLED, "dev.pinwheel.etcd.recipes.Recipes", "dev.pinwheel.etcd:etcd-recipes");
         return new EtcdLockRegistry(
-                Recipes.of(etcd).withTtl(settings.ttl()),
-                LockSetup.prefix(context, GROUP, settings.prefix(), "locks/"));
+                etcd, settings.ttl(), LockSetup.prefix(context, GROUP, settings.prefix(), "locks/"));
     }
 }

@@ -2,16 +2,20 @@ package dev.pinwheel.etcd.spring.internal.locks;
 
 import dev.pinwheel.etcd.spring.EtcdLockProvider;
 import dev.pinwheel.etcd.v3.EtcdClient;
+import java.time.Duration;
 import net.javacrumbs.shedlock.core.LockProvider;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.autoconfigure.context.LifecycleProperties;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
-import org.springframework.context.ApplicationContext;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.scheduling.TaskScheduler;
 
 /** The {@link LockProvider}, unless the application has its own. */
 @Configuration(proxyBeanMethods = false)
@@ -34,7 +38,15 @@ public class ShedLockConfiguration {
 
     @Bean
     @ConditionalOnMissingBean(LockProvider.class)
-    EtcdLockProvider etcdLockProvider(EtcdClient etcd, Settings settings, ApplicationContext context) {
-        return new EtcdLockProvider(etcd, LockSetup.prefix(context, GROUP, settings.prefix(), "shedlock/"));
+    EtcdLockProvider etcdLockProvider(EtcdClient etcd, Settings settings, ConfigurableApplicationContext context) {
+        // Spring must first close the schedulers, which wait for their jobs or interrupt them, and then the provider.
+        for (String scheduler : context.getBeanNamesForType(TaskScheduler.class, false, false)) {
+            context.getBeanFactory().registerDependentBean("etcdLockProvider", scheduler);
+        }
+        Duration shutdownTimeout = Binder.get(context.getEnvironment())
+                .bindOrCreate("spring.lifecycle", LifecycleProperties.class)
+                .getTimeoutPerShutdownPhase();
+        return new EtcdLockProvider(
+                etcd, LockSetup.prefix(context, GROUP, settings.prefix(), "shedlock/"), shutdownTimeout);
     }
 }

@@ -1,0 +1,107 @@
+package dev.pinwheel.etcd.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.FutureTask;
+import net.javacrumbs.shedlock.core.LockConfiguration;
+import net.javacrumbs.shedlock.core.LockProvider;
+import net.javacrumbs.shedlock.core.SimpleLock;
+import net.javacrumbs.shedlock.support.LockException;
+import org.junit.jupiter.api.Test;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
+
+/** An application that shuts down while a job of ShedLock runs. */
+class JobShutdownTest extends ApplicationFixture {
+    private static final String NAME = "spring.application.name=shop";
+    private static final String SHEDLOCK = "pinwheel.etcd.shedlock.enabled=true";
+    private static final String TIMEOUT = "spring.lifecycle.timeout-per-shutdown-phase=";
+
+    private final LockProvider otherInstance = new EtcdLockProvider(etcd, "shedlock/shop/");
+
+    /** Interrupts its jobs when Spring destroys it. As a bean of the application, it is older than the client. */
+    static class OwnScheduler {
+        @Bean
+        ThreadPoolTaskScheduler taskScheduler() {
+            ThreadPoolTaskScheduler scheduler = new ThreadPoolTaskScheduler();
+            scheduler.setAcceptTasksAfterContextClose(true);
+            return scheduler;
+        }
+    }
+
+    JobShutdownTest() {
+        sources.add(LocksTest.WithLocks.class);
+    }
+
+    private static Optional<SimpleLock> lock(LockProvider provider, String job) {
+        return provider.lock(new LockConfiguration(Instant.now(), job, Duration.ofHours(1), Duration.ZERO));
+    }
+
+    private static FutureTask<Void> closeInBackground(ConfigurableApplicationContext context) {
+        FutureTask<Void> closing = new FutureTask<>(context::close, null);
+        new Thread(closing).start();
+        return closing;
+    }
+
+    @Test
+    void jobEndsDuringTheShutdown_releasesItsLock() {
+        ConfigurableApplicationContext context = start(NAME, SHEDLOCK, TIMEOUT + "2m");
+        LockProvider provider = context.getBean(LockProvider.class);
+        SimpleLock running = lock(provider, "report").orElseThrow();
+
+        FutureTask<Void> closing = closeInBackground(context);
+        await().until(() -> {
+            Optional<SimpleLock> later = lock(provider, "later" + System.nanoTime());
+            later.ifPresent(SimpleLock::unlock);
+            return later.isEmpty();
+        });
+        assertThat(lock(otherInstance, "report")).isEmpty();
+        running.unlock();
+
+        assertThat(closing).succeedsWithin(LIMIT);
+        await().until(() -> lock(otherInstance, "report").isPresent());
+    }
+
+    @Test
+    void schedulerInterruptsTheJob_beforeTheClientCloses() {
+        sources.add(OwnScheduler.class);
+        ConfigurableApplicationContext context = start(NAME, SHEDLOCK, TIMEOUT + "2m");
+        SimpleLock running = lock(context.getBean(LockProvider.class), "report").orElseThrow();
+        CountDownLatch begun = new CountDownLatch(1);
+        context.getBean(ThreadPoolTaskScheduler.class).execute(() -> {
+            try {
+                begun.countDown();
+                Thread.sleep(Long.MAX_VALUE);
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+            } finally {
+                running.unlock();
+            }
+        });
+        await().until(() -> begun.getCount() == 0);
+
+        assertThat(closeInBackground(context)).succeedsWithin(LIMIT);
+
+        await().until(() -> lock(otherInstance, "report").isPresent());
+    }
+
+    @Test
+    void jobOutlastsTheShutdown_keepsItsLock(CapturedOutput output) {
+        ConfigurableApplicationContext context = start(NAME, SHEDLOCK, TIMEOUT + "10ms");
+        SimpleLock running = lock(context.getBean(LockProvider.class), "report").orElseThrow();
+
+        context.close();
+
+        assertThatThrownBy(running::unlock).isInstanceOf(LockException.class).hasMessageContaining("cannot release");
+        assertThat(lock(otherInstance, "report")).isEmpty();
+        assertThat(output).contains("jobs still hold 1 of the locks below shedlock/shop/");
+    }
+}
