@@ -21,7 +21,7 @@ import java.util.Set;
 import javax.inject.Singleton;
 
 /**
- * Provides one {@link EtcdClient} and its parts to a {@link Singleton} component.
+ * Provides one {@link EtcdClient} and its parts to a component with the scope {@code javax.inject.Singleton}.
  *
  * <p>Other modules add {@link EtcdCustomizer}s, {@link ClientListener}s and {@link CallObserver}s with
  * {@code @IntoSet}. One customizer sets the endpoints. A binding of {@link TransportFactory} chooses the transport.

@@ -29,8 +29,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Every Java code block of the documentation compiles, if the variables exist that it uses. */
 class CodeBlocksTest {
-    private static final List<Path> SPRING_PAGES =
-            List.of(Project.file("docs/start/spring-boot.md"), Project.file("docs/start/spring-cloud.md"));
+    private static final List<Path> SPRING_PAGES = List.of(
+            Project.file("docs/start/spring-boot.md"),
+            Project.file("docs/start/spring-cloud.md"),
+            Project.file("docs/start/spring-locks.md"));
     private static final JavaCompiler COMPILER = ToolProvider.getSystemJavaCompiler();
     // Shared, because each one would read all jars again.
     private static final StandardJavaFileManager FILES = COMPILER.getStandardFileManager(null, null, null);
@@ -53,7 +55,8 @@ class CodeBlocksTest {
             Map.entry("docs/start/embedded.md", 3),
             Map.entry("docs/start/reactive.md", 1),
             Map.entry("docs/start/spring-boot.md", 4),
-            Map.entry("docs/start/spring-cloud.md", 1),
+            Map.entry("docs/start/spring-cloud.md", 2),
+            Map.entry("docs/start/spring-locks.md", 4),
             Map.entry("docs/transports/tck.md", 1));
 
     /** What the blocks are about, with the variables that they use. */
@@ -166,6 +169,7 @@ class CodeBlocksTest {
         StringBuilder sources = new StringBuilder();
         for (Path folder : List.of(
                 Project.module("etcd-examples").resolve("spring-boot/src"),
+                Project.module("etcd-spring-boot-starter").resolve("src/test/java"),
                 Project.file("testing/consumers/spring-boot"))) {
             try (Stream<Path> files = Files.walk(folder)) {
                 for (Path file : files.filter(Files::isRegularFile).toList()) {
