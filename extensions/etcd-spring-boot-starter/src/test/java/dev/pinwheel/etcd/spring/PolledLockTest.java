@@ -35,7 +35,7 @@ class PolledLockTest extends ApplicationFixture {
     void afterATimeout_waitsForTheSameHolderWithoutWriting() {
         Lock holder = leader(start(NAME, REGISTRY));
         Lock follower = leader(start(NAME, REGISTRY));
-        holder.lock();
+        assertThat(holder.tryLock()).isTrue();
 
         awaitTryWithoutWrite(follower);
         FutureTask<Boolean> next = new FutureTask<>(() -> follower.tryLock(5, MINUTES));
@@ -51,10 +51,10 @@ class PolledLockTest extends ApplicationFixture {
     void afterATimeout_joinsTheQueueBehindAnotherHolder() {
         Lock holder = leader(start(NAME, REGISTRY));
         Lock follower = leader(start(NAME, REGISTRY));
-        holder.lock();
+        assertThat(holder.tryLock()).isTrue();
         awaitTryWithoutWrite(follower);
         holder.unlock();
-        holder.lock();
+        assertThat(holder.tryLock()).isTrue();
 
         FutureTask<Boolean> next = new FutureTask<>(() -> follower.tryLock(5, MINUTES));
         new Thread(next).start();
