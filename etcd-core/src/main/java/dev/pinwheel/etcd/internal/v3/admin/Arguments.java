@@ -19,13 +19,22 @@ final class Arguments {
 
     private Arguments() {}
 
-    /** Returns the name in quotation marks, for messages. */
-    static String name(String what, String name) {
+    /** Checks the name of a user, and returns how messages call that user. */
+    static String user(String name) {
+        return named("user", name, "ann");
+    }
+
+    /** Checks the name of a role, and returns how messages call that role. */
+    static String role(String name) {
+        return named("role", name, "reader");
+    }
+
+    private static String named(String what, String name, String example) {
         if (name.isEmpty()) {
-            throw new IllegalArgumentException("the name of the " + what + " is empty; give one such as \""
-                    + (what.equals("user") ? "ann" : "reader") + "\"");
+            throw new IllegalArgumentException(
+                    "the name of the " + what + " is empty; give one such as \"" + example + "\"");
         }
-        return Bytes.utf8(name).toString();
+        return what + " " + Bytes.utf8(name);
     }
 
     /** Refuses a password that is empty or too long for etcd. The message does not show it (E9). */

@@ -1,9 +1,15 @@
 package dev.pinwheel.etcd.internal.v3.admin;
 
+import static dev.pinwheel.etcd.internal.v3.admin.AdminCalls.change;
+import static dev.pinwheel.etcd.internal.v3.wire.AuthMessages.texts;
+
 import dev.pinwheel.etcd.RefusedException;
+import dev.pinwheel.etcd.internal.engine.ApiCall;
 import dev.pinwheel.etcd.internal.engine.Calls;
+import dev.pinwheel.etcd.internal.failover.CallKind;
 import dev.pinwheel.etcd.internal.v3.GrpcCalls;
 import dev.pinwheel.etcd.internal.v3.V3Names;
+import dev.pinwheel.etcd.internal.v3.wire.AuthMessages;
 import dev.pinwheel.etcd.v3.admin.Auth;
 import java.util.Optional;
 
@@ -17,8 +23,8 @@ public record BlockingAuth(Calls calls) implements Auth {
 
     private static boolean isEnabled(Calls together) {
         try {
-            Optional<Boolean> status = together.await(AuthOperations.status());
-            return status.isPresent() ? status.get() : together.await(AuthOperations.loginWithoutName());
+            Optional<Boolean> status = together.await(status());
+            return status.isPresent() ? status.get() : together.await(loginWithoutName());
         } catch (RefusedException refused) {
             // Without authentication, etcd asks for no login and no permission.
             return switch (refused.reason()) {
@@ -28,14 +34,39 @@ public record BlockingAuth(Calls calls) implements Auth {
         }
     }
 
+    /** Whether authentication is on; empty if the server is too old for this call, as etcd 3.4 is. */
+    private static ApiCall<Optional<Boolean>> status() {
+        ApiCall<Boolean> status = GrpcCalls.of(
+                V3Names.AUTH_STATUS, texts(), CallKind.READ, "the status of authentication", AuthMessages::isEnabled);
+        return new ApiCall<>(
+                status.request(),
+                (request, response) -> GrpcCalls.isRefusal(response, "unknown method")
+                        ? Optional.empty()
+                        : Optional.of(status.reader().read(request, response)));
+    }
+
+    /** Returns false if no user can log in, because authentication is off. Otherwise, it is refused. */
+    private static ApiCall<Boolean> loginWithoutName() {
+        ApiCall<String> login = GrpcCalls.of(
+                V3Names.AUTH_AUTHENTICATE,
+                texts(),
+                CallKind.READ,
+                "a login that shows whether authentication is on",
+                AuthMessages::token);
+        return new ApiCall<>(
+                login.request(),
+                (request, response) -> !GrpcCalls.isRefusal(response, "authentication is not enabled")
+                        && !login.reader().read(request, response).isEmpty());
+    }
+
     @Override
     public void enable() {
-        GrpcCalls.observe(calls, AuthOperations.change("AuthEnable", "enable authentication"));
+        change(calls, "Auth/AuthEnable", "enable authentication", texts());
     }
 
     @Override
     public void disable() {
-        GrpcCalls.observe(calls, AuthOperations.change("AuthDisable", "disable authentication"));
+        change(calls, "Auth/AuthDisable", "disable authentication", texts());
     }
 
     @Override

@@ -1,5 +1,7 @@
 package dev.pinwheel.etcd.internal.v3.admin;
 
+import static dev.pinwheel.etcd.internal.v3.admin.AdminCalls.read;
+
 import dev.pinwheel.etcd.MemberAddress;
 import dev.pinwheel.etcd.RefusedException;
 import dev.pinwheel.etcd.RefusedException.Reason;
@@ -50,13 +52,12 @@ public record BlockingMaintenance(Calls calls, Cluster cluster) implements Maint
 
     @Override
     public List<Alarm> alarms() {
-        ApiCall<List<Alarm>> alarms = GrpcCalls.of(
+        return read(
+                calls,
                 V3Names.MAINTENANCE_ALARM,
-                MaintenanceMessages.empty(),
-                CallKind.READ,
                 "list alarms",
+                MaintenanceMessages.empty(),
                 MaintenanceMessages::alarms);
-        return GrpcCalls.observe(calls, alarms);
     }
 
     @Override

@@ -1,5 +1,7 @@
 package dev.pinwheel.etcd.internal.v3.admin;
 
+import static dev.pinwheel.etcd.internal.v3.admin.AdminCalls.change;
+
 import dev.pinwheel.etcd.ClusterException;
 import dev.pinwheel.etcd.EndpointFailure;
 import dev.pinwheel.etcd.MemberAddress;
@@ -84,25 +86,21 @@ public record BlockingMembers(Calls calls, Cluster cluster) implements Members {
 
     @Override
     public void promote(String id) {
-        change(V3Names.CLUSTER_MEMBER_PROMOTE, ClusterMessages.member(Arguments.memberId(id)), "promote member " + id);
+        byte[] message = ClusterMessages.member(Arguments.memberId(id));
+        change(calls, V3Names.CLUSTER_MEMBER_PROMOTE, "promote member " + id, message);
     }
 
     @Override
     public void update(String id, String... peerUrls) {
         List<String> urls = Arguments.peerUrls(peerUrls);
-        change(
-                V3Names.CLUSTER_MEMBER_UPDATE,
-                ClusterMessages.update(Arguments.memberId(id), urls),
-                "update member " + id + " to " + urls);
+        byte[] message = ClusterMessages.update(Arguments.memberId(id), urls);
+        change(calls, V3Names.CLUSTER_MEMBER_UPDATE, "update member " + id + " to " + urls, message);
     }
 
     @Override
     public void remove(String id) {
-        change(V3Names.CLUSTER_MEMBER_REMOVE, ClusterMessages.member(Arguments.memberId(id)), "remove member " + id);
-    }
-
-    private void change(String method, byte[] message, String subject) {
-        GrpcCalls.observe(calls, GrpcCalls.of(method, message, CallKind.WRITE, subject, response -> response));
+        byte[] message = ClusterMessages.member(Arguments.memberId(id));
+        change(calls, V3Names.CLUSTER_MEMBER_REMOVE, "remove member " + id, message);
     }
 
     /** Only the leader accepts this call. If no endpoint is the leader, the cluster knows where it is. */
