@@ -10,7 +10,7 @@ import tools.jackson.core.json.JsonFactory;
 public record AuthOperations(JsonApi api) {
     private static final String PATH = "/v2/auth/enable";
 
-    /** On the accounts of whichever cluster is asked. */
+    /** Throws the refusals of etcd as {@link AuthException}. */
     public AuthOperations(JsonFactory json) {
         this(new JsonApi(json, AuthException::new));
     }

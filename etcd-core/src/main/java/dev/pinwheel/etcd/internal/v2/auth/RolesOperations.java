@@ -14,9 +14,7 @@ record RolesOperations(JsonApi api) {
     private static final String PATH = "/v2/auth/roles";
 
     ApiCall<List<Role>> list() {
-        return api.operation(
-                Request.read(PATH),
-                answer -> answer.list("roles", element -> role(JsonObject.objectIn("roles", element))));
+        return api.operation(Request.read(PATH), answer -> answer.objects("roles", RolesOperations::role));
     }
 
     ApiCall<Role> get(String name) {

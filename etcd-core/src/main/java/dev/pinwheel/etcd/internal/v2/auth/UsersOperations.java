@@ -19,9 +19,7 @@ record UsersOperations(JsonApi api) {
     private static final String PATH = "/v2/auth/users";
 
     ApiCall<List<User>> list() {
-        return api.operation(
-                Request.read(PATH),
-                answer -> answer.list("users", element -> user(JsonObject.objectIn("users", element))));
+        return api.operation(Request.read(PATH), answer -> answer.objects("users", UsersOperations::user));
     }
 
     ApiCall<User> get(String name) {
@@ -63,8 +61,13 @@ record UsersOperations(JsonApi api) {
     /** Fails like a refusal by etcd if the user exists, because adding the user again would change the password. */
     private ApiCall<Boolean> requireMissing(String name) {
         return new ApiCall<>(Request.read(pathOf(name)), (request, answer) -> {
-            if (!exists(request, answer)) {
-                return true;
+            try {
+                requireUser(request, answer);
+            } catch (AuthException refusal) {
+                if (answer.status() == 404 && refusal.isUserNotFound()) {
+                    return true;
+                }
+                throw refusal;
             }
             throw new AuthException(
                     "PUT " + pathOf(name), 409, "auth: User " + name + " already exists.", answer.endpoint());
@@ -73,33 +76,20 @@ record UsersOperations(JsonApi api) {
 
     /** Fails with etcd's refusal if the user does not exist, because changing the password would add the user. */
     private ApiCall<Boolean> requirePresent(String name) {
-        return new ApiCall<>(Request.read(pathOf(name)), (request, answer) -> {
-            if (exists(request, answer)) {
-                return true;
-            }
-            throw refusal(request, answer);
-        });
+        return new ApiCall<>(Request.read(pathOf(name)), this::requireUser);
     }
 
-    private boolean exists(Request request, Response answer) throws UnreadableResponseException {
-        if (answer.status() != 404) {
-            api.requireSuccess(request, answer);
-            return true;
-        }
-        AuthException refusal = refusal(request, answer);
-        if (!refusal.isUserNotFound() && !refusal.isRoleNotFound()) {
-            throw refusal;
-        }
-        return refusal.isRoleNotFound(); // The role that is missing is one of a user's.
-    }
-
-    private AuthException refusal(Request request, Response answer) throws UnreadableResponseException {
+    /** Throws etcd's refusal, unless the response shows that the user exists. */
+    private boolean requireUser(Request request, Response answer) throws UnreadableResponseException {
         try {
             api.requireSuccess(request, answer);
         } catch (AuthException refusal) {
-            return refusal;
+            // If a role is missing, it is one of this user's.
+            if (answer.status() != 404 || !refusal.isRoleNotFound()) {
+                throw refusal;
+            }
         }
-        throw new UnreadableResponseException("a status that etcd does not use");
+        return true;
     }
 
     private ApiCall<User> put(String name, Consumer<JsonGenerator> change) {

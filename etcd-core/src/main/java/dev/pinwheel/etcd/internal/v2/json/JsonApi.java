@@ -5,7 +5,6 @@ import dev.pinwheel.etcd.internal.engine.ApiCall;
 import dev.pinwheel.etcd.internal.protocol.Request;
 import dev.pinwheel.etcd.internal.protocol.RequestBody;
 import dev.pinwheel.etcd.internal.protocol.Response;
-import dev.pinwheel.etcd.internal.protocol.ResponseReader;
 import dev.pinwheel.etcd.internal.protocol.UnreadableResponseException;
 import java.io.ByteArrayOutputStream;
 import java.net.URI;
@@ -31,16 +30,9 @@ public record JsonApi(JsonFactory json, Refusal refusal) {
         EtcdException of(String call, int status, String reason, URI endpoint) throws UnreadableResponseException;
     }
 
-    /** Converts the JSON object of a response into a result. */
-    @FunctionalInterface
-    public interface ObjectReader<T> {
-        /** Reads it, and refuses what etcd would not send. */
-        T read(JsonObject object) throws UnreadableResponseException;
-    }
-
     /** A call whose response is a JSON object. */
-    public <T> ApiCall<T> operation(Request request, ObjectReader<T> reader) {
-        return new ApiCall<>(request, answered(reader));
+    public <T> ApiCall<T> operation(Request request, JsonObject.Reader<JsonObject, T> reader) {
+        return new ApiCall<>(request, (sent, answer) -> reader.read(objectIn(sent, answer)));
     }
 
     /** A call whose response has no result. */
@@ -49,11 +41,9 @@ public record JsonApi(JsonFactory json, Refusal refusal) {
     }
 
     /** Reads the object of a success, and throws a refusal. */
-    public <T> ResponseReader<T> answered(ObjectReader<T> reader) {
-        return (request, answer) -> {
-            requireSuccess(request, answer);
-            return reader.read(JsonObject.parse(json, answer.body()));
-        };
+    public JsonObject objectIn(Request request, Response answer) throws UnreadableResponseException {
+        requireSuccess(request, answer);
+        return JsonObject.parse(json, answer.body());
     }
 
     @SuppressWarnings("NullAway") // There is no other Void.

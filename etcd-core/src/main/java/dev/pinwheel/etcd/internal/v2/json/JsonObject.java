@@ -37,11 +37,11 @@ public final class JsonObject {
         NULL
     }
 
-    /** Reads one element of a list. */
+    /** Converts an object, or an element of a list, into a result. */
     @FunctionalInterface
-    public interface ElementReader<T> {
-        /** Reads an element as {@link JsonObject#textIn} and {@link JsonObject#objectIn} do. */
-        T read(Object element) throws UnreadableResponseException;
+    public interface Reader<J, T> {
+        /** Reads it, and refuses what etcd would not send. */
+        T read(J json) throws UnreadableResponseException;
     }
 
     private JsonObject(Map<String, Object> fields) {
@@ -162,7 +162,7 @@ public final class JsonObject {
     }
 
     /** A list; null is an empty one, as Go writes it. */
-    public <T> List<T> list(String name, ElementReader<T> each) throws UnreadableResponseException {
+    public <T> List<T> list(String name, Reader<Object, T> each) throws UnreadableResponseException {
         Object value = fields.get(name);
         if (value == Null.NULL) {
             return List.of();
@@ -175,6 +175,11 @@ public final class JsonObject {
             read.add(each.read(element));
         }
         return read;
+    }
+
+    /** A list of objects. */
+    public <T> List<T> objects(String name, Reader<JsonObject, T> each) throws UnreadableResponseException {
+        return list(name, element -> each.read(objectIn(name, element)));
     }
 
     /** A list of texts. */
@@ -198,7 +203,7 @@ public final class JsonObject {
     }
 
     /** A value of the field of that name, which must be a text. */
-    public static String textIn(String name, @Nullable Object value) throws UnreadableResponseException {
+    private static String textIn(String name, @Nullable Object value) throws UnreadableResponseException {
         if (value instanceof String text) {
             return text;
         }

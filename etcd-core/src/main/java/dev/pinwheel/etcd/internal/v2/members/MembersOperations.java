@@ -25,9 +25,7 @@ public record MembersOperations(JsonApi api) {
 
     /** All members. */
     public ApiCall<List<Member>> list() {
-        return api.operation(
-                Request.read(PATH),
-                answer -> answer.list("members", element -> member(JsonObject.objectIn("members", element))));
+        return api.operation(Request.read(PATH), answer -> answer.objects("members", MembersOperations::member));
     }
 
     /** The leader. */

@@ -45,14 +45,13 @@ public record StatsOperations(JsonApi api) {
                 Request.read("/v2/stats/leader"),
                 (request, answer) -> isNotLeader(answer)
                         ? Optional.empty()
-                        : Optional.of(api.answered(StatsOperations::leaderStats).read(request, answer)));
+                        : Optional.of(leaderStats(api.objectIn(request, answer))));
     }
 
     ApiCall<StoreStats> store() {
         return new ApiCall<>(
                 Request.read("/v2/stats/store"),
-                (request, answer) -> api.answered(stats -> storeStats(stats, answer.endpoint()))
-                        .read(request, answer));
+                (request, answer) -> storeStats(api.objectIn(request, answer), answer.endpoint()));
     }
 
     private static boolean isNotLeader(Response answer) {
