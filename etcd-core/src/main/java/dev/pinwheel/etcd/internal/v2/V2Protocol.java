@@ -19,6 +19,7 @@ import dev.pinwheel.etcd.internal.protocol.Verdict;
 import dev.pinwheel.etcd.internal.runtime.Deadline;
 import dev.pinwheel.etcd.internal.v2.json.ErrorBody;
 import dev.pinwheel.etcd.internal.v2.members.MembersOperations;
+import dev.pinwheel.etcd.internal.v2.nodes.KeysDecoder;
 import dev.pinwheel.etcd.spi.Headers;
 import dev.pinwheel.etcd.spi.HttpRequest;
 import dev.pinwheel.etcd.spi.TransportException;
@@ -107,11 +108,7 @@ public record V2Protocol(JsonFactory json, MembersOperations ofMembers, Redirect
 
     @Override
     public long revision(Response response) {
-        try {
-            return Long.parseLong(response.headers().first("X-Etcd-Index").orElse(""));
-        } catch (NumberFormatException notANumber) {
-            return 0; // The reader of the response reports it.
-        }
+        return KeysDecoder.indexIn(response.headers()).orElse(0); // The reader of the response reports a bad one.
     }
 
     @Override

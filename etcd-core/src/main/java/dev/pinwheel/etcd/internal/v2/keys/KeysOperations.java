@@ -136,7 +136,7 @@ public record KeysOperations(JsonFactory json, KeySpace space, CallKind uncondit
      * @throws IllegalArgumentException if it cannot be sent (E6)
      */
     WatchedKey watched(String key, WatchOptions options) {
-        return WatchedKey.of(json, space, key, options.isRecursive());
+        return new WatchedKey(json, space, key, options.isRecursive());
     }
 
     private static NodeExpected unless(boolean noValueOnSuccess) {

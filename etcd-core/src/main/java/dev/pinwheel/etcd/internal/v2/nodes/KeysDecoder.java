@@ -6,6 +6,7 @@ import dev.pinwheel.etcd.internal.protocol.Request;
 import dev.pinwheel.etcd.internal.protocol.Response;
 import dev.pinwheel.etcd.internal.protocol.UnreadableResponseException;
 import dev.pinwheel.etcd.internal.v2.json.ErrorBody;
+import dev.pinwheel.etcd.spi.Headers;
 import dev.pinwheel.etcd.spi.ServerText;
 import dev.pinwheel.etcd.v2.keys.Action;
 import dev.pinwheel.etcd.v2.keys.KeysException;
@@ -14,6 +15,7 @@ import dev.pinwheel.etcd.v2.keys.Node;
 import java.net.URI;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
@@ -119,16 +121,21 @@ public record KeysDecoder(JsonFactory json, KeySpace space, RequestedKey asked) 
         return NodeReader.read(parser, space, asked);
     }
 
-    private static long index(Response answer) throws UnreadableResponseException {
-        String header = answer.headers().first("X-Etcd-Index").orElse("");
+    /** Returns the number in the header X-Etcd-Index; empty if there is none. */
+    public static OptionalLong indexIn(Headers headers) {
         try {
-            long index = Long.parseLong(header);
-            if (index >= 0) {
-                return index;
-            }
+            return OptionalLong.of(Long.parseLong(headers.first("X-Etcd-Index").orElse("")));
         } catch (NumberFormatException notANumber) {
-            // The same as a negative one.
+            return OptionalLong.empty();
         }
+    }
+
+    private static long index(Response answer) throws UnreadableResponseException {
+        long index = indexIn(answer.headers()).orElse(-1);
+        if (index >= 0) {
+            return index;
+        }
+        String header = answer.headers().first("X-Etcd-Index").orElse("");
         throw new UnreadableResponseException(
                 header.isEmpty()
                         ? "no X-Etcd-Index header"
@@ -137,20 +144,22 @@ public record KeysDecoder(JsonFactory json, KeySpace space, RequestedKey asked) 
 
     private static String clusterId(Response answer) throws UnreadableResponseException {
         String header = answer.headers().first("X-Etcd-Cluster-Id").orElse("");
-        if (!isHexadecimal(header) || header.length() > 16) {
+        if (!isClusterId(header)) {
             throw new UnreadableResponseException(
                     "an X-Etcd-Cluster-Id that is not hexadecimal: " + ServerText.printable(header));
         }
         return header;
     }
 
-    /** Without a regular expression, because every response comes this way. */
-    private static boolean isHexadecimal(String text) {
+    /**
+     * Whether a text has at most 16 hexadecimal digits. No regular expression, because every response comes this way.
+     */
+    public static boolean isClusterId(String text) {
         for (int i = 0; i < text.length(); i++) {
             if ("0123456789abcdef".indexOf(text.charAt(i)) < 0) {
                 return false;
             }
         }
-        return true;
+        return text.length() <= 16;
     }
 }

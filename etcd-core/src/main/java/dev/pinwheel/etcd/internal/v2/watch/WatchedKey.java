@@ -24,7 +24,6 @@ import dev.pinwheel.etcd.v2.keys.WatchEvent;
 import java.net.URI;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.regex.Pattern;
 import tools.jackson.core.json.JsonFactory;
 
 /**
@@ -34,7 +33,6 @@ import tools.jackson.core.json.JsonFactory;
 public final class WatchedKey {
     private static final int KEY_NOT_FOUND = 100;
     private static final int NOT_A_DIRECTORY = 104;
-    private static final Pattern CLUSTER_ID = Pattern.compile("[0-9a-f]{1,16}");
 
     private final String shown;
     private final String path;
@@ -42,23 +40,18 @@ public final class WatchedKey {
     private final KeysDecoder decoder;
     private final Scope scope;
 
-    private WatchedKey(String shown, KeySpace space, KeysDecoder decoder, boolean isRecursive) {
-        this.shown = shown;
-        this.path = space.pathOf(shown);
-        this.space = space;
-        this.decoder = decoder;
-        this.scope = new Scope(decoder.asked().key(), isRecursive);
-    }
-
     /**
-     * Returns a key to watch.
+     * A key to watch.
      *
      * @param key as its user gave it
      * @throws IllegalArgumentException if it cannot be sent (E6)
      */
-    public static WatchedKey of(JsonFactory json, KeySpace space, String key, boolean isRecursive) {
-        KeysDecoder decoder = new KeysDecoder(json, space.unshown(), space.asked(key, Match.EVENT));
-        return new WatchedKey(key, space, decoder, isRecursive);
+    public WatchedKey(JsonFactory json, KeySpace space, String key, boolean isRecursive) {
+        this.shown = key;
+        this.path = space.pathOf(key);
+        this.space = space;
+        this.decoder = new KeysDecoder(json, space.unshown(), space.asked(key, Match.EVENT));
+        this.scope = new Scope(decoder.asked().key(), isRecursive);
     }
 
     /** Returns the changes that the watch delivers. */
@@ -203,16 +196,12 @@ public final class WatchedKey {
 
     private static String clusterId(Headers headers) {
         return headers.first("X-Etcd-Cluster-Id")
-                .filter(id -> CLUSTER_ID.matcher(id).matches())
+                .filter(KeysDecoder::isClusterId)
                 .orElse("");
     }
 
     private static long index(Headers headers) {
-        try {
-            return Long.parseLong(headers.first("X-Etcd-Index").orElse(""));
-        } catch (NumberFormatException notANumber) {
-            return 0;
-        }
+        return KeysDecoder.indexIn(headers).orElse(0);
     }
 
     private String describe(WatchEnd.Gap gap) {
