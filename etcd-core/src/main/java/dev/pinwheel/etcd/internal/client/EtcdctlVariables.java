@@ -3,15 +3,13 @@ package dev.pinwheel.etcd.internal.client;
 import dev.pinwheel.etcd.ClientBuilder;
 import dev.pinwheel.etcd.Credentials;
 import dev.pinwheel.etcd.Tls;
+import dev.pinwheel.etcd.pem.PemContexts;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
-import javax.net.ssl.TrustManagerFactory;
-import javax.net.ssl.X509TrustManager;
 
 /**
  * Configures a client with the environment variables of {@code etcdctl}. As there, an empty variable counts as not set.
@@ -81,10 +79,7 @@ record EtcdctlVariables(Map<String, String> environment) {
 
     private static Tls trustingPlatform() {
         try {
-            TrustManagerFactory platform = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-            platform.init((KeyStore) null);
-            X509TrustManager trust = (X509TrustManager) platform.getTrustManagers()[0];
-            return Tls.of(SSLContext.getDefault(), trust);
+            return Tls.of(SSLContext.getDefault(), PemContexts.trustingPlatform());
         } catch (GeneralSecurityException broken) {
             throw new IllegalStateException("the platform's certificate authorities cannot be read", broken);
         }

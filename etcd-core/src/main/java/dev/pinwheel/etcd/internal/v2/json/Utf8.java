@@ -1,5 +1,6 @@
 package dev.pinwheel.etcd.internal.v2.json;
 
+import dev.pinwheel.etcd.Bytes;
 import java.nio.charset.StandardCharsets;
 
 /** Encodes text without loss. Refuses what UTF-8 cannot encode, and never replaces it (E6). */
@@ -53,22 +54,12 @@ public final class Utf8 {
     }
 
     private static byte[] encode(String name, String text) {
-        if (hasUnpairedSurrogate(text)) {
+        try {
+            return Bytes.utf8(text).toByteArray();
+        } catch (IllegalArgumentException unpaired) {
             throw new IllegalArgumentException(
                     name + " has an unpaired surrogate, which UTF-8 cannot carry; fix the text");
         }
-        return text.getBytes(StandardCharsets.UTF_8);
-    }
-
-    private static boolean hasUnpairedSurrogate(String text) {
-        for (int i = 0; i < text.length(); ) {
-            int c = text.codePointAt(i);
-            if (Character.MIN_SURROGATE <= c && c <= Character.MAX_SURROGATE) {
-                return true;
-            }
-            i += Character.charCount(c);
-        }
-        return false;
     }
 
     private static boolean isUnreserved(int c) {
