@@ -24,7 +24,7 @@ final class RequestRules {
     /**
      * In an election, each of up to six addresses gets ten probes in a row (F13.8), and a wait for the cluster its own.
      */
-    private static final int PROBES = 120;
+    private static final int PROBES = 300;
 
     private RequestRules() {}
 

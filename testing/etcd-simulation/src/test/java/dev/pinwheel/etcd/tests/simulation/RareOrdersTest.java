@@ -1,0 +1,83 @@
+package dev.pinwheel.etcd.tests.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pinwheel.etcd.LockLostException;
+import dev.pinwheel.etcd.WatchGapException;
+import dev.pinwheel.etcd.tests.simulation.Script.At;
+import dev.pinwheel.etcd.tests.simulation.Script.AtRequest;
+import dev.pinwheel.etcd.tests.simulation.Script.Disturb;
+import dev.pinwheel.etcd.tests.simulation.Script.Hit;
+import dev.pinwheel.etcd.tests.simulation.Script.Step;
+import dev.pinwheel.etcd.tests.simulation.Script.Use;
+import dev.pinwheel.etcd.tests.simulation.world.Mishap;
+import dev.pinwheel.etcd.tests.simulation.world.WorldOptions;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** Histories that a random search meets only rarely, and that each leave one rule something to check. */
+class RareOrdersTest {
+    /** A seed with which the applications ask about their holds, but not about their sessions. */
+    private static final long ONLY_HOLDS_SAMPLED = 2;
+
+    /** The variant of a fault that lasts 7 s. */
+    private static final int LONG = 3;
+
+    @Test
+    void watch_afterARestore_reportsAGap() {
+        Run.Result result = play(
+                1,
+                fault(0, Fault.OTHERS_PUT, 0),
+                fault(1, Fault.OTHERS_PUT, 1),
+                use(100, "watch", 146),
+                fault(2_500, Fault.RESTORE, 7));
+
+        assertThat(result.journal().watches.get(0).failure).containsInstanceOf(WatchGapException.class);
+    }
+
+    @Test
+    void exclusiveKey_inAPause_isDoubtedWithoutItsSession() {
+        Run.Result result = play(ONLY_HOLDS_SAMPLED, use(100, "claim", 10), fault(500, Fault.PAUSE, LONG));
+
+        assertThat(result.journal().allHoldings).anyMatch(held -> held.doubted.isBefore(held.reported));
+    }
+
+    @Test
+    void lease_afterASlowRenewal_countsFromItsRequest() {
+        Run.Result result = play(
+                1,
+                fault(0, Fault.SLOW_NETWORK, 0),
+                use(100, "grant", 2),
+                fault(3_000, Fault.PAUSE, LONG),
+                use(140, "grant", 2),
+                use(170, "grant", 2));
+
+        assertThat(result.journal().holdings).allMatch(held -> held.doubted.isBefore(held.reported));
+    }
+
+    @Test
+    void proclaim_whoseKeyIsDeletedAfterItsFirstCopy_isInDoubt() {
+        Run.Result result = play(
+                1,
+                use(100, "campaign", 0),
+                new Step(new AtRequest(2), "a", new Hit(Mishap.RESPONSE_SWALLOWED, 0)),
+                fault(500, Fault.OTHERS_DELETE, 0));
+
+        assertThat(result.journal().calls.get(1).failure).containsInstanceOf(LockLostException.class);
+        assertThat(result.journal().calls.get(1).isDenied()).isFalse();
+    }
+
+    private static Step use(int millis, String usage, int variant) {
+        return new Step(new At(millis), "a", new Use(Usage.named(usage), View.PLAIN, variant));
+    }
+
+    private static Step fault(int millis, Fault fault, int variant) {
+        return new Step(new At(millis), "a", new Disturb(fault, variant));
+    }
+
+    private static Run.Result play(long seed, Step... steps) {
+        Run.Result result = Run.of(new Script(WorldOptions.of(seed), List.of(steps)));
+        assertThat(result.violations()).isEmpty();
+        return result;
+    }
+}
