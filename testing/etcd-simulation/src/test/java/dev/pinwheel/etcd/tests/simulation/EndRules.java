@@ -154,12 +154,6 @@ final class EndRules {
         Duration due = Trouble.dueAfter(journal, call.client, call.end.time());
         boolean isEnded = !journal.closingOf(call.client).isAfter(due)
                 || (journal.restored.hasCome() && !journal.restored.isAfter(due));
-        long compacted = judge.past.compactedAt(new Moment(due, Long.MAX_VALUE));
-        boolean isForgotten = compacted >= call.start.revision()
-                && judge.past.guardDeletions.stream()
-                        .filter(guard -> judge.past.mayBeLeaseOf(call.client, guard.lease()))
-                        .anyMatch(guard -> guard.revision() <= journal.released.revision());
-        return judge.allows(Allowance.UNSETTLED_BY_END, isEnded)
-                || judge.allows(Allowance.UNSETTLED_BY_COMPACTION, isForgotten);
+        return judge.allows(Allowance.UNSETTLED_BY_END, isEnded) || judge.excusesLostGuard(call.client, due);
     }
 }

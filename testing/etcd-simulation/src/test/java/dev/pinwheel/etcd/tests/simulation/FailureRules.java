@@ -4,6 +4,7 @@ import static dev.pinwheel.etcd.tests.simulation.Judge.Promise.EVERYTHING_RETURN
 import static dev.pinwheel.etcd.tests.simulation.Judge.Promise.OUTCOMES_ARE_TRUE;
 
 import dev.pinwheel.etcd.Bytes;
+import dev.pinwheel.etcd.ClusterException;
 import dev.pinwheel.etcd.DeadlineExceededException;
 import dev.pinwheel.etcd.LockLostException;
 import dev.pinwheel.etcd.Outcome;
@@ -98,11 +99,22 @@ final class FailureRules {
                             && judge.excusesBlockedQueue(call.start, call.end))
                     || judge.allows(Allowance.WRONG_CLUSTER, trouble.has(Kind.STRANGER));
         }
+        boolean isUnanswered = call.view.isOnce() && trouble.setbacks() > 0 && failure instanceof ClusterException;
         return judge.allows(Allowance.OUTRUN, isOutrun(failure))
+                || (isUnanswered && call.settled().isEmpty() && judge.excusesLostGuard(call.client, call.end.time()))
+                || judge.allows(
+                        Allowance.LOST_RESULT, isUnanswered && call.settled().isPresent() && lacksHistory())
                 || judge.allows(
                         Allowance.LOST_PLACE,
                         call.name.equals("tryAcquire")
                                 && (judge.past.hasLostContender(call.start, call.end) || hasLostLease()));
+    }
+
+    /** The result of an exactly-once write is rebuilt from the history, which shows no states within a transaction. */
+    private boolean lacksHistory() {
+        return !Excuses.isRead(call)
+                && (judge.past.compactedAt(call.end) >= Math.max(1, call.start.revision())
+                        || call.name.equals("commit"));
     }
 
     private boolean lacksLease() {

@@ -1,6 +1,7 @@
 package dev.pinwheel.etcd.tests.simulation;
 
 import dev.pinwheel.etcd.RefusedException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
@@ -78,6 +79,16 @@ public final class Judge {
                 failure instanceof RefusedException refused
                         && refused.reason() == RefusedException.Reason.PERMISSION_DENIED
                         && Trouble.of(journal, client, from.time(), to.time()).has(Disturbance.Kind.NO_RIGHTS));
+    }
+
+    /** Returns whether a guard of a client was deleted, and the history was compacted before a time. */
+    boolean excusesLostGuard(String client, Duration until) {
+        return allows(
+                Allowance.UNSETTLED_BY_COMPACTION,
+                past.compactedAt(new Moment(until, Long.MAX_VALUE)) > 0
+                        && past.guardDeletions.stream()
+                                .filter(guard -> past.mayBeLeaseOf(client, guard.lease()))
+                                .anyMatch(guard -> guard.revision() <= journal.released.revision()));
     }
 
     /** Returns whether a queue has had a key without its lease between two moments. */

@@ -168,7 +168,7 @@ final class RecipeRules {
 
     private void checkOrderOfPermits(Past.Change change) {
         if (change.key().startsWith(View.ROOT + Kind.PERMIT.recipe + "/held/")
-                && change.entry().isPresent()) {
+                && change.entry().filter(Keys::isQueued).isPresent()) {
             long before = change.revision() - 1;
             long entered = Kind.PERMIT.keys(past, before, "waiting/").stream()
                     .filter(key -> key.leaseId() == change.entry().get().leaseId())
