@@ -47,10 +47,10 @@ final class IdleRules {
         }
     }
 
-    /** Renewals are left out, because their number depends on the leases. */
+    /** Renewals and the removal of unused leases are left out, because their number depends on the leases. */
     private static void check(Judge judge, String client, Duration from, Duration to) {
         Map<String, Long> byMethod = judge.journal.notes(Sent.class).stream()
-                .filter(sent -> sent.client().equals(client) && !sent.method().equals("Lease/LeaseKeepAlive"))
+                .filter(sent -> sent.client().equals(client) && !sent.method().startsWith("Lease/"))
                 .filter(sent -> sent.time().compareTo(from) >= 0 && sent.time().compareTo(to) < 0)
                 .collect(Collectors.groupingBy(Sent::method, TreeMap::new, Collectors.counting()));
         long count = byMethod.values().stream().mapToLong(Long::longValue).sum();
