@@ -10,8 +10,8 @@ import java.util.stream.Stream;
  * <p>A page usually has about a megabyte, and never more than 3 MiB unless it has a single entry. Nothing stays open
  * between two pages. etcd's work grows about as the number of keys does.
  *
- * <p>If a later page of a serializable scan reaches a member that lags behind the scan's revision, the client reads
- * that page again with a quorum.
+ * <p>If a page of a serializable scan reaches a member that lags behind the scan's revision, the client reads that page
+ * again with a quorum.
  *
  * <p>Each iterator and stream reads the range again, at the same revision. Reading can throw an
  * {@link dev.pinwheel.etcd.EtcdException}, as {@link Kv#get(Get)} does. If the client has followed another cluster

@@ -171,6 +171,22 @@ class ExactlyOnceTest {
         assertThat(etcd.store().entries()).containsKey("b");
     }
 
+    @Test // K7
+    void falseNotProcessed_doesNotLoseTheNextWrite() {
+        // A proxy has repeated the write after a broken connection, and passes only the second response on.
+        thenApplyAndFail(etcd, 14, "etcdserver: no leader");
+        etcd.then(request -> {
+            etcd.transport().onAny(later -> ScriptedTransport.refuse());
+            return ScriptedTransport.refuse();
+        });
+        EtcdException failed = catchThrowableOfType(EtcdException.class, () -> once.put("a", "1"));
+        assertThat(failed.outcome()).isEqualTo(Outcome.NOT_APPLIED);
+
+        etcd.transport().onAny(etcd::answer);
+        once.put("b", "1");
+        assertThat(etcd.store().entries()).containsKey("b");
+    }
+
     @Test
     void overlappingDeletions_withALostResponse_countEachKeyOnce() {
         List.of("a1", "a2", "b1", "c1").forEach(key -> kv.put(key, "1"));

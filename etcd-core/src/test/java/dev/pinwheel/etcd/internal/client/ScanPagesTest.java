@@ -51,6 +51,13 @@ class ScanPagesTest {
                 .count();
     }
 
+    private void lag() {
+        etcd.transport()
+                .onAny(request -> request.headers().first("hasleader").isPresent()
+                        ? etcd.answer(request)
+                        : grpcError(11, FUTURE));
+    }
+
     @ParameterizedTest
     @ValueSource(ints = {0, 3000})
     void largeValues_alsoAfterSmallOnes_comeInSmallPages(int small) {
@@ -80,13 +87,20 @@ class ScanPagesTest {
     }
 
     @Test
+    void serializableScan_ofAnOldRevision_survivesALaggingMember() {
+        write(300, 0);
+        long revision = client.kv().get(ALL.countOnly()).revision();
+        lag();
+
+        assertThat(client.kv().scan(ALL.serializable().atRevision(revision)).stream())
+                .hasSize(300);
+    }
+
+    @Test
     void serializableScan_atAMemberThatLags_readsWithAQuorum() {
         write(300, 0);
         Scan scan = client.kv().scan(ALL.serializable());
-        etcd.transport()
-                .onAny(request -> request.headers().first("hasleader").isPresent()
-                        ? etcd.answer(request)
-                        : grpcError(11, FUTURE));
+        lag();
 
         assertThat(scan.stream().count()).isEqualTo(300);
 

@@ -73,8 +73,8 @@ record Page(List<KeyValue> entries, WatchPosition position, Optional<Request> ne
                         if (asked() > 1 && isTooLarge(failure)) {
                             return smaller().steps(operations);
                         }
-                        if (get.isSerializable() && keysLeft > 0 && Refusals.isFutureRevision(failure)) {
-                            // This member lags behind the one of the first page. A quorum read waits for it.
+                        if (get.isSerializable() && Refusals.isFutureRevision(failure)) {
+                            // This member lags behind the scan's revision. A quorum read waits for it.
                             return read(operations, ScanGets.withQuorum(get, get.range()), end);
                         }
                         throw failure;

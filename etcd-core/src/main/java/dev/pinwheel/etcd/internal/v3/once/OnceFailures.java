@@ -194,7 +194,7 @@ final class OnceFailures {
                 + " moved to another cluster";
         return isOwnDeletion
                 ? "the client had to delete its guard " + guard
-                        + ", because etcd refused to write it, usually for lack of" + " space; the response was lost"
+                        + ", because etcd refused to write it, usually for lack of space; the response was lost"
                         + history + "; read the keys of the write to find out"
                 : "its guard " + guard + " was deleted" + history + "; do not delete keys below "
                         + guards.prefix().utf8();

@@ -24,7 +24,7 @@ record WriteState(WriteTask task, long guard, boolean isOpen, Cause cause) {
         return writeWith(guard);
     }
 
-    /** A write that begins with a guard whose last write was refused. */
+    /** A write that begins with a guard whose last write was refused or not sent. */
     static WriteState beginAfterRefusal(long guard) {
         return new WriteState(Request.RESET_GUARD, guard, false, Cause.NONE);
     }
@@ -105,7 +105,7 @@ record WriteState(WriteTask task, long guard, boolean isOpen, Cause cause) {
 
     /** Ends the write without applying it. While a copy may still be applied, a fence has to come first. */
     private WriteState without(Cause why) {
-        boolean needsReset = guard > 0 && (why == Cause.REFUSED || task == Request.RESET_GUARD);
+        boolean needsReset = guard > 0 && why != Cause.CONDITIONS; // Failed conditions come with a read of the guard.
         return isOpen ? new WriteState(Request.FENCE, guard, true, why) : end(new NotApplied(why, needsReset), guard);
     }
 

@@ -7,7 +7,7 @@ sealed interface WriteTask {
     enum Request implements WriteTask {
         /** Makes a guard with a new name. */
         MAKE_GUARD,
-        /** Changes a guard whose last write was refused, so that a false refusal cannot mislead the next write. */
+        /** Changes a guard whose last write was refused or not sent. If that is false, the next write is still safe. */
         RESET_GUARD,
         /** Sends the write, which also changes the guard. */
         WRITE,
@@ -25,7 +25,7 @@ sealed interface WriteTask {
     /**
      * The write was not applied, and never will be.
      *
-     * @param needsReset whether the next write has to reset the guard, because only a refusal says that it is unchanged
+     * @param needsReset whether the next write has to reset the guard, because nothing proves that it is unchanged
      */
     record NotApplied(Cause cause, boolean needsReset) implements WriteTask {}
 
