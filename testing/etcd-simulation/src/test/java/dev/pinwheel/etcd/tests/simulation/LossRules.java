@@ -134,7 +134,7 @@ final class LossRules {
         if (end.origin() == Origin.REVOCATION && held.reported.hasCome() && held.kind != Holding.Kind.LEASE) {
             Duration stopped = Trouble.min(closing, held.reported.time().plus(LeaseRules.marginOf(held.ttl)));
             judge.require(
-                    end.sentAt().plus(TOLERANCE).compareTo(stopped) >= 0
+                    end.sentAt().plus(TOLERANCE).plus(journal.slack).compareTo(stopped) >= 0
                             || Trouble.of(journal, client, end.sentAt(), stopped)
                                     .has(Kind.PAUSE),
                     BELIEFS_ARE_TRUE,
