@@ -134,6 +134,9 @@ public interface ClientBuilder<B extends ClientBuilder<B, C>, C extends ClusterC
      * <p>With the v3 API the default is 10 s, and 20 s before the first response. With the v2 API there is none: a call
      * ends at the latest when every endpoint has failed.
      *
+     * <p>While the cluster has no leader, a v3 call with the default deadline tries again for 2 s. With a deadline that
+     * you have set, it tries until that is almost over.
+     *
      * @throws IllegalArgumentException if the deadline is not positive
      */
     B deadline(Duration deadline);
@@ -142,8 +145,9 @@ public interface ClientBuilder<B extends ClientBuilder<B, C>, C extends ClusterC
      * Sets how long one endpoint may take until its response starts: connecting, redirects and waiting together. The
      * body may pause for the same time. The default is 2 s.
      *
-     * <p>Unless you set this, a write of the v3 API waits until its deadline while its member responds, has a leader
-     * and stays in the same raft term, so that a slow disk does not fail it.
+     * <p>A time that you set is a hard limit. The default is not, for the v3 API with probes: it grows for large
+     * requests and slow members. A login, a read at its last endpoint, and a write whose member responds and keeps its
+     * leader wait until the deadline.
      *
      * <p>Until the client has received its first response the limit is at least 20 s, because loading classes and the
      * first TLS handshake take seconds in a small container.
@@ -156,10 +160,11 @@ public interface ClientBuilder<B extends ClientBuilder<B, C>, C extends ClusterC
     /**
      * Sets how long a call waits for a response before the client probes the endpoint. The default is 250 ms.
      *
-     * <p>An endpoint that fails two probes in a row while another one responds becomes suspect. New calls try it last,
-     * and reads that wait for it move to the next endpoint. Writes keep waiting, because the server may have received
-     * them. An endpoint with open watches is probed every second, and sooner if a call waits for it. A client that does
-     * nothing sends no probes.
+     * <p>An endpoint becomes suspect if it stays silent for another 500 ms while a different one responds. If it is
+     * usually slow, or is receiving a large request, it gets more time. New calls try a suspect last, and reads that
+     * wait for it move to the next endpoint. Writes keep waiting, because the server may have received them. An
+     * endpoint with open watches is probed every second, and sooner if a call waits for it. A client that does nothing
+     * sends no such probes.
      *
      * <p>Probes also find a connection that has fallen silent, which the client then replaces, and let writes wait for
      * a slow disk. Zero switches that off, too.

@@ -33,7 +33,7 @@ abstract class SharedClient implements ClusterClient {
             throw new IllegalArgumentException("deadline is " + deadline
                     + "; give a time above zero, or use the client itself for calls without one");
         }
-        return calls.within(deadline);
+        return calls.withinChosen(deadline, false);
     }
 
     Calls calls() {

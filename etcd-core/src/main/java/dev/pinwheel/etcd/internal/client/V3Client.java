@@ -34,9 +34,8 @@ final class V3Client extends SharedClient implements EtcdClient {
         this.namespace = namespace;
     }
 
-    /** Returns the client that closes its parts. */
-    static V3Client owning(V3Parts parts, Duration deadline, Duration firstDeadline) {
-        Calls calls = parts.calls().withinByDefault(deadline, firstDeadline);
+    /** Returns the client that closes its parts. The calls have its default deadline. */
+    static V3Client owning(V3Parts parts, Calls calls) {
         return new V3Client(parts, calls, "", () -> parts.close(calls));
     }
 

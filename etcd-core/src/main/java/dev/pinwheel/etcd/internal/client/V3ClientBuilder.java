@@ -1,6 +1,7 @@
 package dev.pinwheel.etcd.internal.client;
 
 import dev.pinwheel.etcd.Bytes;
+import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.runtime.ClientRuntime;
 import dev.pinwheel.etcd.internal.v3.kv.GuardKeys;
 import dev.pinwheel.etcd.spi.Http2;
@@ -40,7 +41,9 @@ final class V3ClientBuilder extends SharedClientBuilder<EtcdClient.Builder, Etcd
         ClientConfig config = config(options -> options.http2(Http2.PRIOR_KNOWLEDGE));
         TransportFactories.requireGrpc(config.factory());
         V3Parts parts = V3Parts.create(config, guards);
-        return V3Client.owning(
-                parts, deadline().orElse(DEFAULT_DEADLINE), deadline().orElse(DEFAULT_FIRST_DEADLINE));
+        Calls calls = deadline()
+                .map(chosen -> parts.calls().withinChosen(chosen, true))
+                .orElseGet(() -> parts.calls().withinByDefault(DEFAULT_DEADLINE, DEFAULT_FIRST_DEADLINE));
+        return V3Client.owning(parts, calls);
     }
 }

@@ -41,13 +41,14 @@ import org.jspecify.annotations.Nullable;
 abstract class Attempt implements ResponseListener {
 
     private static final Duration ABORT_GRACE = Duration.ofMillis(250);
+    private static final int LARGE_REQUEST = 16 * 1024;
 
     private final Engine engine;
     private final CallOptions options;
     private final Connection connection;
     private final URI endpoint;
     private final Request request;
-    private final boolean leavesSuspect;
+    private final long upload;
     private final AttemptTimeout timeout;
     private final String token;
     private final AtomicReference<@Nullable Abort> aborted = new AtomicReference<>();
@@ -66,21 +67,20 @@ abstract class Attempt implements ResponseListener {
     /**
      * An attempt that has not started.
      *
-     * @param leavesSuspect whether another target may get the request if this one becomes suspect
+     * @param mayMove whether another target can get the request
      * @param alternatives how many other endpoints need their part of the deadline (F15)
      */
-    Attempt(CallOptions options, URI target, Request request, boolean leavesSuspect, int alternatives) {
+    Attempt(CallOptions options, Connection connection, Request request, boolean mayMove, int alternatives) {
         this.engine = options.engine();
         this.options = options;
-        this.connection = engine.connections().to(target);
+        this.connection = connection;
         this.endpoint = connection.endpoint();
         this.request = request;
-        this.leavesSuspect = leavesSuspect;
+        this.upload = request.callBytes() > LARGE_REQUEST ? request.callBytes() : 0;
         this.token = options.authorization().map(Authorization::value).orElse("");
-        this.timeout =
-                new AttemptTimeout(options, engine.shared().first(), connection, request, alternatives, this::abort);
-        this.sent =
-                connection.carry(request, token, options.deadline(), options.purpose() == CallOptions.Purpose.IDENTITY);
+        this.timeout = new AttemptTimeout(options, connection, request, mayMove, alternatives, this::abort);
+        boolean isMarked = options.isCheck() || options.purpose() == CallOptions.Purpose.IDENTITY;
+        this.sent = connection.carry(request, token, options.deadline(), isMarked);
         int bodyLimit = engine.settings().bodyLimit();
         this.body = new BodyBuffer(request.cutOffAt() == 0 ? bodyLimit : Math.min(bodyLimit, request.cutOffAt()));
     }
@@ -89,9 +89,16 @@ abstract class Attempt implements ResponseListener {
     abstract void ended(AttemptResult result);
 
     void start() {
+        countUpload(upload);
         timeout.start();
         engine.connections().execute(sent, this, options.caller(), this::onInternalError);
         timeout.handedOver();
+    }
+
+    private void countUpload(long bytes) {
+        if (bytes != 0) {
+            connection.evidence().uploads(bytes);
+        }
     }
 
     @Override
@@ -112,13 +119,13 @@ abstract class Attempt implements ResponseListener {
     public void onHeaders(ResponseHead arrived) {
         head = arrived;
         engine.shared().first().received();
+        progressed(false);
         timeout.headArrived(arrived.status());
-        progressed();
     }
 
     @Override
     public void onData(ByteBuffer part) {
-        progressed();
+        progressed(true);
         if (body.append(part)) {
             return;
         }
@@ -138,11 +145,14 @@ abstract class Attempt implements ResponseListener {
     }
 
     /** Notes that the server responds. The response to a follow-up says nothing about the configured endpoint. */
-    void progressed() {
-        timeout.progressed();
+    void progressed(boolean isData) {
+        long now = options.runtime().nanoTime();
+        timeout.progressed(now);
         if (!isFollowUp()) {
-            connection.silence().arrived();
-            options.monitor().ifPresent(monitor -> monitor.responded(connection.target()));
+            connection.evidence().heard(now);
+            if (isData && !options.isProbe() && options.protocol().needsLeader(request)) {
+                connection.evidence().served(now);
+            }
         }
     }
 
@@ -175,16 +185,17 @@ abstract class Attempt implements ResponseListener {
                 end(foreign.get());
                 return;
             }
-            if (!request.kind().isLocal()) {
-                connection.served();
-            }
             engine.shared().first().answeredByEtcd();
-            options.monitor().ifPresent(monitor -> monitor.answered(connection.target(), request.kind()));
+            if (options.isForCluster()) {
+                connection.evidence().answered(request.kind(), timeout.progressedAt() - timeout.startedAt());
+                engine.monitor().answered(connection, request.kind(), timeout.progressedAt());
+            }
         } else if (verdict instanceof RefusedToken) {
             engine.shared().first().answeredByEtcd();
         } else if (verdict instanceof FailedAttempt failed
-                && failed.failure() instanceof EndpointFailure.NotProcessed) {
-            connection.refused();
+                && failed.failure() instanceof EndpointFailure.NotProcessed
+                && connection.evidence().refused(timeout.progressedAt())) {
+            engine.connections().replace(connection); // Other targets may all be down.
         }
         if (verdict instanceof AttemptResult result) {
             end(result);
@@ -240,8 +251,8 @@ abstract class Attempt implements ResponseListener {
         Abort why = aborted.get();
         Throwable cause = failure.getCause();
         if (why != null) {
-            if (head == null) {
-                connection.silence().checkOnce(); // Calls with short deadlines never wait long enough to begin that.
+            if (head == null && !options.isCheck()) {
+                engine.monitor().unanswered(connection);
             }
             end(failures().aborted(why, failure, timeout.waited(), head != null));
         } else if (cause != null && (failure.kind() == Kind.LISTENER || cause instanceof VirtualMachineError)) {
@@ -253,7 +264,7 @@ abstract class Attempt implements ResponseListener {
 
     /** Ends the attempt early. Only the first reason counts. Does nothing after the end. */
     void abort(Abort why) {
-        if ((why == Abort.SUSPECT && !leavesSuspect) || hasEnded() || !aborted.compareAndSet(null, why)) {
+        if (hasEnded() || !aborted.compareAndSet(null, why)) {
             return;
         }
         withExchange(Exchange::cancel);
@@ -270,6 +281,7 @@ abstract class Attempt implements ResponseListener {
     private void end(AttemptResult result) {
         if (hasEnded.compareAndSet(false, true)) {
             timeout.stop();
+            countUpload(-upload);
             grace.cancel();
             Response enough = cutOff; // How the rest of its exchange has ended does not matter.
             ended(enough == null || result instanceof InternalFailure ? result : enough);

@@ -38,7 +38,7 @@ record AttemptFailures(CallOptions options, Connection connection, Request reque
     /** Returns the result of an exchange that the client has ended. */
     FailedAttempt aborted(Abort why, TransportException error, Duration waited, boolean hasHead) {
         String description = switch (why) {
-            case RESPONSE_TIMEOUT -> timedOut(error, DurationText.of(waited));
+            case RESPONSE_TIMEOUT -> timedOut(error, DurationText.of(waited)) + optionOf(waited);
             case SUSPECT ->
                 hasHead
                         ? "the endpoint has become suspect"
@@ -46,7 +46,7 @@ record AttemptFailures(CallOptions options, Connection connection, Request reque
             case DEAD_CONNECTION -> "the connection fell silent, and a new one works";
             case NEW_TERM ->
                 "no response, and the cluster has had an election since; the request may have been received";
-            case BODY_STALLED -> "the body of the response paused for " + DurationText.of(options.responseTimeout());
+            case BODY_STALLED -> "the body of the response paused for " + DurationText.of(waited) + optionOf(waited);
             case BODY_TOO_LONG ->
                 "the response is longer than the body limit of "
                         + options.settings().bodyLimit()
@@ -54,7 +54,15 @@ record AttemptFailures(CallOptions options, Connection connection, Request reque
             case CALL_ENDED ->
                 isUnsent(error) ? "the call ended before the request was sent" : "the call ended without a response";
         };
-        return new FailedAttempt(failure(description, error), why == Abort.RESPONSE_TIMEOUT || why == Abort.SUSPECT);
+        String step = options.purpose() == CallOptions.Purpose.LOGIN ? "during the login: " : "";
+        return new FailedAttempt(
+                failure(step + description, error), why == Abort.RESPONSE_TIMEOUT || why == Abort.SUSPECT);
+    }
+
+    /** Names the option that changes a limit. One below the response timeout is a share of the deadline. */
+    private String optionOf(Duration limit) {
+        boolean isShare = options.responseTimeout().isZero() || limit.compareTo(options.responseTimeout()) < 0;
+        return isShare ? " (see deadline)" : " (see responseTimeout)";
     }
 
     private String timedOut(TransportException error, String waited) {

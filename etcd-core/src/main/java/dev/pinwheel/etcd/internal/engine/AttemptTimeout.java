@@ -1,7 +1,11 @@
 package dev.pinwheel.etcd.internal.engine;
 
-import dev.pinwheel.etcd.internal.engine.SilenceCheck.Waiting;
-import dev.pinwheel.etcd.internal.engine.SlowWrite.Prospect;
+import dev.pinwheel.etcd.internal.engine.CallOptions.Purpose;
+import dev.pinwheel.etcd.internal.engine.Health.Finding;
+import dev.pinwheel.etcd.internal.engine.Health.Waiting;
+import dev.pinwheel.etcd.internal.failover.CallKind;
+import dev.pinwheel.etcd.internal.failover.Evidence;
+import dev.pinwheel.etcd.internal.failover.Moment;
 import dev.pinwheel.etcd.internal.protocol.Request;
 import dev.pinwheel.etcd.internal.runtime.Deadline;
 import dev.pinwheel.etcd.internal.runtime.Timer;
@@ -11,23 +15,34 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Ends an attempt that waits too long for its response, and lets its endpoint and its connection be checked meanwhile.
- * Thread-safe.
+ * Ends an attempt that waits too long for its response, or for a target that the monitor has found useless. One limit
+ * covers all exchanges of the attempt. Thread-safe.
  *
- * <p>One limit covers all exchanges of the attempt.
+ * <p>The default response timeout of v3 yields to the {@link Evidence}: it grows with the target's usual time and with
+ * uploads, and does not end an attempt that has nowhere better to go (F11, F20).
  */
 final class AttemptTimeout {
     private static final Duration MAX_HAND_OVER = Duration.ofSeconds(10);
-    private static final int LARGE_REQUEST = 16 * 1024;
+    private static final Duration LOOK_AGAIN = Duration.ofMillis(250);
+    private static final Duration WITHOUT_DEADLINE = Duration.ofSeconds(10);
+
+    /** Without evidence, an attempt keeps its place for this time, however small its share of the deadline is (F15). */
+    private static final Duration MIN_SHARE = Duration.ofSeconds(2);
+
+    /** The monitor's usual steps would take more than a share below this. */
+    private static final Duration HURRIED_SHARE = Duration.ofSeconds(1);
+
+    private static final int STEPS_PER_SHARE = 4;
 
     private final CallOptions options;
     private final FirstResponse first;
     private final Connection connection;
-    private final Request request;
-    private final int alternatives;
+    private final CallKind kind;
+    private final boolean mayMove;
     private final long termBefore;
     private final Duration configured;
     private final Duration share;
+    private final Duration step; // Of the monitor, if the call is in a hurry; otherwise zero.
     private final Consumer<Abort> abort;
     private final long startedAt;
 
@@ -36,47 +51,53 @@ final class AttemptTimeout {
     private volatile boolean isHandedOver;
     private volatile boolean hasHead;
     private volatile boolean isStopped;
+    private volatile boolean hasBetterWay;
     private volatile Timer.Task check = Timer.Task.NEVER;
+    private volatile long checkAt;
     private volatile Health.Use waiting = Health.Use.ENDED;
-    private volatile Duration waitedLonger = Duration.ZERO;
+    private volatile Duration waited = Duration.ZERO;
 
     // Only the timer's thread uses the fields below.
-    private boolean isWaitReported;
-    private long reportedPause; // When it began.
-    private Optional<SlowWrite> write = Optional.empty();
+    private long reportedWait; // When it began.
+    private Duration uploadTime = Duration.ZERO;
+    private boolean wasCheckLate;
+    private long firstTerm;
 
-    /** A timeout that begins now. It leaves their part of the deadline to the alternatives, the other endpoints. */
+    /**
+     * A timeout that begins now.
+     *
+     * @param mayMove whether another target can get the request
+     * @param alternatives how many other endpoints need their part of the deadline (F15)
+     */
     AttemptTimeout(
             CallOptions options,
-            FirstResponse first,
             Connection connection,
             Request request,
+            boolean mayMove,
             int alternatives,
             Consumer<Abort> abort) {
         Optional<Deadline> deadline = options.deadline();
         this.options = options;
-        this.first = first;
+        this.first = options.firstResponse();
         this.connection = connection;
-        this.request = request;
-        this.alternatives = alternatives;
+        this.kind = request.kind();
+        this.mayMove = mayMove;
         this.termBefore = options.membership().term();
         this.configured = options.responseTimeout();
         this.share = alternatives > 0 && deadline.isPresent() ? deadline.get().share(alternatives + 1) : Duration.ZERO;
+        boolean isHurried = !share.isZero() && share.compareTo(HURRIED_SHARE) < 0 && isCompared();
+        this.step = isHurried ? Duration.ofNanos(share.toNanos() / STEPS_PER_SHARE) : Duration.ZERO;
         this.abort = abort;
         this.startedAt = options.runtime().nanoTime();
         this.progressedAt = startedAt;
-        this.reportedPause = startedAt - 1;
+        this.reportedWait = startedAt - 1;
     }
 
     /** Begins to wait for the head of a response. */
     void start() {
-        Duration probeAfter = probeAfter();
-        if (isLimited()) {
-            Duration next = untilNextCheck(left());
-            boolean isProbedFirst = !probeAfter.isZero() && probeAfter.compareTo(next) < 0;
-            checkAfter(isProbedFirst ? probeAfter : next);
-        } else if (!probeAfter.isZero()) {
-            checkAfter(probeAfter);
+        Duration next = shorter(shorter(configured, share), probeAfter());
+        if (!next.isZero()) {
+            checkAfter(next, startedAt);
         }
     }
 
@@ -93,14 +114,13 @@ final class AttemptTimeout {
      * the wait goes on.
      */
     void headArrived(int status) {
-        progressed();
         hasHead = status / 100 != 3;
         waiting.end();
     }
 
     /** A part of a response has arrived. */
-    void progressed() {
-        progressedAt = options.runtime().nanoTime();
+    void progressed(long now) {
+        progressedAt = now;
     }
 
     void stop() {
@@ -114,124 +134,179 @@ final class AttemptTimeout {
         return startedAt;
     }
 
+    /** Returns when the last part of a response arrived. */
+    long progressedAt() {
+        return progressedAt;
+    }
+
     /** Returns how long ago the attempt began. */
     Duration elapsed() {
         return Duration.ofNanos(options.runtime().nanoTime() - startedAt);
     }
 
-    /** Returns how long the attempt may wait for the head of its response, once the transport has the request. */
-    private Duration allowed() {
-        return first.allowed(configured, share, startedAt);
-    }
-
     /** Returns for how long the attempt was allowed to wait when its time ran out. */
     Duration waited() {
-        return waitedLonger.isZero() ? allowed() : waitedLonger;
+        return waited;
     }
 
-    private Duration left() {
-        Duration before = isHandedOver ? handOver : elapsed();
-        return allowed().minus(elapsed()).plus(before.compareTo(MAX_HAND_OVER) < 0 ? before : MAX_HAND_OVER);
-    }
-
-    private boolean isLimited() {
-        return !configured.isZero() || !share.isZero();
-    }
-
-    /** Returns when to look again: {@link #allowed} becomes shorter when the first response arrives. */
-    private Duration untilNextCheck(Duration left) {
-        boolean isFinal = configured.isZero() || first.isReceived() || left.compareTo(configured) < 0;
-        return isFinal ? left : configured;
+    /** Whether a new connection, or a target that the call has tried before, works while this one does not. */
+    boolean hasBetterWay() {
+        return hasBetterWay;
     }
 
     private void check() {
         if (isStopped) {
             return;
         }
-        if (!hasHead) {
-            checkHead();
+        long time = options.runtime().nanoTime();
+        // After a pause of the process, the response may wait in the socket.
+        wasCheckLate = !wasCheckLate && options.settings().isTimeoutFlexible() && Evidence.isPause(time - checkAt);
+        if (wasCheckLate) {
+            checkAfter(LOOK_AGAIN, time);
+            return;
+        }
+        // The limit becomes shorter when the first response arrives, and the body may begin and pause at any time.
+        Duration atMost = shorter(shorter(configured, probeAfter()), WITHOUT_DEADLINE);
+        Moment now = new Moment(time, isFlexible() ? shorter(atMost, LOOK_AGAIN) : atMost);
+        long since = hasHead ? progressedAt : startedAt;
+        reportWait(since, now);
+        uploadTime = longer(uploadTime, connection.evidence().uploadTime());
+        if (isWatchedWrite() && hasNewTerm(now)) {
+            abort.accept(Abort.NEW_TERM);
+        } else if (hasHead ? isBodyOverdue(since, now) : isHeadOverdue(now)) {
+            abort.accept(hasHead ? Abort.BODY_STALLED : Abort.RESPONSE_TIMEOUT);
         } else {
-            checkBody();
+            checkAfter(now.untilNext(), time);
         }
     }
 
-    private void checkBody() {
-        long since = progressedAt;
-        Duration pause = Duration.ofNanos(options.runtime().nanoTime() - since);
-        if (!configured.isZero() && pause.compareTo(configured) >= 0) {
-            abort.accept(Abort.BODY_STALLED);
-        } else if (probesPauses()) {
-            Duration next = checkPause(since, pause);
-            checkAfter(configured.isZero() ? next : shorter(next, configured.minus(pause)));
-        } else if (!configured.isZero()) {
-            checkAfter(configured.minus(pause));
-        }
+    private boolean isBodyOverdue(long since, Moment now) {
+        return !configured.isZero() && isOverdue(flexible(configured), since, now);
     }
 
-    /** Treats a pause of the body as a wait for the head. Returns when to look again. */
-    private Duration checkPause(long since, Duration pause) {
-        if (since != reportedPause) {
+    private boolean isHeadOverdue(Moment now) {
+        Duration least =
+                isCompared() && !share.isZero() ? longer(share, MIN_SHARE).plus(uploadTime) : share;
+        Duration allowed = first.allowed(flexible(configured), least, startedAt);
+        Duration before = isHandedOver ? handOver : elapsed();
+        return !allowed.isZero()
+                && isOverdue(allowed, startedAt + min(before, MAX_HAND_OVER).toNanos(), now);
+    }
+
+    private boolean isOverdue(Duration allowed, long since, Moment now) {
+        if (!now.hasPassed(Timer.nanos(allowed), since)) {
+            waited = Duration.ZERO;
+            return false;
+        }
+        waited = waited.isZero()
+                ? allowed
+                : Duration.ofNanos(now.nanoTime() - since).truncatedTo(ChronoUnit.MILLIS);
+        return !(isFlexible() && isWorthWaiting(now));
+    }
+
+    private Duration flexible(Duration limit) {
+        return isFlexible() ? longer(limit, connection.evidence().timeForCall()).plus(uploadTime) : limit;
+    }
+
+    /** A login costs the member much work, which goes on if the client gives up. */
+    private boolean isWorthWaiting(Moment now) {
+        Duration inAll = options.deadline()
+                .map(deadline -> Duration.ofNanos(deadline.endsAt() - startedAt))
+                .orElse(WITHOUT_DEADLINE);
+        if (isWatchedWrite()) {
+            boolean isRepeated = kind == CallKind.EXACTLY_ONCE || !share.isZero(); // That gets the other half.
+            // An election before the first probe may have been before the write, or may have dropped it.
+            long term = connection.evidence().termAfter(startedAt, now);
+            return term != 0 && (termBefore == 0 || termBefore == term) && hasTime(inAll, isRepeated, now);
+        }
+        boolean isLastRead = options.purpose() == Purpose.CLUSTER && !kind.isWrite() && !mayMove;
+        return (isLastRead || options.purpose() == Purpose.LOGIN) && hasTime(inAll, false, now);
+    }
+
+    private boolean hasTime(Duration inAll, boolean isHalved, Moment now) {
+        return (options.deadline().isPresent() && !isHalved)
+                || !now.hasPassed(inAll.toNanos() / (isHalved ? 2 : 1), startedAt);
+    }
+
+    /** The member would have applied the write before anything of a newer term. */
+    private boolean hasNewTerm(Moment now) {
+        long term = connection.evidence().termAfter(startedAt, now);
+        firstTerm = firstTerm == 0 ? term : firstTerm;
+        return term > firstTerm;
+    }
+
+    /** Lets the monitor check the target. A pause of the body counts as a new wait. */
+    private void reportWait(long since, Moment now) {
+        if (since == reportedWait || options.isCheck()) {
+            return;
+        }
+        waiting.end();
+        if (probeAfter().isZero() || !now.hasPassed(Timer.nanos(probeAfter()), since)) {
+            return;
+        }
+        reportedWait = since;
+        Waiting what = switch (options.purpose()) {
+            case CLUSTER -> isWatchedWrite() ? Waiting.WRITE : Waiting.CALL;
+            case LOGIN -> Waiting.LOGIN;
+            case MEMBERS, ANY_SERVER, PROBE, IDENTITY, CHECK, CHECK_AS_USER -> Waiting.OTHER;
+        };
+        waiting = options.endpointMonitor().waits(connection, what, step, this::found);
+        if (isStopped) {
             waiting.end();
-            if (pause.compareTo(probeAfter()) < 0) {
-                return probeAfter().minus(pause);
-            }
-            reportedPause = since;
-            reportWait();
         }
-        return probeAfter();
     }
 
-    private boolean probesPauses() {
-        return !probeAfter().isZero();
+    private void found(Finding finding) {
+        boolean isLogin = options.purpose() == Purpose.LOGIN;
+        boolean mayLeave = options.purpose() == Purpose.CLUSTER || (isLogin && !waited.isZero());
+        if (finding == Finding.DEAD_CONNECTION) {
+            hasBetterWay = true;
+            // A write gains nothing by giving up, unless nothing else would end it.
+            if (kind.isRepeatable()
+                    || (configured.isZero() && options.deadline().isEmpty())) {
+                abort.accept(Abort.DEAD_CONNECTION);
+            }
+        } else if (mayLeave && mayMove && (finding != Finding.SLOWER || !step.isZero())) {
+            abort.accept(Abort.SUSPECT);
+        } else if (mayLeave && finding == Finding.OTHER_IS_HEALTHY && kind.isRepeatable() && isFlexible()) {
+            hasBetterWay = true;
+            abort.accept(Abort.SUSPECT);
+        }
+    }
+
+    private boolean isFlexible() {
+        return options.hasFlexibleTimeout();
+    }
+
+    private boolean isWatchedWrite() {
+        return kind.isWrite() && !kind.isLocal() && !hasHead && options.purpose() == Purpose.CLUSTER && isFlexible();
+    }
+
+    /** Whether the monitor compares the target with others, so that a share of the deadline need not end the wait. */
+    private boolean isCompared() {
+        return options.settings().probes().hasLivenessProbes() && options.purpose() == Purpose.CLUSTER;
     }
 
     private Duration probeAfter() {
-        return options.settings().probes().livenessAfter();
+        Duration usual = options.settings().probes().livenessAfter();
+        return step.isZero() ? usual : min(usual, step.plus(step));
     }
 
+    /** Returns the shorter of two limits, of which zero stands for none. */
     private static Duration shorter(Duration one, Duration other) {
+        return one.isZero() || other.isZero() ? longer(one, other) : min(one, other);
+    }
+
+    private static Duration min(Duration one, Duration other) {
         return one.compareTo(other) < 0 ? one : other;
     }
 
-    private void checkHead() {
-        Duration left = isLimited() ? left() : Duration.ZERO;
-        boolean isOver = isLimited() && (left.isZero() || left.isNegative());
-        if (!isOver && !isWaitReported) {
-            reportWait();
-        }
-        Prospect prospect = write.map(SlowWrite::look).orElse(Prospect.UNKNOWN);
-        if (prospect == Prospect.NEW_TERM) {
-            abort.accept(Abort.NEW_TERM);
-        } else if (isOver && prospect == Prospect.GOOD) {
-            waitedLonger = elapsed().plus(TermCheck.INTERVAL).truncatedTo(ChronoUnit.MILLIS);
-            checkAfter(TermCheck.INTERVAL);
-        } else if (isOver) {
-            abort.accept(Abort.RESPONSE_TIMEOUT);
-        } else if (isLimited() || probesPauses()) {
-            Duration next = isLimited() ? untilNextCheck(left) : probeAfter();
-            next = probesPauses() ? shorter(next, probeAfter()) : next; // The body may begin and pause meanwhile.
-            checkAfter(write.isPresent() ? shorter(next, TermCheck.INTERVAL) : next);
-        }
+    private static Duration longer(Duration one, Duration other) {
+        return one.compareTo(other) < 0 ? other : one;
     }
 
-    private void reportWait() {
-        isWaitReported = true;
-        write = SlowWrite.of(options, connection, request.kind(), startedAt, termBefore, alternatives);
-        Health.Use ofEndpoint = options.monitor()
-                .map(monitor -> monitor.callWaits(connection.target(), () -> abort.accept(Abort.SUSPECT)))
-                .orElse(Health.Use.ENDED);
-        Waiting what = request.callBytes() > LARGE_REQUEST ? Waiting.LARGE_CALL : Waiting.CALL;
-        waiting = ofEndpoint.and(connection.silence().waits(what, () -> {
-            if (request.kind().isRepeatable()) { // Any other gains nothing by giving up.
-                abort.accept(Abort.DEAD_CONNECTION);
-            }
-        }));
-        if ((hasHead && !probesPauses()) || isStopped) {
-            waiting.end();
-        }
-    }
-
-    private void checkAfter(Duration delay) {
+    private void checkAfter(Duration delay, long now) {
+        checkAt = now + Timer.nanos(delay);
         check = options.timer().after(delay, this::check);
         if (isStopped) {
             check.cancel();

@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The thread that reports the end of an attempt starts the next one. Any thread may end the call at any time.
  */
 public final class Call {
-    private static final Duration LOGIN_TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration LOGIN_TIMEOUT = Duration.ofMinutes(1);
 
     /**
      * Why a call has to end early (F12).
@@ -55,6 +55,7 @@ public final class Call {
     private final Engine engine;
     private final CallOptions options;
     private final Request request;
+    private final Optional<Connection> only;
     private final CallLimit.Permit permit;
     private final AtomicReference<@Nullable EarlyEnd> earlyEnd = new AtomicReference<>();
     private final AtomicReference<Next.@Nullable Pause> pause = new AtomicReference<>();
@@ -72,6 +73,12 @@ public final class Call {
 
     /** A call that has not started. */
     public Call(CallOptions options, Request request) {
+        this(options, request, Optional.empty());
+    }
+
+    /** A call that may have to take one connection, also after another has replaced it. */
+    Call(CallOptions options, Request request, Optional<Connection> only) {
+        this.only = only;
         this.engine = options.engine();
         this.options = options;
         this.request = request;
@@ -119,7 +126,7 @@ public final class Call {
 
     private void begin() {
         try {
-            if (options.monitor().isPresent() && earlyEnd.get() == null) {
+            if (options.isForCluster() && earlyEnd.get() == null) {
                 Gate prepared = engine.shared().preparation().begin();
                 if (!prepared.isOpen()) {
                     waitAt(prepared, this::beginAfterWait);
@@ -145,7 +152,8 @@ public final class Call {
         boolean mayMove = request.kind().isRepeatable() && failover.untried() > 1;
         long seenBefore =
                 engine.settings().isMonotonic() ? engine.shared().highest().index() : 0;
-        Attempt next = new Attempt(options, target, request, mayMove, mayMove ? failover.otherEndpoints() : 0) {
+        Connection connection = only.orElseGet(() -> engine.connections().to(target));
+        Attempt next = new Attempt(options, connection, request, mayMove, mayMove ? failover.otherEndpoints() : 0) {
             @Override
             void ended(AttemptResult result) {
                 try {
@@ -217,7 +225,7 @@ public final class Call {
             report(attempt, how.failure());
         }
         if (why == null) {
-            goOn(recovery().afterFailure(failed, attempt.connection().silence().isGivenUp()));
+            goOn(recovery().afterFailure(failed, attempt.timeout().hasBetterWay()));
         } else {
             finishEarly(failed, why);
         }

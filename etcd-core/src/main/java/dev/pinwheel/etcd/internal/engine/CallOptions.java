@@ -52,7 +52,11 @@ public record CallOptions(
         /** Without a permit, and without reports of its failures. */
         PROBE,
         /** A probe with credentials, which also a member of another cluster gets (C10). */
-        IDENTITY
+        IDENTITY,
+        /** A probe of the endpoint monitor, which causes no further probes. */
+        CHECK,
+        /** The same with credentials. */
+        CHECK_AS_USER
     }
 
     /** Returns the options of the application's calls, without a deadline. */
@@ -159,14 +163,38 @@ public record CallOptions(
 
     /** Returns the client's authorization; empty if these calls have no credentials. */
     Optional<Authorization> authorization() {
-        boolean isTrusted = purpose == Purpose.CLUSTER || purpose == Purpose.MEMBERS || purpose == Purpose.IDENTITY;
+        boolean isTrusted = purpose == Purpose.CLUSTER
+                || purpose == Purpose.MEMBERS
+                || purpose == Purpose.IDENTITY
+                || purpose == Purpose.CHECK_AS_USER;
         return isTrusted && settings().credentials().isPresent()
                 ? Optional.of(engine.authorization())
                 : Optional.empty();
     }
 
-    Optional<Health.Monitor> monitor() {
-        return purpose == Purpose.CLUSTER ? Optional.of(engine.monitor()) : Optional.empty();
+    Health.Monitor endpointMonitor() {
+        return engine.monitor();
+    }
+
+    /** Returns how long the reported outage has lasted; zero if there is none. */
+    Duration outage() {
+        return engine.outages().current().orElse(Duration.ZERO);
+    }
+
+    FirstResponse firstResponse() {
+        return engine.shared().first();
+    }
+
+    /** Whether the call is for the client's endpoints, and may go to any of them. */
+    boolean isForCluster() {
+        return purpose == Purpose.CLUSTER;
+    }
+
+    /** Whether the response timeout yields to what the probes show (F11). Only those of v3 show enough. */
+    boolean hasFlexibleTimeout() {
+        return settings().isTimeoutFlexible()
+                && !responseTimeout.isZero()
+                && protocol().livenessNeedsQuorum();
     }
 
     Health.Membership membership() {
@@ -178,13 +206,17 @@ public record CallOptions(
         return purpose == Purpose.LOGIN || isProbe();
     }
 
-    private boolean isProbe() {
-        return purpose == Purpose.PROBE || purpose == Purpose.IDENTITY;
+    boolean isProbe() {
+        return purpose == Purpose.PROBE || purpose == Purpose.IDENTITY || isCheck();
+    }
+
+    boolean isCheck() {
+        return purpose == Purpose.CHECK || purpose == Purpose.CHECK_AS_USER;
     }
 
     /** Whether only a member of the client's cluster may answer (C10). */
     boolean needsOwnCluster() {
-        return purpose == Purpose.CLUSTER || purpose == Purpose.PROBE;
+        return purpose == Purpose.CLUSTER || purpose == Purpose.PROBE || isCheck();
     }
 
     /** Tells the log, the listeners and the {@link Health.Outages} why an attempt has failed (F17). */

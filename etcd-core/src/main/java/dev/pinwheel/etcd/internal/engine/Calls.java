@@ -141,6 +141,15 @@ public record Calls(CallOptions options, Supplier<Optional<Deadline>> deadlines,
     }
 
     /**
+     * Returns a view with the user's deadline for each operation.
+     *
+     * @param isDefault whether it is that of the builder, which operations that take long by nature do not have
+     */
+    public Calls withinChosen(Duration allowed, boolean isDefault) {
+        return new Calls(options, () -> Optional.of(Deadline.chosen(runtime(), allowed)), isDefault);
+    }
+
+    /**
      * Returns a view with a deadline for each operation, except for those that take long by nature.
      *
      * @param first the deadline of operations that begin before the client's first response (F11)

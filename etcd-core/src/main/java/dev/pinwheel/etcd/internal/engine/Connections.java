@@ -1,16 +1,15 @@
 package dev.pinwheel.etcd.internal.engine;
 
-import dev.pinwheel.etcd.internal.failover.ConnectionLimits;
+import dev.pinwheel.etcd.internal.failover.Evidence;
 import dev.pinwheel.etcd.internal.failover.Rings;
 import dev.pinwheel.etcd.internal.protocol.Protocol;
 import dev.pinwheel.etcd.internal.runtime.Caller;
+import dev.pinwheel.etcd.internal.runtime.ClientRuntime;
 import dev.pinwheel.etcd.internal.runtime.Futures;
-import dev.pinwheel.etcd.internal.runtime.Timer;
 import dev.pinwheel.etcd.spi.HttpRequest;
 import dev.pinwheel.etcd.spi.ResponseListener;
 import dev.pinwheel.etcd.spi.Transport;
 import java.net.URI;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -26,23 +25,20 @@ public final class Connections {
     private final Protocol protocol;
     private final Settings settings;
     private final Rings rings;
-    private final Timer timer;
-    private final FirstResponse first;
+    private final ClientRuntime runtime;
     private final Map<URI, Connection> current = new ConcurrentHashMap<>();
     private final AtomicLong generations = new AtomicLong();
 
-    Connections(
-            Transport transport, Protocol protocol, Settings settings, Rings rings, Timer timer, FirstResponse first) {
+    Connections(Transport transport, Protocol protocol, Settings settings, Rings rings) {
         this.transport = transport;
         this.protocol = protocol;
         this.settings = settings;
         this.rings = rings;
-        this.timer = timer;
-        this.first = first;
+        this.runtime = settings.runtime();
     }
 
     /** Returns the connection for the next request. */
-    Connection to(URI target) {
+    public Connection to(URI target) {
         Connection known = current.get(target);
         if (known != null) {
             return known;
@@ -51,17 +47,9 @@ public final class Connections {
         if (current.size() > used.size() + MAX_UNUSED) { // Members and addresses come and go.
             current.keySet().retainAll(used);
         }
-        ConnectionLimits limits = ConnectionLimits.first(settings.responseTimeout());
-        return current.computeIfAbsent(target, absent -> create(target, generations.get(), limits));
-    }
-
-    private Connection create(URI target, long generation, ConnectionLimits limits) {
-        return new Connection(this, protocol, timer.runtime(), target, generation, limits);
-    }
-
-    SilenceCheck newSilenceCheck(Connection connection) {
-        Duration firstWait = settings.hasRoutes() ? settings.probes().livenessAfter() : Duration.ZERO;
-        return new SilenceCheck(this, connection, timer, first, firstWait);
+        return current.computeIfAbsent(
+                target,
+                absent -> new Connection(this, protocol, target, generations.get(), new Evidence(runtime.nanoTime())));
     }
 
     /**
@@ -88,9 +76,11 @@ public final class Connections {
     }
 
     /** Lets later requests take a new connection, unless they do already. Those on the old one go on. */
-    void replace(Connection old) {
+    public void replace(Connection old) {
         if (settings.hasRoutes() && isCurrent(old)) {
-            current.replace(old.target(), old, create(old.target(), generations.incrementAndGet(), old.nextLimits()));
+            Evidence next = old.evidence().next(runtime.nanoTime());
+            long generation = generations.incrementAndGet();
+            current.replace(old.target(), old, new Connection(this, protocol, old.target(), generation, next));
         }
     }
 

@@ -36,6 +36,17 @@ public record DirectCalls(Engine engine) {
         new Call(options.withResponseTimeout(Duration.ZERO), request).start(then);
     }
 
+    /** Sends a probe of the endpoint monitor over one connection. */
+    public void check(Connection over, Request probe, boolean asUser, Duration timeout, Consumer<CallResult> then) {
+        CallOptions options = options(asUser ? Purpose.CHECK_AS_USER : Purpose.CHECK, over.target());
+        new Call(options.within(timeout).withResponseTimeout(Duration.ZERO), probe, Optional.of(over)).start(then);
+    }
+
+    /** Whether the client has received any response. Until then, it may still be loading classes (F11). */
+    public boolean hasResponse() {
+        return engine.shared().first().isReceived();
+    }
+
     /** Sends a probe with credentials to a target of the ring. */
     void askAsUser(URI target, Request probe, Duration timeout, Consumer<CallResult> then) {
         CallOptions options = options(Purpose.IDENTITY, target).within(timeout);

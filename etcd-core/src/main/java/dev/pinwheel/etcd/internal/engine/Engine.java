@@ -94,12 +94,9 @@ public final class Engine implements AutoCloseable {
                 new EndpointPreparation(
                         lookups, environment.pauses(), () -> membership().askTargets()),
                 new AtomicBoolean());
-        this.connections = new Connections(transport, protocol, settings, rings, timer, shared.first());
+        this.connections = new Connections(transport, protocol, settings, rings);
         this.health = checks.apply(this);
-        rings.whenChanged(() -> {
-            events.targetsChanged();
-            health.monitor().targetsChanged();
-        });
+        rings.whenChanged(events::targetsChanged);
     }
 
     private Engine(Transport transport, Engine ofCalls) {
@@ -110,9 +107,8 @@ public final class Engine implements AutoCloseable {
         this.environment = ofCalls.environment;
         this.shared = ofCalls.shared;
         this.streamTargets = new StreamTargets(rings);
-        this.connections = new Connections(transport, protocol, settings, rings, environment.timer(), shared.first());
+        this.connections = new Connections(transport, protocol, settings, rings);
         this.health = ofCalls.health.over(this);
-        rings.whenChanged(health.monitor()::targetsChanged);
     }
 
     /**

@@ -7,7 +7,7 @@ import java.net.URI;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.LongConsumer;
+import java.util.function.Consumer;
 
 /** What calls and streams tell the health checks of their engine, and what they ask them. All parts are thread-safe. */
 public interface Health {
@@ -20,40 +20,55 @@ public interface Health {
 
         /** Ends the use. May be called more than once. */
         void end();
+    }
 
-        /** Returns a use that ends both. */
-        default Use and(Use other) {
-            return () -> {
-                end();
-                other.end();
-            };
+    /** What waits for a connection. */
+    enum Waiting {
+        CALL,
+        /** A call that also needs the member's raft term (F20). */
+        WRITE,
+        LOGIN,
+        /** A request for this very target, which can only take another connection. */
+        OTHER,
+        STREAM,
+        /** A stream over HTTP/1.1. A probe takes another socket, and so says nothing about this one. */
+        POLL,
+        /** Stands for recent reads that the member has answered from its own copy, as it does if it is cut off. */
+        LOCAL_READ;
+
+        /** Whether a response is overdue. */
+        public boolean isRequest() {
+            return this != STREAM && this != POLL && this != LOCAL_READ;
         }
     }
 
-    /** Finds endpoints that have stopped or are cut off from the cluster (F13). */
+    /** Why it may be better not to wait any longer. */
+    enum Finding {
+        /** Another target has answered a probe sooner. Only a call in a hurry leaves for that. */
+        SLOWER,
+        /** The member has stopped, while another one responds. */
+        OTHER_RESPONDS,
+        /** The member has stopped or is cut off, while another one reaches a quorum. */
+        OTHER_IS_HEALTHY,
+        /** The connection is silent, while a new one responds. */
+        DEAD_CONNECTION
+    }
+
+    /** Finds members that have stopped or are cut off from the cluster, and connections that are dead (F13, F19). */
     interface Monitor {
         /**
-         * A call has waited for some time, and is still waiting.
+         * Checks a connection until the use ends. Only the timer's thread reports requests.
          *
-         * @param whenSuspect runs when the endpoint has become suspect
+         * @param step the time for each step of the check, for a call in a hurry; otherwise zero
+         * @param then gets a finding again and again while it is true
          */
-        Use callWaits(URI endpoint, Runnable whenSuspect);
+        Use waits(Connection connection, Waiting what, Duration step, Consumer<Finding> then);
 
-        /**
-         * A stream has opened.
-         *
-         * @param whenSuspect runs when the endpoint has become suspect and another is known to be healthy
-         */
-        Use streamOpened(URI endpoint, Runnable whenSuspect);
-
-        /** The ring has other targets, so open streams may have somewhere to go now. */
-        void targetsChanged();
-
-        /** A part of a response has arrived from the endpoint. */
-        void responded(URI endpoint);
+        /** A request has ended without a response. Calls with short deadlines never wait long enough for a check. */
+        void unanswered(Connection connection);
 
         /** A member has answered a call. Calls also lead to probes of suspects, so that these are used again. */
-        void answered(URI endpoint, CallKind kind);
+        void answered(Connection connection, CallKind kind, long now);
     }
 
     /** Finds out when the cluster stops serving the client, and when it is back (O3). */
@@ -84,9 +99,6 @@ public interface Health {
 
         /** Returns the raft term of the last response; 0 if there was none. */
         long term();
-
-        /** Asks a target for its raft term. The result is 0 if it has not told, or belongs to another cluster. */
-        void askTerm(URI target, Request probe, Duration timeout, LongConsumer then);
 
         /** Adds an action that runs before the client uses another cluster. */
         void onNewCluster(Runnable action);

@@ -3,7 +3,8 @@ package dev.pinwheel.etcd.internal.engine;
 import static java.util.Objects.requireNonNull;
 
 import dev.pinwheel.etcd.EndpointFailure;
-import dev.pinwheel.etcd.internal.engine.SilenceCheck.Waiting;
+import dev.pinwheel.etcd.internal.engine.Health.Finding;
+import dev.pinwheel.etcd.internal.engine.Health.Waiting;
 import dev.pinwheel.etcd.internal.failover.EndpointRing;
 import dev.pinwheel.etcd.internal.failover.FailoverCall;
 import dev.pinwheel.etcd.internal.failover.RingChange;
@@ -19,6 +20,7 @@ import dev.pinwheel.etcd.spi.ResponseHead;
 import dev.pinwheel.etcd.spi.TransportException.Kind;
 import java.net.URI;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -95,7 +97,7 @@ public final class MessageStream {
     /** Ends the stream if one of its messages comes from another cluster (C10). Returns whether it may be used. */
     public boolean accepts(Origin origin) {
         Optional<FailedAttempt> foreign = attempt.checkCluster(origin);
-        foreign.ifPresentOrElse(attempt::endWith, attempt.connection()::served);
+        foreign.ifPresent(attempt::endWith);
         return foreign.isEmpty();
     }
 
@@ -171,7 +173,7 @@ public final class MessageStream {
         private boolean isAccepted;
 
         StreamAttempt() {
-            super(options, target, request, true, 1);
+            super(options, engine.connections().to(target), request, true, 1);
         }
 
         @Override
@@ -189,11 +191,14 @@ public final class MessageStream {
             }
             timeout().stop(); // The body may pause for hours.
             options.reportResponse(request, target);
-            // Over HTTP/1.1 a probe takes another connection, and so says nothing about this one.
-            Health.Use ofConnection = head.protocol().startsWith("HTTP/2")
-                    ? connection().silence().waits(Waiting.OPEN_STREAM, () -> abort(Abort.DEAD_CONNECTION))
-                    : Health.Use.ENDED;
-            monitored = ofConnection.and(engine.monitor().streamOpened(target, () -> abort(Abort.SUSPECT)));
+            Waiting what = head.protocol().startsWith("HTTP/2") ? Waiting.STREAM : Waiting.POLL;
+            monitored = engine.monitor().waits(connection(), what, Duration.ZERO, finding -> {
+                if (finding == Finding.OTHER_IS_HEALTHY) {
+                    abort(Abort.SUSPECT);
+                } else if (finding == Finding.DEAD_CONNECTION && what == Waiting.STREAM) {
+                    abort(Abort.DEAD_CONNECTION);
+                }
+            });
             if (hasEnded()) {
                 monitored.end();
             }
@@ -207,7 +212,7 @@ public final class MessageStream {
         @Override
         public void onData(ByteBuffer part) {
             if (isAccepted && isTaken(part)) {
-                progressed();
+                progressed(true);
             } else {
                 super.onData(part);
             }

@@ -15,6 +15,8 @@ import dev.pinwheel.etcd.internal.protocol.RefusedToken;
 import dev.pinwheel.etcd.internal.protocol.Request;
 import dev.pinwheel.etcd.internal.protocol.Response;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -33,6 +35,7 @@ final class Recovery {
     private static final Duration MAX_TIME_FOR_CHANGES = Duration.ofSeconds(30);
 
     private static final Duration ELECTION_PAUSE = Duration.ofMillis(100);
+    private static final Duration LAST_ROUND = Duration.ofMillis(500);
     private static final Duration LAG_PAUSE = Duration.ofMillis(200);
     private static final int MAX_LAG_PAUSES = 5;
     private static final int MAX_LOGINS = 2;
@@ -74,10 +77,10 @@ final class Recovery {
     /**
      * Tries the next endpoint, or begins another round if that can help (F3).
      *
-     * @param hasNewConnection whether the attempt's connection was dead, and a new one to its endpoint works
+     * @param hasBetterWay whether the attempt's connection or member was of no use, and another one works
      */
-    Next afterFailure(FailoverCall failed, boolean hasNewConnection) {
-        isAnyReplaced |= hasNewConnection;
+    Next afterFailure(FailoverCall failed, boolean hasBetterWay) {
+        isAnyReplaced |= hasBetterWay;
         Optional<Reason> reason = failed.giveUp();
         if (reason.isEmpty()) {
             return new Next.Retry(failed);
@@ -96,11 +99,34 @@ final class Recovery {
             wasRefusedBefore = true;
             return beginAgain(failed);
         }
-        boolean isElection = options.monitor().isPresent()
-                && request.waitsForLeader()
-                && isWithin(MAX_ELECTION_TIME)
-                && failed.isUnprocessed();
-        return isElection ? pause(failed, ELECTION_PAUSE, () -> beginAgain(failed)) : giveUp(failed, Reason.EXHAUSTED);
+        Duration pause = electionPause();
+        return waitsForElection(failed, pause)
+                ? pause(failed, pause, () -> beginAgain(failed))
+                : giveUp(failed, Reason.EXHAUSTED);
+    }
+
+    /** A deadline of the user is used up, except for the time of one more round. */
+    private boolean waitsForElection(FailoverCall failed, Duration pause) {
+        if (!options.isForCluster() || !request.waitsForLeader()) {
+            return false;
+        }
+        // Followers hold requests back until they notice that their leader is gone.
+        boolean isElection = failed.failures().stream().anyMatch(options.protocol()::showsElection)
+                || (options.hasFlexibleTimeout() && !failed.silent().isEmpty());
+        boolean hasTime = options.deadline()
+                .filter(deadline -> deadline.isChosen() && deadline.left().compareTo(pause.plus(LAST_ROUND)) > 0)
+                .isPresent();
+        return (isElection && hasTime) || (failed.isUnprocessed() && isWithin(MAX_ELECTION_TIME));
+    }
+
+    /** Grows after the usual time of an election, because more requests only burden a cluster without a quorum. */
+    private Duration electionPause() {
+        Duration waited = Duration.ofNanos(options.runtime().nanoTime() - startedAt);
+        Duration trouble = Collections.max(List.of(waited, options.outage()));
+        Duration pause = trouble.compareTo(MAX_ELECTION_TIME) < 0 ? ELECTION_PAUSE : trouble.dividedBy(10);
+        Duration most =
+                options.deadline().map(until -> until.left().dividedBy(2)).orElse(MAX_ELECTION_TIME);
+        return Collections.max(List.of(ELECTION_PAUSE, Collections.min(List.of(pause, most, MAX_ELECTION_TIME))));
     }
 
     /** Reads try the next endpoint. Only if no endpoint responds as etcd, an invalid response is the result (F8). */
@@ -144,15 +170,19 @@ final class Recovery {
                 : new Next.Retry(failover);
         CompletableFuture<Supplier<Next>> then = Call.renewToken(token, options)
                 .thenApply(failure -> failure.isEmpty() ? renewed : () -> loginFailed(failover, failure.get()));
-        return new Next.Pause(failedFor(failover, "the server wanted a login, which has not ended"), then);
+        return new Next.Pause(
+                failedFor(failover, "the server wanted a login, which has not ended (see deadline)"), then);
     }
 
-    /** An earlier attempt may have been applied, whatever the login says. */
+    /** An earlier attempt may have been applied, whatever the login says. The login's deadline is not the call's. */
     private Next loginFailed(FailoverCall failover, CallResult failure) {
-        if (failover.outcome() == Outcome.NOT_APPLIED) {
+        boolean isLate = failure instanceof CallFailure unanswered && unanswered.reason() == Reason.DEADLINE;
+        if (failover.outcome() == Outcome.NOT_APPLIED && !isLate) {
             return new Next.End(failure, failover, UnaryOperator.identity());
         }
-        String why = CallExceptions.of(request, failure).getMessage();
+        String why = isLate
+                ? "it " + ((CallFailure) failure).ending()
+                : CallExceptions.of(request, failure).getMessage();
         return giveUp(failedFor(failover, "the server wanted a login, which failed: " + why), Reason.EXHAUSTED);
     }
 

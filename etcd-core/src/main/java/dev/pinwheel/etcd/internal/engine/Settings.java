@@ -16,7 +16,7 @@ import javax.net.ssl.SSLContext;
  *
  * @param responseTimeout limits the wait for the head of a response, and each pause of its body; zero for no limit
  *     (F11)
- * @param waitsForSlowWrites whether a write waits beyond that timeout while its member is healthy (F20)
+ * @param isTimeoutFlexible whether that timeout is only the default, and probes can show that a longer wait is better
  * @param bodyLimit the longest body in bytes (TC5)
  * @param maxCalls how many calls may be in flight; streams, logins and probes do not count
  * @param credentials gives the user and password, if any (F10)
@@ -29,7 +29,7 @@ import javax.net.ssl.SSLContext;
  */
 public record Settings(
         Duration responseTimeout,
-        boolean waitsForSlowWrites,
+        boolean isTimeoutFlexible,
         int bodyLimit,
         int maxCalls,
         Optional<CredentialsSource> credentials,
@@ -43,4 +43,10 @@ public record Settings(
         RandomGenerator random,
         Executor callbacks,
         List<ClientListener> listeners,
-        List<CallObserver> observers) {}
+        List<CallObserver> observers) {
+
+    /** Whether probes find connections that are dead, and the transport can make new ones (F19). */
+    public boolean replacesSilentConnections() {
+        return hasRoutes && probes.hasLivenessProbes();
+    }
+}

@@ -15,7 +15,7 @@ import javax.net.ssl.SSLContext;
  * quickly that it is lost. But the client knows whether the server has asked for a certificate, and which one it has
  * shown, if it comes from a file.
  */
-final class ClientCertificates {
+public final class ClientCertificates {
     private static final int HTTPS_PORT = 443;
 
     private final Optional<CertificateRequests> requests;
@@ -27,7 +27,7 @@ final class ClientCertificates {
      * @param server the URI of the request
      * @param tls the context of https connections, unless it is that of the platform
      */
-    ClientCertificates(URI server, Optional<String> serverName, Optional<SSLContext> tls) {
+    public ClientCertificates(URI server, Optional<String> serverName, Optional<SSLContext> tls) {
         int port = server.getPort() < 0 ? HTTPS_PORT : server.getPort();
         requests = tls.filter(context -> server.getScheme().equalsIgnoreCase("https"))
                 .flatMap(PemContexts::certificateRequests);
@@ -37,6 +37,11 @@ final class ClientCertificates {
     /** Returns whether it is certain that the server has not asked for a certificate. */
     boolean isUnasked() {
         return requests.isPresent() && shown.isEmpty();
+    }
+
+    /** Returns whether the client has shown a certificate, or may have, because its TLS context is the user's own. */
+    public boolean mayBeShown() {
+        return requests.isEmpty() || shown.flatMap(certificate -> certificate).isPresent();
     }
 
     /**

@@ -12,13 +12,8 @@ public enum Probe {
         HEALTHY,
         /** The member itself says that it is not healthy. */
         UNHEALTHY,
-        /** No response in time. */
+        /** No response. */
         SILENT,
-        /**
-         * No response in time, but other requests got responses meanwhile. Either the probe is slow, or this process is
-         * overloaded.
-         */
-        LATE,
         /** Nothing, for example because the client was closed, or because a proxy answered. */
         INCONCLUSIVE
     }

@@ -1,7 +1,6 @@
 package dev.pinwheel.etcd.internal.failover;
 
 import java.time.Duration;
-import java.util.random.RandomGenerator;
 
 /**
  * When endpoints are probed (F13).
@@ -13,18 +12,17 @@ import java.util.random.RandomGenerator;
 public record ProbeSettings(Duration livenessAfter, Duration quorumInterval) {
     private static final Duration DEFAULT_INTERVAL = Duration.ofSeconds(2);
     private static final Duration MAX_INTERVAL = Duration.ofDays(365);
-    private static final double JITTER = 0.1;
 
     /** Returns the default settings. */
     public static ProbeSettings defaults() {
         return new ProbeSettings(Duration.ofMillis(250), DEFAULT_INTERVAL);
     }
 
-    boolean hasLivenessProbes() {
+    public boolean hasLivenessProbes() {
         return !livenessAfter.isZero();
     }
 
-    boolean hasQuorumProbes() {
+    public boolean hasQuorumProbes() {
         return !quorumInterval.isZero();
     }
 
@@ -33,11 +31,9 @@ public record ProbeSettings(Duration livenessAfter, Duration quorumInterval) {
         return !hasLivenessProbes() && !hasQuorumProbes();
     }
 
-    /** Draws the time between two quorum probes, or between two probes of a suspect. */
-    Duration drawInterval(RandomGenerator random) {
+    /** Returns the time between two quorum probes, or between two probes of a suspect. */
+    public long intervalNanos() {
         Duration interval = hasQuorumProbes() ? quorumInterval : DEFAULT_INTERVAL;
-        double factor = 1 + JITTER * (2 * random.nextDouble() - 1);
-        Duration bounded = interval.compareTo(MAX_INTERVAL) < 0 ? interval : MAX_INTERVAL;
-        return Duration.ofNanos((long) (bounded.toNanos() * factor));
+        return (interval.compareTo(MAX_INTERVAL) < 0 ? interval : MAX_INTERVAL).toNanos();
     }
 }

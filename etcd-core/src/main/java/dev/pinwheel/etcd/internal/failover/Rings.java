@@ -4,7 +4,6 @@ import static java.util.Objects.requireNonNull;
 
 import dev.pinwheel.etcd.spi.support.HttpUris;
 import java.net.URI;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -68,15 +67,17 @@ public final class Rings {
 
     /** Changes this ring and those of the followers. Returns whether the targets have changed. */
     private boolean changeAll(UnaryOperator<Map<String, Addresses>> ofAddresses, UnaryOperator<EndpointRing> ofRing) {
-        List<Rings> changed = new ArrayList<>();
+        UnaryOperator<EndpointRing> news = now -> ofRing.apply(now).withTargets(this::targetsOf);
+        boolean hasChanged;
         synchronized (this) {
             addresses = ofAddresses.apply(addresses);
-            withFollowers()
-                    .forEach(one -> one.change(null, now -> ofRing.apply(now).withTargets(this::targetsOf))
-                            .ifPresent(change -> changed.add(one)));
+            hasChanged = change(null, news).isPresent();
+            requireNonNull(followers.get()).forEach(follower -> follower.change(null, news));
         }
-        changed.forEach(one -> one.whenChanged.run());
-        return changed.contains(this);
+        if (hasChanged) {
+            whenChanged.run();
+        }
+        return hasChanged;
     }
 
     private List<URI> targetsOf(URI endpoint) {

@@ -86,7 +86,10 @@ record Availability(
         }
 
         void probe() {
-            if (outage.get() == this) {
+            boolean isTried = !isAnsweredSince && length().minus(lastFailure).compareTo(INTERVAL) < 0;
+            if (outage.get() == this && isReported && isTried) {
+                environment.timer().after(INTERVAL, this::probe); // A call has just shown what probes would.
+            } else if (outage.get() == this) {
                 List<URI> endpoints = rings.current().all();
                 reasons.keySet().retainAll(endpoints);
                 probes.checkCluster(

@@ -7,7 +7,10 @@ import dev.pinwheel.etcd.internal.observe.ClientEvents;
 import dev.pinwheel.etcd.internal.protocol.Origin;
 import dev.pinwheel.etcd.internal.runtime.ClientRuntime;
 import dev.pinwheel.etcd.internal.runtime.Futures;
+import java.net.URI;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicReference;
 
@@ -17,6 +20,7 @@ final class ClusterIdentity {
     private final ClientEvents events;
     private final List<Runnable> onNewCluster = new CopyOnWriteArrayList<>();
     private final AtomicReference<Known> known = new AtomicReference<>(new Known(0, 0, 0));
+    private final Set<URI> shownBy = ConcurrentHashMap.newKeySet(); // The targets that have shown the present id.
     private volatile boolean hasAnswered; // Since the last call of listen().
     private volatile long answeredAt; // Not before the last answer that came before that call.
     private volatile long term;
@@ -69,6 +73,18 @@ final class ClusterIdentity {
         return true;
     }
 
+    /** Notes that a target has shown the client's id. Returns whether that is new. */
+    boolean addWitness(URI target) {
+        return !shownBy.contains(target) && shownBy.add(target);
+    }
+
+    /** Whether most of three or more targets have never shown the client's id, which may be that of a stray member. */
+    boolean isUnconfirmed(List<URI> targets) {
+        long others =
+                targets.stream().filter(target -> !shownBy.contains(target)).count();
+        return known().id() != 0 && targets.size() > 2 && 2 * others > targets.size();
+    }
+
     /** Returns whether a member of the client's cluster has answered since the given time. */
     boolean hasAnsweredSince(long nanoTime) {
         return hasAnswered || answeredAt - nanoTime > 0;
@@ -104,6 +120,7 @@ final class ClusterIdentity {
 
     private void changed() {
         term = 0;
+        shownBy.clear();
         onNewCluster.forEach(action -> Futures.guard(action, Futures::log));
     }
 }

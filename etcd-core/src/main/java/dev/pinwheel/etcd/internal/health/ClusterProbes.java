@@ -1,5 +1,9 @@
 package dev.pinwheel.etcd.internal.health;
 
+import static java.util.stream.Collectors.groupingBy;
+import static java.util.stream.Collectors.mapping;
+import static java.util.stream.Collectors.toSet;
+
 import dev.pinwheel.etcd.internal.engine.Environment;
 import dev.pinwheel.etcd.internal.failover.ClusterReplacement;
 import dev.pinwheel.etcd.internal.failover.Rings;
@@ -9,15 +13,19 @@ import dev.pinwheel.etcd.internal.runtime.Futures;
 import dev.pinwheel.etcd.internal.runtime.Timer;
 import java.net.URI;
 import java.time.Duration;
+import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
 
 /**
- * Probes all targets of an engine in rounds, while some are {@link ForeignMembers}. Finds out whether these have
- * returned, or whether their cluster has replaced the client's (C10). The steps run on the timer's thread.
+ * Probes all targets of an engine in rounds, while some are {@link ForeignMembers}, or most have never shown the
+ * client's id. Finds out whether these have returned, or whether their cluster has replaced the client's (C10). The
+ * steps run on the timer's thread.
  */
 final class ClusterProbes {
     private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(2);
@@ -60,10 +68,20 @@ final class ClusterProbes {
         });
     }
 
+    /** Begins rounds unless most targets soon show the client's id. */
+    void probeIfUnconfirmed() {
+        after(Duration.ZERO, () -> {
+            if (!isInRound && !foreign.hasAnyOf(rings.current().all())) {
+                nextRound.cancel();
+                nextRound = after(PROBE_TIMEOUT, this::round);
+            }
+        });
+    }
+
     /** Each new connection lets a balancer choose a member again. */
     private void round() {
         List<URI> targets = rings.current().all();
-        if (!foreign.hasAnyOf(targets)) {
+        if (!foreign.hasAnyOf(targets) && !identity().isUnconfirmed(targets)) {
             replacement = ClusterReplacement.NONE;
             return;
         }
@@ -79,15 +97,32 @@ final class ClusterProbes {
                         replacement.rounds() > 0 || foreign.idOf(target).isPresent())
                 .forEach(probes.connections()::replace);
         Set<Long> seen = new HashSet<>();
-        Set<URI> silent = new HashSet<>(targets);
+        Map<URI, Origin> answers = new HashMap<>();
         ask(
                 probes,
                 targets,
                 (target, origin) -> {
-                    silent.remove(target);
+                    answers.put(target, origin);
                     seen.add(idShownBy(target, origin));
                 },
-                () -> decide(known, seen, !silent.isEmpty()));
+                () -> {
+                    if (identity().isUnconfirmed(targets)) {
+                        followMajority(known, answers.values(), targets.size());
+                    }
+                    decide(known, seen, answers.size() < targets.size());
+                });
+    }
+
+    /** Several addresses of one member have one vote, because that member may be the stray one. */
+    private void followMajority(Known known, Collection<Origin> answers, int targets) {
+        Map<Long, Set<Long>> members = answers.stream()
+                .filter(origin -> origin.cluster() != 0 && origin.cluster() != known.id())
+                .collect(groupingBy(Origin::cluster, mapping(Origin::member, toSet())));
+        members.forEach((cluster, voters) -> {
+            if (2 * voters.size() > targets) {
+                identity().follow(known, cluster, "most endpoints belong to it");
+            }
+        });
     }
 
     /**

@@ -6,7 +6,6 @@ import dev.pinwheel.etcd.internal.failover.Rings;
 import dev.pinwheel.etcd.internal.failover.Targets;
 import dev.pinwheel.etcd.internal.health.ClusterIdentity.Known;
 import dev.pinwheel.etcd.internal.protocol.Origin;
-import dev.pinwheel.etcd.internal.protocol.Request;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
@@ -14,7 +13,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.LongConsumer;
 
 /**
  * The targets at which one engine has met another cluster than the client's (C10). They get no calls, until
@@ -50,7 +48,13 @@ final class ForeignMembers implements Health.Membership {
         Known known = identity.known();
         // An endpoint that the client has left must not name its cluster. Nor is it a failure if it names another.
         boolean isExempt = origin.cluster() != known.id() && (origin.cluster() == 0 || !isChecked(target));
-        if (isExempt || identity.accepts(origin)) {
+        if (isExempt) {
+            return Optional.empty();
+        }
+        if (identity.accepts(origin)) {
+            if (origin.cluster() != 0 && identity.addWitness(target) && isChecked(target)) {
+                rounds.probeIfUnconfirmed();
+            }
             return Optional.empty();
         }
         Mark mark = new Mark(origin.cluster(), identity.known());
@@ -77,15 +81,6 @@ final class ForeignMembers implements Health.Membership {
     @Override
     public long term() {
         return identity.term();
-    }
-
-    @Override
-    public void askTerm(URI target, Request probe, Duration timeout, LongConsumer then) {
-        probes.direct().askOrigin(target, probe, timeout, origin -> {
-            // The check also tells the client the term, which it has no other way to learn if all writes are slow.
-            Optional<Origin> ours = origin.filter(one -> check(target, one).isEmpty());
-            then.accept(ours.map(Origin::term).orElse(0L));
-        });
     }
 
     @Override

@@ -5,10 +5,13 @@ import dev.pinwheel.etcd.EndpointHealth;
 import dev.pinwheel.etcd.EndpointHealth.Status;
 import dev.pinwheel.etcd.internal.engine.Authorization;
 import dev.pinwheel.etcd.internal.engine.CallOptions;
+import dev.pinwheel.etcd.internal.engine.Connection;
 import dev.pinwheel.etcd.internal.engine.Connections;
 import dev.pinwheel.etcd.internal.engine.DirectCalls;
 import dev.pinwheel.etcd.internal.engine.Engine;
 import dev.pinwheel.etcd.internal.engine.Health;
+import dev.pinwheel.etcd.internal.engine.Settings;
+import dev.pinwheel.etcd.internal.explain.ClientCertificates;
 import dev.pinwheel.etcd.internal.failover.FailoverCall.Reason;
 import dev.pinwheel.etcd.internal.failover.Probe;
 import dev.pinwheel.etcd.internal.failover.ProbeSettings;
@@ -27,6 +30,7 @@ import dev.pinwheel.etcd.internal.runtime.Deadline;
 import dev.pinwheel.etcd.internal.runtime.Futures;
 import java.net.URI;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -34,6 +38,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -42,12 +47,18 @@ public record Probes(
         DirectCalls direct,
         Connections connections,
         Protocol protocol,
-        ProbeSettings settings,
+        Settings ofEngine,
         Authorization authorization,
         ClientRuntime runtime,
         Supplier<Health.Membership> membership) {
     /** How long a sync waits for new endpoints to respond. */
     private static final Duration SYNC_TIMEOUT = Duration.ofSeconds(5);
+
+    /** How long a late probe of the monitor stays open. After that it may be lost, and another one can follow. */
+    private static final Duration MAX_OPEN = Duration.ofSeconds(5);
+
+    /** A member without a quorum says so at once, or after 1.0 s if it has not yet noticed that it lost its leader. */
+    private static final Duration QUORUM_TIMEOUT = Duration.ofMillis(1500);
 
     /** Sends over the connections of an engine. Its membership does not exist yet while it creates its checks. */
     public Probes(Engine engine) {
@@ -55,7 +66,7 @@ public record Probes(
                 new DirectCalls(engine),
                 engine.connections(),
                 engine.protocol(),
-                engine.settings().probes(),
+                engine.settings(),
                 engine.authorization(),
                 engine.environment().runtime(),
                 engine::membership);
@@ -68,22 +79,51 @@ public record Probes(
 
     /** Returns the request that asks a member for its cluster; empty if the client does not check that. */
     Optional<Request> identityProbe() {
-        return settings.isOff() ? Optional.empty() : protocol.identityProbe();
+        return settings().isOff() ? Optional.empty() : protocol.identityProbe();
     }
 
-    /** Returns the timeout of a probe. */
-    static Duration timeout(Probe probe) {
-        return switch (probe) {
-            case LIVENESS -> Duration.ofMillis(250);
-            // A member without a quorum says so at once, or after 1.0 s if it has not yet noticed that it lost its
-            // leader.
-            case QUORUM -> Duration.ofMillis(1500);
-        };
+    ProbeSettings settings() {
+        return ofEngine.probes();
     }
 
-    /** Sends one probe. */
-    void send(URI endpoint, Probe probe, Consumer<Probe.Result> then) {
-        direct.askWithin(endpoint, protocol.probe(probe), timeout(probe), result -> then.accept(read(probe, result)));
+    /**
+     * Whether a regular probe should carry the token. Without one, etcd takes the user from the client's certificate,
+     * and logs an error if there is no such user.
+     */
+    boolean needsToken(URI endpoint) {
+        return protocol.livenessNeedsQuorum()
+                && ofEngine.credentials().isPresent()
+                && ofEngine.tls().isPresent()
+                && endpoint.getScheme().equalsIgnoreCase("https")
+                && new ClientCertificates(endpoint, ofEngine.serverName(), ofEngine.tls()).mayBeShown()
+                && membership.get().isChecked(endpoint);
+    }
+
+    /** Sends a probe of the monitor. */
+    void send(Connection over, Probe probe, boolean withToken, Consumer<Probe.Result> then) {
+        Request request = probe == Probe.LIVENESS ? protocol.localProbe() : protocol.probe(probe);
+        Duration timeout = MAX_OPEN.plus(over.evidence().uploadTime());
+        direct.check(over, request, withToken, timeout, result -> then.accept(read(probe, result)));
+    }
+
+    /** Asks a target for its raft term. The result is 0 if it has not told, or belongs to another cluster. */
+    void askTerm(Connection over, LongConsumer then) {
+        // The call's check of the cluster also tells the client the term, even if all of its writes are slow.
+        direct.check(
+                over,
+                protocol.termProbe().orElseThrow(),
+                true,
+                MAX_OPEN.plus(over.evidence().uploadTime()),
+                result -> then.accept(
+                        result instanceof Response response
+                                ? protocol.origin(response).term()
+                                : 0));
+    }
+
+    /** Returns the timeout of a quorum probe whose result is needed by a certain time. */
+    private Duration quorumTimeout(URI target) {
+        return Collections.max(
+                List.of(QUORUM_TIMEOUT, connections.to(target).evidence().timeForCall()));
     }
 
     private Probe.Result read(Probe probe, CallResult result) {
@@ -98,8 +138,7 @@ public record Probes(
             if (!hasResponded(failure.call().lastFailure())) {
                 return Probe.Result.SILENT;
             }
-            boolean isWell = probe == Probe.LIVENESS && !protocol.livenessNeedsQuorum();
-            return isWell ? Probe.Result.HEALTHY : Probe.Result.UNHEALTHY;
+            return probe == Probe.LIVENESS ? Probe.Result.HEALTHY : Probe.Result.UNHEALTHY;
         }
         boolean isHealthy = probe == Probe.LIVENESS
                 || (result instanceof Response response
@@ -111,32 +150,17 @@ public record Probes(
         return failure instanceof EndpointFailure.ServerFailure || failure instanceof EndpointFailure.NotProcessed;
     }
 
-    /** Passes on the first healthy endpoint; probes one after the other, because each probe costs a quorum read. */
-    void findHealthy(List<URI> endpoints, Consumer<Optional<URI>> then) {
-        if (endpoints.isEmpty()) {
-            then.accept(Optional.empty());
-            return;
-        }
-        send(endpoints.get(0), Probe.QUORUM, result -> {
-            if (result == Probe.Result.HEALTHY) {
-                then.accept(Optional.of(endpoints.get(0)));
-            } else {
-                findHealthy(endpoints.subList(1, endpoints.size()), then);
-            }
-        });
-    }
-
     /** Probes all endpoints at once. The cluster is healthy if one of them is, and unhealthy if all have failed. */
     void checkCluster(List<URI> endpoints, Consumer<Probe.Result> then) {
-        if (settings.quorumInterval().isZero()) {
+        if (settings().quorumInterval().isZero()) {
             then.accept(Probe.Result.INCONCLUSIVE);
             return;
         }
         Set<Probe.Result> results = ConcurrentHashMap.newKeySet();
         AtomicInteger left = new AtomicInteger(endpoints.size());
         for (URI endpoint : endpoints) {
-            send(endpoint, Probe.QUORUM, result -> {
-                results.add(result);
+            direct.askWithin(endpoint, protocol.probe(Probe.QUORUM), quorumTimeout(endpoint), result -> {
+                results.add(read(Probe.QUORUM, result));
                 if (left.decrementAndGet() == 0) {
                     then.accept(Stream.of(Probe.Result.HEALTHY, Probe.Result.INCONCLUSIVE)
                             .filter(results::contains)
@@ -145,26 +169,6 @@ public record Probes(
                 }
             });
         }
-    }
-
-    /** Returns the first endpoint that responds, even if it is cut off from the cluster; empty if none does. */
-    CompletableFuture<Optional<URI>> findResponding(List<URI> endpoints) {
-        CompletableFuture<Optional<URI>> found = new CompletableFuture<>();
-        AtomicInteger left = new AtomicInteger(endpoints.size());
-        if (endpoints.isEmpty()) {
-            found.complete(Optional.empty());
-        }
-        for (URI endpoint : endpoints) {
-            send(endpoint, Probe.LIVENESS, result -> {
-                if (result == Probe.Result.HEALTHY || result == Probe.Result.UNHEALTHY) {
-                    found.complete(Optional.of(endpoint));
-                }
-                if (left.decrementAndGet() == 0) {
-                    found.complete(Optional.empty()); // Does nothing if one was found.
-                }
-            });
-        }
-        return found;
     }
 
     /** Returns which of the endpoints respond (C5). */
@@ -210,8 +214,8 @@ public record Probes(
         }
         CompletableFuture<Optional<Origin>> asked = new CompletableFuture<>();
         Duration timeout = deadline.map(Deadline::left)
-                .filter(left -> left.compareTo(timeout(Probe.QUORUM)) < 0)
-                .orElse(timeout(Probe.QUORUM));
+                .filter(left -> left.compareTo(quorumTimeout(target)) < 0)
+                .orElse(quorumTimeout(target));
         direct.askOrigin(target, probe.get(), timeout, asked::complete);
         return asked.thenApply(origin -> origin.flatMap(one -> membership.get().check(target, one))
                 .map(why -> new EndpointHealth(health.endpoint(), Status.UNHEALTHY, why))

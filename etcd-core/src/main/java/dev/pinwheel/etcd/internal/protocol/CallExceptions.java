@@ -139,7 +139,8 @@ public final class CallExceptions {
         FailoverCall call = failure.call();
         return ended + ", waiting for " + call.lastFailure().endpoint() + " (number "
                 + call.failures().size() + " of " + call.ring().endpointCount() + describe(request, call.outcome())
-                + ")";
+                + ")"
+                + (call.lastFailure() instanceof EndpointFailure.NotProcessed why ? ": " + why.description() : "");
     }
 
     private static String describe(Request request, Outcome outcome) {

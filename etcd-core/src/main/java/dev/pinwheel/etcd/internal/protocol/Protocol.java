@@ -1,6 +1,7 @@
 package dev.pinwheel.etcd.internal.protocol;
 
 import dev.pinwheel.etcd.Credentials;
+import dev.pinwheel.etcd.EndpointFailure;
 import dev.pinwheel.etcd.EndpointHealth;
 import dev.pinwheel.etcd.internal.failover.Probe;
 import dev.pinwheel.etcd.internal.runtime.Deadline;
@@ -89,6 +90,16 @@ public interface Protocol {
 
     /** Returns whether only a member that reaches a quorum answers a liveness probe well. */
     boolean livenessNeedsQuorum();
+
+    /** Returns whether a member has failed a request because the cluster had no leader, or has changed it. */
+    default boolean showsElection(EndpointFailure failure) {
+        return false;
+    }
+
+    /** Returns whether a member that knows no leader sends no data for this request. Must be cheap. */
+    default boolean needsLeader(Request request) {
+        return needsQuorum(request);
+    }
 
     /** Returns whether a response to this request proves that the cluster has a quorum. */
     boolean needsQuorum(Request request);

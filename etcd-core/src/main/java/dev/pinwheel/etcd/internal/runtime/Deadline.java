@@ -7,9 +7,20 @@ import java.time.Duration;
  *
  * @param allowed the time that the call was given, for messages
  * @param endsAt when it ends, as a reading of the runtime's clock
+ * @param isChosen whether the user has set it, and so wants the call to use all of it during an election (F3)
  */
-public record Deadline(ClientRuntime runtime, Duration allowed, long endsAt) {
+public record Deadline(ClientRuntime runtime, Duration allowed, long endsAt, boolean isChosen) {
     private static final Duration MIN_SHARE = Duration.ofMillis(50);
+
+    /** A deadline that the client has set for itself. */
+    public Deadline(ClientRuntime runtime, Duration allowed, long endsAt) {
+        this(runtime, allowed, endsAt, false);
+    }
+
+    /** Returns a deadline of the user that begins now. */
+    public static Deadline chosen(ClientRuntime runtime, Duration allowed) {
+        return new Deadline(runtime, allowed, runtime.nanoTime() + Timer.nanos(allowed), true);
+    }
 
     /** Returns a deadline that begins now. */
     public static Deadline in(ClientRuntime runtime, Duration allowed) {

@@ -55,10 +55,12 @@ public record GrpcStreams(CallOptions options, int messageLimit) {
 
     /**
      * Runs an action if an endpoint does not respond to a read over the connections of the streams. For streams that
-     * may be silent: a connection can be dead without a sign, and the endpoint monitor ignores the only endpoint of a
-     * client.
+     * may be silent, because a connection can be dead without a sign. Does nothing if the endpoint monitor finds that.
      */
     public void ifUnreachable(URI endpoint, Runnable action) {
+        if (options.settings().replacesSilentConnections()) {
+            return;
+        }
         Futures.onSuccess(new Probes(options).health(endpoint, Optional.empty()), health -> {
             if (health.status() == EndpointHealth.Status.UNREACHABLE) {
                 action.run();

@@ -42,6 +42,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 
 /** The gRPC of the v3 API, as far as the engine needs to know it. */
 public final class V3Protocol implements ClusterProtocol {
@@ -245,6 +246,17 @@ public final class V3Protocol implements ClusterProtocol {
                         .filter(error -> error.contains("alarm:"))
                         .map(String::strip)
                         .toList()));
+    }
+
+    @Override
+    public boolean showsElection(EndpointFailure failure) {
+        return Stream.of("no leader", "leader changed", "previous leader failure")
+                .anyMatch(failure.description()::contains);
+    }
+
+    @Override
+    public boolean needsLeader(Request request) {
+        return !request.kind().isLocal();
     }
 
     @Override

@@ -14,10 +14,13 @@ import dev.pinwheel.etcd.spi.Headers;
 import dev.pinwheel.etcd.spi.HttpRequest;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import dev.pinwheel.etcd.v3.kv.Get;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Endpoints that belong to another cluster, and clusters that were restored (C10, F16). */
 class ClusterIdentityTest {
@@ -84,6 +87,35 @@ class ClusterIdentityTest {
         c.hangs = true;
         try (EtcdClient client = network.client(ABC).build()) {
             assertTakes(100, () -> assertThat(clusterOf(client)).isEqualTo("a"));
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"3, a", "2, f"}) // With the same member id, b and c are one member with two addresses.
+    void strayMemberStartsFirst_clientFollowsTheMajority(long idOfC, String cluster) {
+        a.cluster = FakeMember.FOREIGN;
+        b.id = 2;
+        c.id = idOfC;
+        List.of(b, c).forEach(member -> member.hangs = true);
+        try (EtcdClient client = network.client(ABC).build()) {
+            assertThat(clusterOf(client)).isEqualTo("f");
+            VirtualTime.pass(Duration.ofMinutes(1));
+            List.of(b, c).forEach(member -> member.hangs = false);
+            VirtualTime.pass(Duration.ofSeconds(33));
+            assertThat(clusterOf(client)).isEqualTo(cluster);
+        }
+    }
+
+    @Test
+    void majorityThatHasShownOurCluster_doesNotTakeTheClientAway() {
+        b.id = 2;
+        c.id = 3;
+        try (EtcdClient client = network.client(ABC).build()) {
+            client.kv().get("k");
+            List.of(b, c).forEach(member -> member.cluster = FakeMember.FOREIGN);
+            assertThat(client.health().isWhole()).isFalse();
+            VirtualTime.pass(Duration.ofMinutes(2));
+            assertThat(clusterOf(client)).isEqualTo("a");
         }
     }
 

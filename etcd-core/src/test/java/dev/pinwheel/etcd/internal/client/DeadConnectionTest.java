@@ -11,6 +11,7 @@ import dev.pinwheel.etcd.DeadlineExceededException;
 import dev.pinwheel.etcd.Outcome;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import dev.pinwheel.etcd.v3.kv.Get;
+import java.net.URI;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -47,6 +48,33 @@ class DeadConnectionTest {
     }
 
     @Test
+    void longResponseTimeout_doesNotDelayTheNewConnection() {
+        FakeNetwork network = new FakeNetwork(at -> member);
+        try (EtcdClient client = network.client("http://etcd:1")
+                .responseTimeout(Duration.ofMinutes(1))
+                .build()) {
+            client.kv().get("k");
+            network.forgetConnections();
+            assertTakes(1_100, () -> client.kv().get("k"));
+        }
+    }
+
+    @Test
+    void defragment_onForgottenConnection_ends() {
+        FakeNetwork network = new FakeNetwork(at -> member);
+        try (EtcdClient client = network.client("http://etcd:1").build()) {
+            client.kv().get("k");
+            network.forgetConnections();
+            assertTakes(
+                    1_100,
+                    () -> assertThatThrownBy(() -> client.maintenance().defragment(URI.create("http://etcd:1")))
+                            .hasMessageContaining("outcome UNKNOWN")
+                            .hasMessageContaining("the connection fell silent"));
+        }
+        assertThat(member.count("Defragment")).isZero();
+    }
+
+    @Test
     void callsWithShortDeadlines_alsoGetNewConnection() {
         FakeNetwork network = new FakeNetwork(at -> member);
         try (EtcdClient client = network.client("http://etcd:1").build()) {
@@ -80,9 +108,8 @@ class DeadConnectionTest {
             client.kv().get("k");
             member.hangs = true;
             assertTakes(
-                    2_000,
-                    () -> assertThatThrownBy(() -> client.kv().get("k"))
-                            .hasMessageContaining("no response head within 2 s"));
+                    10_000,
+                    () -> assertThatThrownBy(() -> client.kv().get("k")).isInstanceOf(DeadlineExceededException.class));
         }
         assertThat(member.count("Range")).isEqualTo(2);
     }

@@ -226,7 +226,7 @@ class FailoverTest {
             assertThat(stopped.outcome()).isEqualTo(Outcome.UNKNOWN);
             assertThat(stopped)
                     .hasMessageContaining(
-                            "1. http://a:2379  no response head within 100 ms; the request may have been received");
+                            "1. http://a:2379  no response head within 100 ms; the request may have been received (see responseTimeout)");
         }
     }
 

@@ -15,6 +15,7 @@ final class FakeMember implements Function<HttpRequest, Reaction> {
 
     private final List<String> methods = new CopyOnWriteArrayList<>();
     volatile long cluster = OURS;
+    volatile long id = 1;
     volatile long term = 2;
     volatile long revision = 100;
     volatile boolean hangs;
@@ -53,7 +54,7 @@ final class FakeMember implements Function<HttpRequest, Reaction> {
 
     /** Each number has one byte. */
     byte[] message() {
-        byte[] header = {1 << 3, (byte) cluster, 3 << 3, (byte) revision, 4 << 3, (byte) term};
+        byte[] header = {1 << 3, (byte) cluster, 2 << 3, (byte) id, 3 << 3, (byte) revision, 4 << 3, (byte) term};
         ByteArrayOutputStream message = new ByteArrayOutputStream();
         message.writeBytes(new byte[] {0, 0, 0, 0, (byte) (header.length + 2), 1 << 3 | 2, (byte) header.length});
         message.writeBytes(header);

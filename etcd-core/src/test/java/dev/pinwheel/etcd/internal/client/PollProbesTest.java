@@ -73,7 +73,7 @@ class PollProbesTest {
                     Stream.generate(() -> poll(engine)).limit(100).toList(); // All open before the first probe.
             polls.forEach(poll -> poll.awaitSuspect());
 
-            assertThat(transport.count("a", "/version")).isEqualTo(2);
+            assertThat(transport.count("a", "/version")).isEqualTo(1);
             assertThat(transport.count("b", "/health")).isEqualTo(1);
             assertThat(rings.current().fromPin()).containsExactly(uri("b"), uri("a"));
         }
@@ -99,7 +99,7 @@ class PollProbesTest {
                         "a",
                         "/v2/keys/foo",
                         new Reaction.Held(Headers.of("X-Etcd-Index", "7"), "{", pollContinues, false))
-                .onPath("a", "/version", silence(), silence(), VERSION)
+                .onPath("a", "/version", silence(), VERSION)
                 .onPath(
                         "b",
                         "/health",
@@ -111,7 +111,7 @@ class PollProbesTest {
             pollContinues.complete(null); // First: otherwise the poll moves to b.
             otherResponds.complete(null);
 
-            await().until(() -> transport.count("a", "/version") > 2
+            await().until(() -> transport.count("a", "/version") > 1
                     && rings.current().suspects().isEmpty());
             assertThat(poll.end).isNotDone();
             poll.close();
@@ -120,9 +120,7 @@ class PollProbesTest {
 
     @Test // F13
     void suspectThatResponds_isTrusted_whilePollsAreOpen() {
-        transport
-                .onPath("a", "/version", silence(), silence(), silence(), VERSION)
-                .onPath("a", "/health", HEALTHY);
+        transport.onPath("a", "/version", silence(), VERSION).onPath("a", "/health", silence(), HEALTHY);
         transport.on("b", VERSION).onPath("b", "/health", HEALTHY).onPath("b", "/v2/keys/foo", OPEN);
         try (Engine engine = engine(SOON, SOON)) {
             poll(engine).awaitSuspect();
@@ -139,7 +137,7 @@ class PollProbesTest {
         transport.onPath("a", "/version", VERSION).onPath("a", "/health", HEALTHY);
         try (Engine engine = engine(SOON, SOON)) {
             Poll poll = poll(engine);
-            await().until(() -> transport.count("a", "/health") >= 2 && transport.count("a", "/version") >= 1);
+            await().until(() -> transport.count("a", "/health") >= 2);
 
             poll.close();
 

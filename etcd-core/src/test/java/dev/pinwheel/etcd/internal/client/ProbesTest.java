@@ -47,10 +47,10 @@ class ProbesTest {
             assertTakes(
                     520, () -> assertThat(client.keys().get("/foo").endpoint()).isEqualTo(uri("b")));
 
-            assertThat(transport.count("a", "/version")).isEqualTo(2);
+            assertThat(transport.count("a", "/version")).isEqualTo(1);
             assertThat(client.endpoints()).containsExactly(uri("b"), uri("a"));
-            await().untilAsserted(() -> assertThat(events.told)
-                    .containsExactly("a suspect: did not answer GET /version within 250 ms, asked twice"));
+            await().untilAsserted(() ->
+                    assertThat(events.told).containsExactly("a suspect: did not answer GET /version within 500 ms"));
         }
     }
 
@@ -76,7 +76,7 @@ class ProbesTest {
         try (EtcdV2Client client = livenessProbing("a", "b")) {
             CompletableFuture<KeysResponse> waiting = client.async().keys().get("/foo");
 
-            while (transport.count("a", "/version") < 4) {
+            for (int i = 0; i < 200; i++) {
                 client.keys().get("/other");
                 pass(SOON);
             }
@@ -95,7 +95,7 @@ class ProbesTest {
         try (EtcdV2Client client = livenessProbing("a", "b")) {
             CompletableFuture<KeysResponse> waiting = client.async().keys().get("/foo");
 
-            await().until(() -> transport.count("a", "/version") == 4);
+            pass(Duration.ofSeconds(3));
             assertThat(events.told).isEmpty();
             assertThat(waiting).isNotDone();
 
@@ -115,7 +115,7 @@ class ProbesTest {
 
             assertThat(calls)
                     .allSatisfy(call -> assertThat(join(call).endpoint()).isEqualTo(uri("b")));
-            assertThat(transport.count("a", "/version")).isBetween(2L, 4L);
+            assertThat(transport.count("a", "/version")).isEqualTo(1);
         }
     }
 
@@ -150,7 +150,7 @@ class ProbesTest {
     void suspectThatResponds_isTrusted_andThePinStays() {
         transport
                 .on("a", silence())
-                .onPath("a", "/version", silence(), silence(), VERSION)
+                .onPath("a", "/version", silence(), VERSION)
                 .on("b", bar("get"))
                 .onPath("b", "/health", HEALTHY);
         try (EtcdV2Client client = probing(SOON, SOON, "a", "b", "c")) {
@@ -166,7 +166,7 @@ class ProbesTest {
     }
 
     @Test // F13
-    void endpointRecoveredByACall_needsTwoFailedProbes() {
+    void endpointRecoveredByACall_isReportedOnce() {
         transport
                 .on("a", silence(), bar("get"))
                 .onPath("a", "/version", reset(), VERSION)
@@ -182,11 +182,11 @@ class ProbesTest {
             client.keys().get("/foo");
             assertThat(client.keys().get("/foo").endpoint()).isEqualTo(uri("a"));
 
-            await().until(() -> transport.count("a", "/version") == 2);
+            pass(Duration.ofSeconds(3));
             assertThat(client.endpoints()).containsExactly(uri("a"), uri("b"));
             await().untilAsserted(() -> assertThat(events.told)
                     .containsExactly(
-                            "a suspect: no response head within 100 ms; the request may have been received",
+                            "a suspect: no response head within 100 ms; the request may have been received (see responseTimeout)",
                             "a recovered"));
         }
     }

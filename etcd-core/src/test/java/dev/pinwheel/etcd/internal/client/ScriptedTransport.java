@@ -56,6 +56,9 @@ final class ScriptedTransport implements TransportFactory, Transport {
         /** The head, then the body when the test completes {@code release}, then the end or silence. */
         record Held(Headers headers, String body, CompletableFuture<Void> release, boolean ends) implements Reaction {}
 
+        /** Another reaction, after some time. */
+        record Late(Duration delay, Reaction then) implements Reaction {}
+
         /** A failure. */
         record Fail(Kind kind, boolean notSent) implements Reaction {}
 
@@ -252,6 +255,11 @@ final class ScriptedTransport implements TransportFactory, Transport {
             exchange.data(ByteBuffer.wrap(grpc.body()));
             exchange.trailers(grpc.trailers());
             exchange.complete();
+        } else if (reaction instanceof Reaction.Late late) {
+            VirtualTime.start(() -> {
+                VirtualTime.pass(late.delay());
+                react(exchange, late.then());
+            });
         } else if (reaction instanceof Reaction.Fail fail) {
             exchange.fail(new TransportException(fail.kind(), fail.notSent(), "scripted", null));
         } else if (reaction instanceof Reaction.Drip drip) {

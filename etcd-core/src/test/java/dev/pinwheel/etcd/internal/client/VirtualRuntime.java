@@ -49,6 +49,11 @@ final class VirtualRuntime implements ClientRuntime {
         names = service;
     }
 
+    /** Moves the clock while no other thread runs. */
+    synchronized void standStill(Duration time) {
+        now += time.toNanos();
+    }
+
     /** Returns the names of the threads that have started and not ended, apart from the running one. */
     synchronized List<String> parkedThreads() {
         return parkedUntil.keySet().stream().map(Thread::getName).toList();

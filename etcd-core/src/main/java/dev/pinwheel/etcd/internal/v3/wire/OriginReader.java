@@ -2,7 +2,7 @@ package dev.pinwheel.etcd.internal.v3.wire;
 
 import dev.pinwheel.etcd.internal.protocol.Origin;
 
-/** Reads the cluster id and the raft term of any response, without reading the rest of it. */
+/** Reads the ids and the raft term of any response, without reading the rest of it. */
 public final class OriginReader {
     private static final int HEADER_TAG = 1 << 3 | ProtoReader.LENGTH_DELIMITED;
 
@@ -22,15 +22,17 @@ public final class OriginReader {
             message.next();
             ProtoReader header = message.message();
             long cluster = 0;
+            long member = 0;
             long term = 0;
             while (header.next()) {
                 switch (header.field()) {
                     case 1 -> cluster = header.number();
+                    case 2 -> member = header.number();
                     case 4 -> term = header.number();
                     default -> header.skip();
                 }
             }
-            return new Origin(cluster, term);
+            return new Origin(cluster, member, term);
         } catch (MalformedMessageException invalid) {
             return Origin.UNKNOWN;
         }

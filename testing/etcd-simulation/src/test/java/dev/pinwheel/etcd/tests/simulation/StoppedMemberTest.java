@@ -8,6 +8,7 @@ import dev.pinwheel.etcd.tests.simulation.world.WorldOptions;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import dev.pinwheel.etcd.v3.kv.Get;
 import dev.pinwheel.etcd.v3.kv.KeyRange;
+import dev.pinwheel.etcd.v3.lease.Lease;
 import dev.pinwheel.etcd.v3.watch.WatchOptions;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -107,6 +108,25 @@ class StoppedMemberTest {
             world.cluster().put("key", "value");
 
             assertThat(timeUntil(world, event)).isLessThan(Duration.ofMillis(700));
+        });
+    }
+
+    @ParameterizedTest // F19
+    @MethodSource("phases")
+    void leaseOfFiveSeconds_behindABalancer_isKept(int phase) {
+        World.run(WorldOptions.of(phase).withAccess(Access.BALANCER), world -> {
+            Lease lease = world.client("client").leases().grant(Duration.ofSeconds(5));
+            world.sleep(Duration.ofMillis(3_000 + 2L * phase));
+            int member = memberOf(world, "Lease/LeaseKeepAlive");
+            while (world.cluster().leader().orElseThrow() == member) {
+                world.cluster().newTerm();
+                world.settle();
+            }
+
+            world.cluster().freeze(member);
+            world.sleep(Duration.ofSeconds(15));
+
+            assertThat(lease.isAlive()).isTrue();
         });
     }
 

@@ -1,0 +1,53 @@
+package dev.pinwheel.etcd.internal.health;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.pinwheel.etcd.internal.engine.Health;
+import dev.pinwheel.etcd.internal.engine.Health.Finding;
+import dev.pinwheel.etcd.internal.engine.Health.Waiting;
+import dev.pinwheel.etcd.internal.runtime.OrderedSet;
+import java.util.Arrays;
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/** The calls and streams that wait for one connection. Thread-safe. */
+final class Waiters {
+    private final Map<Waiting, Set<Waiter>> byKind = new EnumMap<>(Waiting.class);
+
+    /** Not a record, because two of them are never equal. */
+    private static final class Waiter {
+        private final Consumer<Finding> then;
+
+        Waiter(Consumer<Finding> then) {
+            this.then = then;
+        }
+    }
+
+    Waiters() {
+        Arrays.stream(Waiting.values()).forEach(kind -> byKind.put(kind, new OrderedSet<>()));
+    }
+
+    Health.Use add(Waiting what, Consumer<Finding> then) {
+        Waiter waiter = new Waiter(then);
+        of(what).add(waiter);
+        return () -> of(what).remove(waiter);
+    }
+
+    boolean has(Waiting... kinds) {
+        return Arrays.stream(kinds).anyMatch(kind -> !of(kind).isEmpty());
+    }
+
+    boolean isEmpty() {
+        return !has(Waiting.values());
+    }
+
+    void tell(Finding finding) {
+        byKind.values().forEach(all -> all.forEach(waiter -> waiter.then.accept(finding)));
+    }
+
+    private Set<Waiter> of(Waiting kind) {
+        return requireNonNull(byKind.get(kind));
+    }
+}
