@@ -6,11 +6,13 @@ import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.runtime.Futures;
 import dev.pinwheel.etcd.internal.runtime.Mailbox;
 import dev.pinwheel.etcd.internal.runtime.OrderedSet;
+import dev.pinwheel.etcd.internal.v3.Refusals;
 import dev.pinwheel.etcd.internal.v3.Retries;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -27,11 +29,14 @@ final class Revocations {
     private static final int MAX_AT_ONCE = 16;
     private static final Duration GRANT_UNDER_WAY = Duration.ofSeconds(2);
 
+    /** About five minutes. A user without any right is denied even after the end of the lease. */
+    private static final int MAX_DENIALS = 100;
+
     private final Calls calls;
     private final Mailbox steps = new Mailbox(this::onInternalError);
 
-    /** The leases whose revocation no member has answered yet. */
-    private final Set<Long> open = ConcurrentHashMap.newKeySet();
+    /** The leases that still have to be revoked, and how often etcd has denied that. */
+    private final Map<Long, Integer> open = new ConcurrentHashMap<>();
 
     private final Set<Future<?>> requests = new OrderedSet<>();
     private final AtomicInteger cluster = new AtomicInteger();
@@ -53,7 +58,7 @@ final class Revocations {
      * @return whether etcd has confirmed that the lease is gone
      */
     CompletableFuture<Boolean> now(long id, Calls within) {
-        open.add(id);
+        open.putIfAbsent(id, 0);
         CompletableFuture<Boolean> isGone = new CompletableFuture<>();
         Futures.whenDone(
                 start(id, within),
@@ -72,7 +77,7 @@ final class Revocations {
 
     /** Revokes a lease soon. Only a few of these calls run at a time. */
     void later(long id) {
-        open.add(id);
+        open.putIfAbsent(id, 0);
         enqueue(id);
     }
 
@@ -89,9 +94,9 @@ final class Revocations {
 
     /** Revokes these leases and all that still wait, at once. The result completes when each attempt has ended. */
     CompletableFuture<Void> finish(List<Long> ids, Calls within) {
-        open.addAll(ids);
+        ids.forEach(id -> open.putIfAbsent(id, 0));
         return CompletableFuture.allOf(
-                List.copyOf(open).stream().map(id -> now(id, within)).toArray(CompletableFuture[]::new));
+                List.copyOf(open.keySet()).stream().map(id -> now(id, within)).toArray(CompletableFuture[]::new));
     }
 
     /** Gives up all revocations, because their ids belong to another cluster. */
@@ -113,7 +118,7 @@ final class Revocations {
         while (!isPausing && running < max && !waiting.isEmpty()) {
             long id = waiting.iterator().next();
             waiting.remove(id);
-            if (open.contains(id)) {
+            if (open.containsKey(id)) {
                 Futures.whenDone(start(id, calls), (existed, failure) -> steps.execute(() -> ended(id, failure)));
                 running++;
             }
@@ -147,7 +152,7 @@ final class Revocations {
 
     /** The leases that wait end by themselves. Later ones are revoked as usual. */
     private void onInternalError(Throwable thrown) {
-        open.removeAll(waiting);
+        open.keySet().removeAll(waiting);
         waiting.clear();
         isPausing = false;
         failures = 0;
@@ -166,18 +171,26 @@ final class Revocations {
         return request;
     }
 
-    /** Ends the revocation of a lease, unless another attempt can help. Returns whether it has ended. */
+    /** Returns false if no member has answered, so that the revocation has to wait with the others. */
     private boolean settle(long id, @Nullable Throwable failure) {
         if (failure instanceof EtcdException && !(failure instanceof RefusedException)) {
-            return !open.contains(id);
+            return !open.containsKey(id);
         }
-        boolean wasOpen = open.remove(id);
-        if (failure instanceof RefusedException && wasOpen) {
+        boolean isDenied = failure != null && Refusals.is(failure, RefusedException.Reason.PERMISSION_DENIED);
+        Integer denials = isDenied ? open.get(id) : open.remove(id);
+        if (denials == null || failure == null) {
+            return true;
+        } else if (!(failure instanceof RefusedException)) {
+            Futures.log(failure);
+        } else if (denials == 0) {
             LOG.log(
                     Level.WARNING,
-                    LeaseOperations.name(id) + " cannot be revoked, and ends by itself: " + failure.getMessage());
-        } else if (failure != null && wasOpen) {
-            Futures.log(failure);
+                    LeaseOperations.name(id) + " cannot be revoked now, and may have to end by itself: "
+                            + failure.getMessage());
+        }
+        if (isDenied) { // The right may come back, and until then the keys of the lease block others.
+            open.computeIfPresent(id, (unused, count) -> count < MAX_DENIALS ? count + 1 : null);
+            calls.timer().after(Retries.pause(denials + 1, calls.random()), () -> enqueue(id));
         }
         return true;
     }

@@ -9,6 +9,7 @@ import dev.pinwheel.etcd.CallCancelledException;
 import dev.pinwheel.etcd.ClientListener;
 import dev.pinwheel.etcd.LockLostException;
 import dev.pinwheel.etcd.recipes.Recipes;
+import dev.pinwheel.etcd.tests.simulation.world.Day;
 import dev.pinwheel.etcd.tests.simulation.world.Job;
 import dev.pinwheel.etcd.tests.simulation.world.Mishap;
 import dev.pinwheel.etcd.tests.simulation.world.World;
@@ -24,6 +25,7 @@ import dev.pinwheel.etcd.v3.lock.Lock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -296,6 +298,22 @@ class OneHolderTest {
             key.close();
 
             assertThat(events).isEmpty();
+        });
+    }
+
+    @Test
+    void deniedRelease_isRepeatedWhenTheRoleIsBack() {
+        World.run(WorldOptions.of(1).withDays(Set.of(Day.LEAST_RIGHTS)), world -> {
+            Lock lock = world.client("a").locks().acquire("app/it");
+            world.cluster().setRole("a", false);
+            lock.close();
+            world.sleep(ofSeconds(1));
+            assertThat(keysOf(world)).hasSize(1);
+
+            world.cluster().setRole("a", true);
+
+            assertThat(world.awaitUntil(() -> keysOf(world).isEmpty(), ofSeconds(4)))
+                    .isTrue();
         });
     }
 

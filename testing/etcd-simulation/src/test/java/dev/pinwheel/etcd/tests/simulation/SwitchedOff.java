@@ -19,8 +19,7 @@ final class SwitchedOff {
     private static final Map<Day, String> DAYS = Map.of();
 
     /** The faults that the searches leave out. */
-    private static final Map<Fault, String> FAULTS =
-            Map.of(Fault.ROLE_AWAY, "a denied revocation is not repeated, so a key blocks its queue until it expires");
+    private static final Map<Fault, String> FAULTS = Map.of();
 
     private SwitchedOff() {}
 
