@@ -20,7 +20,7 @@ final class LeaseTimers {
 
     private record Timer(Instant end, Lease lease) {}
 
-    /** Starts the time to live of a lease anew. */
+    /** Restarts the time to live of a lease. */
     void start(Lease lease, Instant now) {
         stop(lease.id());
         Timer timer = new Timer(now.plusSeconds(lease.ttl()), lease);
@@ -32,7 +32,7 @@ final class LeaseTimers {
         Optional.ofNullable(byLease.remove(lease)).ifPresent(byEnd::remove);
     }
 
-    /** Starts the time to live of all leases anew, as a new leader does. */
+    /** Restarts the time to live of all leases, as a new leader does. */
     void restart(List<Lease> leases, Instant now) {
         byLease.clear();
         byEnd.clear();

@@ -8,7 +8,7 @@ import java.io.PrintStream;
 import java.util.function.Consumer;
 import org.awaitility.Awaitility;
 
-/** The JSON of phases that a running command shows only by chance. */
+/** The JSON of phases that can be too short for a running command to print them. */
 public final class Printed {
     private Printed() {}
 
