@@ -10,7 +10,6 @@ import java.util.function.Supplier;
 
 /** Counts the locks and leaderships of a client. Thread-safe. */
 public final class OpenLocks {
-
     private final Set<Hold> held = new OrderedSet<>();
     private final Set<CompletableFuture<?>> waiting = new OrderedSet<>();
     private final Map<Class<?>, Object> ofRecipes = new ConcurrentHashMap<>();

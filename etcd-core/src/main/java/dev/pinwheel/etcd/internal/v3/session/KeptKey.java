@@ -47,7 +47,6 @@ final class KeptKey {
     private final Queue<KeyChange> changes = new ArrayDeque<>();
     private final Retries retries;
     private final FollowedKey key;
-
     private @Nullable KeptLease lease;
     private @Nullable CompletableFuture<?> request;
     private Timer.Task next = Timer.Task.NEVER;
@@ -62,7 +61,6 @@ final class KeptKey {
         this.first = put;
         this.rules = rules;
         this.retries = new Retries("writing the " + this + " again", calls);
-
         KeyWatch watch = new KeyWatch(
                 services, host.writes().watched(calls), host.isShared(), event -> true, steps, this::advance);
         this.key = new FollowedKey(host, put.valueBytes(), watch, rules);
