@@ -77,7 +77,7 @@ public final class EtcdLockProvider implements ExtensibleLockProvider, AutoClose
         // If this call is slow, another process may do the job and release the lock meanwhile. That lock still counts.
         Instant asked = ClockProvider.now();
         Held held = new Held(times, process + attempts.incrementAndGet());
-        if (!running.add(held.owner)) {
+        if (!running.add(held.owner, times.getLockAtMostUntil())) {
             return Optional.empty();
         }
         boolean isTaken = false;
@@ -92,8 +92,9 @@ public final class EtcdLockProvider implements ExtensibleLockProvider, AutoClose
     }
 
     /**
-     * Waits a limited time until the running jobs have released their locks. From now on, this provider takes no locks,
-     * so ShedLock skips its jobs. It never releases the lock of a job that still runs, and does not close the client.
+     * Waits a limited time until the running jobs have released their locks, or those locks have ended. From now on,
+     * this provider takes no locks, so ShedLock skips its jobs. It never releases the lock of a job that still runs,
+     * and does not close the client.
      */
     @Override
     public void close() {
@@ -156,6 +157,7 @@ public final class EtcdLockProvider implements ExtensibleLockProvider, AutoClose
                 return Optional.empty();
             }
             Held extended = new Held(times, owner);
+            running.extend(owner, times.getLockAtMostUntil());
             if (extended.keep("extend", this::isOwn)) {
                 return Optional.of(extended);
             }

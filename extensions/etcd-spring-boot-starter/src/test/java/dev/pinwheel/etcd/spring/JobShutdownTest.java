@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
+import net.javacrumbs.shedlock.core.ClockProvider;
 import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.LockProvider;
 import net.javacrumbs.shedlock.core.SimpleLock;
@@ -91,6 +93,33 @@ class JobShutdownTest extends ApplicationFixture {
         assertThat(closeInBackground(context)).succeedsWithin(LIMIT);
 
         await().until(() -> lock(otherInstance, "report").isPresent());
+    }
+
+    @Test
+    void lockThatIsLeftToExpire_delaysTheShutdownOnlyUntilThen(CapturedOutput output) {
+        ConfigurableApplicationContext context = start(NAME, SHEDLOCK, TIMEOUT + "40s");
+        LockConfiguration times = new LockConfiguration(Instant.now(), "once", Duration.ofMillis(500), Duration.ZERO);
+        assertThat(context.getBean(LockProvider.class).lock(times)).isPresent();
+
+        assertThat(closeInBackground(context)).succeedsWithin(LIMIT);
+
+        assertThat(output).doesNotContain("jobs still hold");
+    }
+
+    @Test
+    void extendedLock_countsUntilItsNewEnd(CapturedOutput output) {
+        EtcdLockProvider provider = new EtcdLockProvider(etcd, "jobs/", Duration.ZERO);
+        SimpleLock running = lock(provider, "report").orElseThrow();
+        assertThat(running.extend(Duration.ofHours(3), Duration.ZERO)).isPresent();
+
+        ClockProvider.setClock(Clock.offset(Clock.systemUTC(), Duration.ofHours(2)));
+        try {
+            provider.close();
+        } finally {
+            ClockProvider.setClock(Clock.systemUTC());
+        }
+
+        assertThat(output).contains("jobs still hold 1 of the locks below jobs/");
     }
 
     @Test

@@ -65,6 +65,20 @@ class PolledLockTest extends ApplicationFixture {
     }
 
     @Test
+    void longestTimeout_waitsForTheLock() {
+        Lock holder = leader(start(NAME, REGISTRY));
+        Lock follower = leader(start(NAME, REGISTRY));
+        assertThat(holder.tryLock()).isTrue();
+
+        FutureTask<Boolean> next = new FutureTask<>(() -> follower.tryLock(Long.MAX_VALUE, MINUTES));
+        new Thread(next).start();
+
+        await().until(() -> contenders() == 2);
+        holder.unlock();
+        assertThat(next).succeedsWithin(LIMIT).isEqualTo(true);
+    }
+
+    @Test
     @Tag("real-time")
     void refusal_warnsOnceAndIsRepeatedWithoutAskingEtcd(CapturedOutput output) {
         etcd.auth().users().add("app", SECRET);

@@ -143,6 +143,7 @@ class RegistrationTest extends DiscoveryFixture {
         awaitLog(output, "registered in etcd");
         member.pause();
 
+        // The registration waits for 5 s. Then the closing client tries for 3 s to revoke the lease.
         assertThat(CompletableFuture.supplyAsync(() -> close(context), task -> new Thread(task).start()))
                 .succeedsWithin(Duration.ofSeconds(9));
     }

@@ -11,9 +11,12 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import org.apache.commons.logging.LogFactory;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -27,8 +30,10 @@ import org.springframework.cloud.context.config.annotation.RefreshScope;
 import org.springframework.cloud.context.environment.EnvironmentChangeEvent;
 import org.springframework.cloud.context.refresh.ContextRefresher;
 import org.springframework.context.ApplicationContext;
+import org.springframework.context.ApplicationListener;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.core.annotation.Order;
 import org.springframework.core.env.Environment;
 import org.springframework.core.env.PropertySource;
 
@@ -159,6 +164,65 @@ class ReloadTest extends ApplicationFixture {
 
         assertThat(seen).succeedsWithin(LIMIT).isEqualTo("[shop.color] red");
         assertThat(context.getBean(Routes.class).bindings).hasValue(1);
+    }
+
+    @Test
+    void event_comesFromTheContext_toOrderedListenersFirst() {
+        ConfigurableApplicationContext context = start(OPTIONAL_IMPORT);
+        Shop shop = context.getBean(Shop.class);
+        String before = shop.getColor();
+        CompletableFuture<Object> source = new CompletableFuture<>();
+        CompletableFuture<String> color = new CompletableFuture<>();
+        context.addApplicationListener(new EarlyListener(event -> {
+            source.complete(event.getSource());
+            color.complete(shop.getColor());
+        }));
+
+        etcd.kv().put("app/shop/color", "red");
+
+        assertThat(source).succeedsWithin(LIMIT).isSameAs(context);
+        assertThat(color).succeedsWithin(LIMIT).isEqualTo(before);
+        awaitColor(context, "red");
+    }
+
+    @Order(0)
+    private record EarlyListener(Consumer<EnvironmentChangeEvent> action)
+            implements ApplicationListener<EnvironmentChangeEvent> {
+        @Override
+        public void onApplicationEvent(EnvironmentChangeEvent event) {
+            action.accept(event);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void refreshOfSpringCloud_bindsAllBeansOnce(boolean isLazy) {
+        sources.add(WithRoutes.class);
+        ApplicationContext context = start(OPTIONAL_IMPORT, "spring.main.lazy-initialization=" + isLazy);
+        Routes routes = context.getBean(Routes.class);
+
+        context.publishEvent(new EnvironmentChangeEvent(context, Set.of("other")));
+
+        assertThat(routes.bindings).hasValue(2);
+    }
+
+    @Test
+    void propertyThatIsTheWholePrefix_bindsItsBean() {
+        etcd.kv().put("app/hosts", "a");
+        sources.add(WithHosts.class);
+        List<?> hosts = start(IMPORT).getBean("hosts", List.class);
+
+        etcd.kv().put("app/hosts", "b,c");
+
+        await().until(() -> List.copyOf(hosts).equals(List.of("b", "c")));
+    }
+
+    static class WithHosts {
+        @Bean
+        @ConfigurationProperties("hosts")
+        List<String> hosts() {
+            return new CopyOnWriteArrayList<>();
+        }
     }
 
     static class WithRoutes {

@@ -1,42 +1,71 @@
 package dev.pinwheel.etcd.spring.internal.locks;
 
+import static java.util.concurrent.TimeUnit.NANOSECONDS;
+
 import java.time.Duration;
-import java.util.HashSet;
-import java.util.Set;
-import java.util.concurrent.TimeUnit;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import net.javacrumbs.shedlock.core.ClockProvider;
 
 /** The owners of the locks that one provider is taking or holds. Thread-safe. */
 public final class RunningJobs {
-    private final Set<String> owners = new HashSet<>();
+    /** The latest time at which the lock of each owner can end. */
+    private final Map<String, Instant> ends = new HashMap<>();
+
     private boolean isClosed;
 
     /** Adds an owner, and returns true unless the provider is closed. */
-    public synchronized boolean add(String owner) {
-        return !isClosed && owners.add(owner);
+    public synchronized boolean add(String owner, Instant end) {
+        if (!isClosed) {
+            ends.put(owner, end);
+        }
+        return !isClosed;
+    }
+
+    /** Notes that the lock of an owner may now last until this time. */
+    public synchronized void extend(String owner, Instant end) {
+        ends.computeIfPresent(owner, (same, old) -> old.isAfter(end) ? old : end);
     }
 
     public synchronized void remove(String owner) {
-        owners.remove(owner);
+        ends.remove(owner);
         notifyAll();
     }
 
     public synchronized boolean contains(String owner) {
-        return owners.contains(owner);
+        return ends.containsKey(owner);
     }
 
-    /** Accepts no more owners, and waits for the others. Returns how many remain after the timeout or an interrupt. */
+    /**
+     * Accepts no more owners, and waits until all locks are released or have ended. Returns how many remain after the
+     * timeout or an interrupt.
+     */
     public synchronized int close(Duration timeout) {
-        long left = isClosed ? 0 : TimeUnit.NANOSECONDS.convert(timeout);
-        long end = System.nanoTime() + left;
+        long left = isClosed ? 0 : NANOSECONDS.convert(timeout);
+        long deadline = System.nanoTime() + left;
         isClosed = true;
+        List<Long> locks = nanosUntilEnds();
         try {
-            while (!owners.isEmpty() && left > 0) {
-                TimeUnit.NANOSECONDS.timedWait(this, left);
-                left = end - System.nanoTime();
+            while (!locks.isEmpty() && left > 0) {
+                NANOSECONDS.timedWait(this, Math.min(left, Collections.max(locks)));
+                left = deadline - System.nanoTime();
+                locks = nanosUntilEnds();
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
-        return owners.size();
+        return locks.size();
+    }
+
+    /** Leaves out the locks that have ended. Some applications never release a lock, but let it end. */
+    private List<Long> nanosUntilEnds() {
+        Instant now = ClockProvider.now();
+        return ends.values().stream()
+                .filter(now::isBefore)
+                .map(end -> NANOSECONDS.convert(Duration.between(now, end)))
+                .toList();
     }
 }

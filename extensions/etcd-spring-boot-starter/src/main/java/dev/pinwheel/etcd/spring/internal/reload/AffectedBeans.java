@@ -95,22 +95,15 @@ final class AffectedBeans {
 
     /** Gives the beans the values that the environment has now. */
     void refresh() {
-        context.getBeansOfType(ConfigurationPropertiesRebinder.class).values().forEach(this::rebind);
-        context.publishEvent(new ReloadEvent(context, change.names()));
+        List<String> beanNames =
+                beans.stream().map(ConfigurationPropertiesBean::getName).toList();
+        context.publishEvent(new ReloadEvent(context, change.names(), beanNames));
         context.getBean(RefreshScope.class).refreshAll();
         // Otherwise a bad value would fail each later use of such a bean.
         Stream.of(factory.getBeanDefinitionNames())
                 .filter(name -> hasRefreshScope(name)
                         && !factory.getBeanDefinition(name).isLazyInit())
                 .forEach(factory::getBean);
-    }
-
-    private void rebind(ConfigurationPropertiesRebinder rebinder) {
-        for (ConfigurationPropertiesBean bean : beans) {
-            // The health of the refresh scope is DOWN while the rebinder remembers a failure.
-            rebinder.getErrors().remove(bean.getName());
-            rebinder.rebind(bean.getName());
-        }
     }
 
     /** Returns the properties whose change has no effect before a restart, by the reason. */
@@ -179,7 +172,7 @@ final class AffectedBeans {
     }
 
     private Stream<String> namesOf(ConfigurationPropertiesBean bean) {
-        return change.namesBelow(bean.getAnnotation().prefix());
+        return change.namesAtOrBelow(bean.getAnnotation().prefix());
     }
 
     private static boolean isBoundByConstructor(ConfigurationPropertiesBean bean) {

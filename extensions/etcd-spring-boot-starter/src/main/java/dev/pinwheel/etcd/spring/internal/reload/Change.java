@@ -98,6 +98,14 @@ final class Change {
         return names.stream().filter(name -> parent.isAncestorOf(ConfigurationPropertyName.adapt(name, '.')));
     }
 
+    /** Also returns the prefix itself, which is the name of a list whose elements are separated by commas. */
+    Stream<String> namesAtOrBelow(String prefix) {
+        ConfigurationPropertyName parent = ConfigurationPropertyName.of(prefix);
+        return Stream.concat(
+                names.stream().filter(name -> parent.equals(ConfigurationPropertyName.adapt(name, '.'))),
+                namesBelow(prefix));
+    }
+
     /** Returns whether a text with placeholders resolves to another one. */
     boolean affects(String text) {
         return !resolve(text, before).equals(resolve(text, after));

@@ -2,6 +2,7 @@ package dev.pinwheel.etcd.spring.internal.reload;
 
 import dev.pinwheel.etcd.spring.internal.config.ConfigStatus;
 import dev.pinwheel.etcd.spring.internal.config.ImportResult;
+import java.util.Map;
 import java.util.Optional;
 import org.apache.commons.logging.LogFactory;
 import org.springframework.beans.factory.SmartInitializingSingleton;
@@ -10,11 +11,13 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.SearchStrategy;
+import org.springframework.cloud.context.properties.ConfigurationPropertiesRebinder;
 import org.springframework.cloud.endpoint.RefreshEndpoint;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Lazy;
 
 /**
  * The reload, or a line in the log that says why there is none. No condition asks for {@link ImportResult}, because
@@ -45,6 +48,14 @@ public class ReloadConfiguration {
         ReloadLifecycle etcdConfigWatch(
                 Optional<ImportResult> start, ConfigStatus etcdConfigStatus, ConfigurableApplicationContext context) {
             return new ReloadLifecycle(start, etcdConfigStatus, context);
+        }
+
+        @Bean
+        @Lazy(false) // It has to take the rebinder's place before the first event.
+        Rebinding etcdRebinding(Optional<ImportResult> start, ConfigurableApplicationContext context) {
+            return new Rebinding(
+                    start.isPresent() ? context.getBeansOfType(ConfigurationPropertiesRebinder.class) : Map.of(),
+                    context);
         }
     }
 
