@@ -245,7 +245,8 @@ public final class ClientEvents {
     public void foreignMember(URI target, String reason) {
         warn(
                 Targets.describe(target) + " gets no calls, because it " + reason
-                        + ". If it has lost its data, add it to the cluster again as a new member",
+                        + ". If you have moved to that cluster, call setEndpoints. If the member has lost its data, add"
+                        + " it to its cluster again as a new member",
                 to -> {});
     }
 
