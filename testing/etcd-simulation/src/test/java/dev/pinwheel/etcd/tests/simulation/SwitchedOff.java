@@ -10,10 +10,7 @@ import java.util.Map;
  */
 final class SwitchedOff {
     /** The text of each rule, and the defect of the client that breaks it. */
-    private static final Map<String, String> RULES = Map.ofEntries(
-            Map.entry("a call fails because the cluster is slow", "the client takes a slow member for a dead one"),
-            Map.entry("an idle client sends more because the cluster is slow", "the client repeats a late probe"),
-            Map.entry("a hold is lost because the cluster is slow", "the client takes a slow member for a dead one"));
+    private static final Map<String, String> RULES = Map.of();
 
     /** The kinds of day that the searches leave out, unless one asks for them. */
     private static final Map<Day, String> DAYS = Map.of();
