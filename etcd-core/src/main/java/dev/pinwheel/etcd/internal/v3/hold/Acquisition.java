@@ -271,8 +271,14 @@ final class Acquisition {
 
     private Contender arrived(Step step) {
         retries.succeeded();
-        boolean isTooLate = step instanceof Held && !lease().lease().isAlive(); // As after a pause of the process.
-        return step instanceof Gone || isTooLate ? lostPlace() : state.arrived(step, rules);
+        boolean isGone = step instanceof Gone || (step instanceof Held held && isKnownToBeLost(held.own()));
+        return isGone ? lostPlace() : state.arrived(step, rules);
+    }
+
+    /** A response can be outdated: the process was paused, or the watch was faster. */
+    private boolean isKnownToBeLost(OwnKey own) {
+        return !lease().lease().isAlive()
+                || (watch != null && watch.own().equals(own) && watch.loss().isDone());
     }
 
     /** Follows the key that the contender has now. A waiter for a permit has another key than its holder. */

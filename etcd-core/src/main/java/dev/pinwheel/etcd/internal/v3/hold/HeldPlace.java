@@ -14,6 +14,15 @@ import java.util.concurrent.CompletableFuture;
 
 /** The key that a contender has won in a queue, with its lease. Follows both, and gives them up. Thread-safe. */
 public final class HeldPlace implements HeldLock.Release {
+    /** How the deletion of the key has ended. */
+    private enum Deletion {
+        DONE,
+        /** The key was lost before. */
+        TOO_LATE,
+        /** An attempt had no response, and may have deleted the key. */
+        IN_DOUBT
+    }
+
     private final Queues queues;
     private final LeaseUse lease;
     private final OwnKeyWatch watch;
@@ -58,32 +67,25 @@ public final class HeldPlace implements HeldLock.Release {
         stopFollowing();
         Caller caller = new Caller(Runnable::run, queues.calls().runtime());
         Calls together = queues.calls().asOne();
-        boolean wasHeld = hold.lossReason().isEmpty() && caller.await(delete(together, caller));
-        if (!wasHeld) {
+        Deletion deletion = hold.lossReason().isEmpty() ? caller.await(delete(together, caller)) : Deletion.TOO_LATE;
+        if (deletion != Deletion.DONE) {
             lease.retire();
             queues.calls().runtime().awaitEnd(queues.with(together).deleteIfOverwritten(own(), lease));
         }
         queues.calls().runtime().awaitEnd(lease.giveBack(together));
-        return wasHeld;
+        return deletion != Deletion.TOO_LATE;
     }
 
-    /** Returns whether the key was held until now, as far as that is known. */
-    private CompletableFuture<Boolean> delete(Calls calls, Caller waiting) {
+    private CompletableFuture<Deletion> delete(Calls calls, Caller waiting) {
         ApiCall<Txn.Result> leave =
                 queues.operations().commitRepeatably(own().ifIntact().then(Delete.key(own().key())));
-        ApiCall<Boolean> left = new ApiCall<>(leave.request(), (request, response) -> {
-            boolean isDeleted = leave.reader().read(request, response).succeeded();
-            if (response.isRepeated()) {
-                lease.retire();
-            }
-            return isDeleted || response.isRepeated();
+        ApiCall<Deletion> left = new ApiCall<>(leave.request(), (request, response) -> {
+            Deletion last = leave.reader().read(request, response).succeeded() ? Deletion.DONE : Deletion.TOO_LATE;
+            return response.isRepeated() ? Deletion.IN_DOUBT : last;
         });
         return queues.leases()
                 .inThisCluster(calls.startInBackground(left, Optional.of(waiting)))
-                .exceptionally(unanswered -> {
-                    lease.retire();
-                    return true;
-                });
+                .exceptionally(unanswered -> Deletion.IN_DOUBT);
     }
 
     @Override

@@ -12,7 +12,7 @@ import java.util.concurrent.CompletableFuture;
  * be alive. Thread-safe.
  *
  * <p>A loss has two steps. The {@link #notice} tells the application. Only then comes the {@link #loss}, on which
- * reports and cleaning up depend, so that a slow log cannot delay the notice.
+ * reports and cleaning up depend, so that the report of a loss cannot delay its notice.
  */
 public final class Hold {
     /** The reason if etcd has only said that the key is no longer that of the holder. */

@@ -95,7 +95,7 @@ interface KvCalls extends WatchLoad.Client, AutoCloseable {
         @Override
         public void putLeased(String key, String value, Duration ttl) {
             Lease lease = client.leases().grant(ttl);
-            leases.add(lease); // The client ends a lease that is no longer reachable.
+            leases.add(lease); // The client reports a lease that is no longer reachable.
             client.kv().put(Put.of(key, value).withLease(lease));
         }
 

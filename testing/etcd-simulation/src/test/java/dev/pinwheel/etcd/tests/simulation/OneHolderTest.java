@@ -29,6 +29,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.logging.Filter;
 import java.util.logging.Level;
 import java.util.logging.Logger;
@@ -176,6 +177,19 @@ class OneHolderTest {
     }
 
     @Test
+    void overwrittenKey_isDeletedByAReleaseThatIsRepeated() {
+        run((world, client) -> {
+            Lock lock = client.locks().acquire("it");
+            world.cluster().put(keysOf(world).get(0), "corrected");
+            onceFor(world, "a", () -> Mishap.REQUEST_LOST);
+
+            lock.close();
+
+            assertThat(keysOf(world)).isEmpty();
+        });
+    }
+
+    @Test
     void overwrittenLeader_cannotProclaimItsKeyBack() {
         run((world, client) -> {
             Elections.Leadership leader = world.keep(client.elections().campaign("it", "me"));
@@ -204,6 +218,27 @@ class OneHolderTest {
             assertThat(world.await(waiter.result(), ofSeconds(1))).isTrue();
             assertThat(world.history().current().values()).singleElement().matches(key -> key.lease() != 0);
             waiter.result().join().close();
+        });
+    }
+
+    @Test
+    void waiter_whoseWatchOvertakesItsLastLook_entersAgain() {
+        run((world, client) -> {
+            Duration minute = Duration.ofMinutes(1);
+            EtcdClient patient = world.client("c", builder -> builder.responseTimeout(minute))
+                    .withDeadline(minute);
+            Lock holder = Kind.LEADERSHIP.acquire(client);
+            Job<Lock> waiter = world.spawn("c", () -> world.keep(Kind.LEADERSHIP.acquire(patient)));
+            world.sleep(ofSeconds(1));
+            onceFor(world, "c", () -> {
+                world.after(ofMillis(5), () -> world.cluster().deleteAll());
+                return Mishap.RESPONSE_LATE;
+            });
+
+            holder.close();
+
+            assertThat(world.await(waiter.result(), minute)).isTrue();
+            assertThat(waiter.result().join().isHeld()).isTrue();
         });
     }
 
@@ -339,6 +374,17 @@ class OneHolderTest {
         assertThat(world.await(told, TTL)).isTrue();
         assertThat(lock.isHeld()).isFalse();
         world.mishaps(request -> Mishap.NONE);
+    }
+
+    /** Lets something go wrong with the next transaction of a client. */
+    private static void onceFor(World world, String client, Supplier<Mishap> mishap) {
+        world.mishaps(request -> {
+            if (!request.client().equals(client) || !request.method().equals("KV/Txn")) {
+                return Mishap.NONE;
+            }
+            world.mishaps(later -> Mishap.NONE);
+            return mishap.get();
+        });
     }
 
     private static void withLog(Consumer<String> onWarning, Runnable scenario) {
