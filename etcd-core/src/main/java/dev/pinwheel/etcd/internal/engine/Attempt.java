@@ -41,7 +41,6 @@ import org.jspecify.annotations.Nullable;
 abstract class Attempt implements ResponseListener {
 
     private static final Duration ABORT_GRACE = Duration.ofMillis(250);
-    private static final int LARGE_REQUEST = 16 * 1024;
 
     private final Engine engine;
     private final CallOptions options;
@@ -76,7 +75,7 @@ abstract class Attempt implements ResponseListener {
         this.connection = connection;
         this.endpoint = connection.endpoint();
         this.request = request;
-        this.upload = request.callBytes() > LARGE_REQUEST ? request.callBytes() : 0;
+        this.upload = request.callBytes() > AttemptTimeout.LARGE_REQUEST ? request.callBytes() : 0;
         this.token = options.authorization().map(Authorization::value).orElse("");
         this.timeout = new AttemptTimeout(options, connection, request, mayMove, alternatives, this::abort);
         boolean isMarked = options.isCheck() || options.purpose() == CallOptions.Purpose.IDENTITY;

@@ -22,6 +22,9 @@ import java.util.function.Consumer;
  * uploads, and does not end an attempt that has nowhere better to go (F11, F20).
  */
 final class AttemptTimeout {
+    /** A request with more bytes counts as an upload. */
+    static final int LARGE_REQUEST = 16 * 1024;
+
     private static final Duration MAX_HAND_OVER = Duration.ofSeconds(10);
     private static final Duration LOOK_AGAIN = Duration.ofMillis(250);
     private static final Duration WITHOUT_DEADLINE = Duration.ofSeconds(10);
@@ -39,6 +42,7 @@ final class AttemptTimeout {
     private final Connection connection;
     private final CallKind kind;
     private final boolean mayMove;
+    private final boolean waitsForUploads; // A small request that can go elsewhere does not.
     private final long termBefore;
     private final Duration configured;
     private final Duration share;
@@ -82,6 +86,7 @@ final class AttemptTimeout {
         this.connection = connection;
         this.kind = request.kind();
         this.mayMove = mayMove;
+        this.waitsForUploads = !mayMove || request.callBytes() > LARGE_REQUEST;
         this.termBefore = options.membership().term();
         this.configured = options.responseTimeout();
         this.share = alternatives > 0 && deadline.isPresent() ? deadline.get().share(alternatives + 1) : Duration.ZERO;
@@ -168,13 +173,16 @@ final class AttemptTimeout {
         // The limit becomes shorter when the first response arrives, and the body may begin and pause at any time.
         Duration atMost = shorter(shorter(configured, probeAfter()), WITHOUT_DEADLINE);
         Moment now = new Moment(time, isFlexible() ? shorter(atMost, LOOK_AGAIN) : atMost);
-        long since = hasHead ? progressedAt : startedAt;
+        boolean isInBody = hasHead; // The head may arrive during this check.
+        long since = isInBody ? progressedAt : startedAt;
         reportWait(since, now);
-        uploadTime = longer(uploadTime, connection.evidence().uploadTime());
+        if (waitsForUploads) {
+            uploadTime = longer(uploadTime, connection.evidence().uploadTime());
+        }
         if (isWatchedWrite() && hasNewTerm(now)) {
             abort.accept(Abort.NEW_TERM);
-        } else if (hasHead ? isBodyOverdue(since, now) : isHeadOverdue(now)) {
-            abort.accept(hasHead ? Abort.BODY_STALLED : Abort.RESPONSE_TIMEOUT);
+        } else if (isInBody ? isBodyOverdue(since, now) : isHeadOverdue(now) && !hasHead) {
+            abort.accept(isInBody ? Abort.BODY_STALLED : Abort.RESPONSE_TIMEOUT);
         } else {
             checkAfter(now.untilNext(), time);
         }
@@ -257,8 +265,9 @@ final class AttemptTimeout {
     }
 
     private void found(Finding finding) {
-        boolean isLogin = options.purpose() == Purpose.LOGIN;
-        boolean mayLeave = options.purpose() == Purpose.CLUSTER || (isLogin && !waited.isZero());
+        // A login gets the default timeout in any case, because the logins of others can make a member look stopped.
+        boolean hasWaited = isFlexible() ? !waited.isZero() : elapsed().compareTo(MIN_SHARE) >= 0;
+        boolean mayLeave = options.purpose() == Purpose.CLUSTER || (options.purpose() == Purpose.LOGIN && hasWaited);
         if (finding == Finding.DEAD_CONNECTION) {
             hasBetterWay = true;
             // A write gains nothing by giving up, unless nothing else would end it.

@@ -44,7 +44,7 @@ public interface Health {
 
     /** Why it may be better not to wait any longer. */
     enum Finding {
-        /** Another target has answered a probe sooner. Only a call in a hurry leaves for that. */
+        /** Another target has answered a probe in half the time. Only a call in a hurry leaves for that. */
         SLOWER,
         /** The member has stopped, while another one responds. */
         OTHER_RESPONDS,

@@ -184,8 +184,10 @@ public final class Evidence {
         List.of(forAnything, forLiveness, forQuorum, forTerm).forEach(wait -> wait.restartIfBefore(now));
     }
 
-    /** No probe is open or follows, so those that have failed say nothing about the next use. */
+    /** No probe is open or follows, so those that were slow or have failed say nothing about the next use. */
     public void forgetProbes() {
+        roundTrip.forget();
+        quorumRead.forget();
         List.of(forAnything, forLiveness, forQuorum).forEach(wait -> wait.isOn = false);
     }
 

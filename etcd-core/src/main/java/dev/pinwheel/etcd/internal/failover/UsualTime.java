@@ -36,6 +36,11 @@ final class UsualTime {
         }
     }
 
+    /** The slow period may be over. If it is not, one more slow probe is enough. */
+    void forget() {
+        usual = MIN;
+    }
+
     /** Returns after what time a probe is late: at least 250 ms. */
     long probeTime() {
         return 2 * usual;

@@ -3,6 +3,7 @@ package dev.pinwheel.etcd.internal.health;
 import static java.util.Objects.requireNonNull;
 
 import dev.pinwheel.etcd.internal.engine.Environment;
+import dev.pinwheel.etcd.internal.failover.EndpointRing;
 import dev.pinwheel.etcd.internal.observe.ClientEvents;
 import dev.pinwheel.etcd.internal.protocol.Origin;
 import dev.pinwheel.etcd.internal.runtime.ClientRuntime;
@@ -21,6 +22,7 @@ final class ClusterIdentity {
     private final List<Runnable> onNewCluster = new CopyOnWriteArrayList<>();
     private final AtomicReference<Known> known = new AtomicReference<>(new Known(0, 0, 0));
     private final Set<URI> shownBy = ConcurrentHashMap.newKeySet(); // The targets that have shown the present id.
+    private volatile boolean isConfirmed; // By most targets. That lasts, although their addresses may change.
     private volatile boolean hasAnswered; // Since the last call of listen().
     private volatile long answeredAt; // Not before the last answer that came before that call.
     private volatile long term;
@@ -73,16 +75,23 @@ final class ClusterIdentity {
         return true;
     }
 
-    /** Notes that a target has shown the client's id. Returns whether that is new. */
-    boolean addWitness(URI target) {
-        return !shownBy.contains(target) && shownBy.add(target);
+    /** Notes that a target has shown the client's id. Returns whether that is new, and others have yet to show it. */
+    boolean addWitness(URI target, EndpointRing ring) {
+        if (isConfirmed || shownBy.contains(target)) {
+            return false;
+        }
+        shownBy.add(target);
+        if (ring.endpointCount() > 2 && known().id() != 0 && !isUnconfirmed(ring.all())) {
+            isConfirmed = true;
+        }
+        return !isConfirmed;
     }
 
     /** Whether most of three or more targets have never shown the client's id, which may be that of a stray member. */
     boolean isUnconfirmed(List<URI> targets) {
         long others =
                 targets.stream().filter(target -> !shownBy.contains(target)).count();
-        return known().id() != 0 && targets.size() > 2 && 2 * others > targets.size();
+        return !isConfirmed && known().id() != 0 && targets.size() > 2 && 2 * others > targets.size();
     }
 
     /** Returns whether a member of the client's cluster has answered since the given time. */
@@ -112,6 +121,12 @@ final class ClusterIdentity {
     /** Lets the next response name the cluster. */
     void reset() {
         known.updateAndGet(now -> new Known(0, now.id() == 0 ? now.before() : now.id(), now.changes() + 1));
+        forgetWitnesses();
+    }
+
+    private void forgetWitnesses() {
+        shownBy.clear();
+        isConfirmed = false;
     }
 
     void onNewCluster(Runnable action) {
@@ -120,7 +135,7 @@ final class ClusterIdentity {
 
     private void changed() {
         term = 0;
-        shownBy.clear();
+        forgetWitnesses();
         onNewCluster.forEach(action -> Futures.guard(action, Futures::log));
     }
 }

@@ -138,8 +138,9 @@ final class ConnectionCheck {
             probes.ask(Probe.QUORUM, pause, now);
         }
         long interval = settings.intervalNanos();
+        boolean waitsLong = hasStreams() || waiters.has(Waiting.LOGIN);
         if (settings.hasQuorumProbes()
-                && (waiters.has(Waiting.LOCAL_READ) || (hasStreams() && now.hasPassed(interval, createdAt)))) {
+                && (waiters.has(Waiting.LOCAL_READ) || (waitsLong && now.hasPassed(interval, createdAt)))) {
             probes.askRegularly(interval, now);
         }
     }
@@ -176,7 +177,7 @@ final class ConnectionCheck {
         boolean isCutOff = isInDoubt && evidence.lacksQuorumFor(Evidence.STOPPED * quorumTime, now);
         Optional<URI> healthy = askOthers(isInDoubt ? others : List.of(), isSilent, lacksQuorum, now);
 
-        if (hurry != NO_HURRY && (otherResponds.lasts(step(LEAD), now) || otherIsHealthy.lasts(step(LEAD), now))) {
+        if (hurry != NO_HURRY && isMuchSlowerThan(others, now)) {
             waiters.tell(Finding.SLOWER);
         }
         boolean hasBetter = (isStopped || isCutOff) && otherIsHealthy.lasts(LEAD, now);
@@ -190,6 +191,15 @@ final class ConnectionCheck {
         }
     }
 
+    /** Whether a probe has waited twice as long as another target has needed. Less can be chance on a slow network. */
+    private boolean isMuchSlowerThan(List<URI> others, Moment now) {
+        if (!otherResponds.lasts(step(LEAD), now) && !otherIsHealthy.lasts(step(LEAD), now)) {
+            return false;
+        }
+        long time = 2 * monitor.quickestResponse(others, doubt.since).orElse(0);
+        return evidence.isSilentFor(time, now) || evidence.lacksQuorumFor(time, now);
+    }
+
     /** Probes the other targets, and notes their recent answers. Returns the first one that is healthy. */
     private Optional<URI> askOthers(List<URI> others, boolean isSilent, boolean lacksQuorum, Moment now) {
         // A stream moves only to a member with a quorum, which v2's liveness probe does not show.
@@ -201,7 +211,8 @@ final class ConnectionCheck {
         }
         long recently = doubt.since + Math.max(0, now.nanoTime() - doubt.since - LONG_PAUSE - LEAD);
         Optional<URI> healthy = monitor.firstHealthy(others, recently);
-        otherResponds.update(isSilent && monitor.hasAnyResponded(others, recently), now);
+        otherResponds.update(
+                isSilent && monitor.quickestResponse(others, recently).isPresent(), now);
         otherIsHealthy.update(healthy.isPresent(), now);
         return healthy;
     }
@@ -213,7 +224,8 @@ final class ConnectionCheck {
             monitor.replace(connection);
         }
         List<URI> successor = isDead && !waiters.isEmpty() ? List.of(target) : List.of();
-        if (!successorResponds.update(monitor.hasAnyResponded(successor, death.since), now)) {
+        if (!successorResponds.update(
+                monitor.quickestResponse(successor, death.since).isPresent(), now)) {
             monitor.askAll(successor, Probe.LIVENESS, death.since, USUAL_PAUSE, now);
         }
         if (successorResponds.lasts(LEAD, now)) {

@@ -21,6 +21,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -160,7 +161,9 @@ final class EndpointMonitor implements Health.Monitor {
                     && !check.probes().isAnyOpen()
                     && Stream.of(Probe.values())
                             .allMatch(probe -> check.probes().last(probe).isFree(KEPT_FOR.toNanos(), now))) {
-                connection.evidence().forgetProbes();
+                if (connection.isCurrent()) { // An old one shares its usual times with one that may be in use.
+                    connection.evidence().forgetProbes();
+                }
                 checks.remove(connection);
             }
         }
@@ -212,11 +215,14 @@ final class EndpointMonitor implements Health.Monitor {
         return isAnySent;
     }
 
-    boolean hasAnyResponded(List<URI> targets, long since) {
+    /** Returns the time of the quickest probe to which one of the targets has responded since the given time. */
+    OptionalLong quickestResponse(List<URI> targets, long since) {
         return targets.stream()
                 .map(this::probesOf)
-                .anyMatch(other -> Stream.of(Probe.values())
-                        .anyMatch(probe -> other.last(probe).hasRespondedSince(since)));
+                .flatMap(other -> Stream.of(Probe.values()).map(other::last))
+                .filter(last -> last.hasRespondedSince(since))
+                .mapToLong(ProbeSlot::took)
+                .min();
     }
 
     Optional<URI> firstHealthy(List<URI> targets, long since) {

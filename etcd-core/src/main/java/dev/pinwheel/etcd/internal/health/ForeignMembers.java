@@ -52,7 +52,7 @@ final class ForeignMembers implements Health.Membership {
             return Optional.empty();
         }
         if (identity.accepts(origin)) {
-            if (origin.cluster() != 0 && identity.addWitness(target) && isChecked(target)) {
+            if (origin.cluster() != 0 && identity.addWitness(target, rings.current()) && isChecked(target)) {
                 rounds.probeIfUnconfirmed();
             }
             return Optional.empty();

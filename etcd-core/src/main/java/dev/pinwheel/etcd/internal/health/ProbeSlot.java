@@ -9,6 +9,7 @@ final class ProbeSlot {
     private boolean isOpen;
     private long sentAt;
     private long endedAt;
+    private long took;
     private Probe.Result result = Probe.Result.SILENT;
 
     ProbeSlot(long now) {
@@ -34,6 +35,11 @@ final class ProbeSlot {
         return result != Probe.Result.SILENT && endedAt - time >= 0;
     }
 
+    /** Returns the time of the last probe that has ended. */
+    long took() {
+        return took;
+    }
+
     boolean wasHealthy() {
         return result == Probe.Result.HEALTHY;
     }
@@ -48,6 +54,7 @@ final class ProbeSlot {
         if (probeSentAt == sentAt) {
             isOpen = false;
             endedAt = now;
+            took = now - sentAt;
             result = how;
         }
     }

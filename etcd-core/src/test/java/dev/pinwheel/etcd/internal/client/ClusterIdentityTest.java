@@ -120,6 +120,27 @@ class ClusterIdentityTest {
     }
 
     @Test
+    void newAddressesOfAnotherCluster_doNotTakeTheClientAway() {
+        b.id = 2;
+        c.id = 3;
+        List.of(b, c).forEach(member -> member.cluster = FakeMember.FOREIGN);
+        FakeNetwork named =
+                new FakeNetwork(at -> Map.of("10.0.0.4", b, "10.0.0.5", c).getOrDefault(at, a));
+        named.name("etcd", "10.0.0.1", "10.0.0.2", "10.0.0.3");
+        try (EtcdClient client = named.client("http://etcd:1").build()) {
+            client.kv().get("k");
+            named.name("etcd", "10.0.0.1", "10.0.0.4", "10.0.0.5");
+
+            for (int i = 0; i < 10; i++) {
+                VirtualTime.pass(Duration.ofSeconds(20));
+                client.health();
+                assertThat(clusterOf(client)).isEqualTo("a");
+            }
+        }
+        assertThat(b.count("MemberList") + b.count("Range")).isPositive();
+    }
+
+    @Test
     void allEndpointsRestored_clientFollows() {
         try (EtcdClient client = network.client(ABC).build()) {
             client.kv().get("k");

@@ -22,9 +22,12 @@ import dev.pinwheel.etcd.v3.EtcdClient;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
+import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiFunction;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -69,6 +72,25 @@ class SlowMemberTest {
         assertThat(sent("Authenticate")).isEqualTo(2);
     }
 
+    @ParameterizedTest
+    @CsvSource({"0", "30"})
+    void login_withALongResponseTimeout_leavesAStoppedMember(int seconds) {
+        try (EtcdClient client = warm(builder(ABC).credentials("ann", "secret").responseTimeout(ofSeconds(seconds)))) {
+            failAtTheLogin(request -> true);
+
+            assertTakes(2_350, () -> client.kv().get("k"));
+        }
+    }
+
+    @Test
+    void login_atAMemberThatIsCutOff_movesOn() {
+        try (EtcdClient client = warm(builder(ABC).credentials("ann", "secret"))) {
+            failAtTheLogin(request -> request.headers().first("hasleader").isPresent());
+
+            assertTakes(3_600, () -> client.kv().get("k"));
+        }
+    }
+
     @Test
     void callThatWaitsForTheLogin_namesItAndTheOption() {
         servers = (host, request) -> withLogin(request, ofSeconds(8));
@@ -110,6 +132,18 @@ class SlowMemberTest {
     }
 
     @Test
+    void smallRead_behindUploadsToAStoppedMember_movesOn() {
+        try (EtcdClient client = warm(builder(ABC))) {
+            servers = (host, request) -> host.equals("a") ? silence() : member.apply(request);
+            CompletableFuture<?> upload = client.async().kv().put("k", "x".repeat(1_000_000));
+            pass(ofMillis(10));
+
+            assertTakes(2_000, () -> client.withDeadline(ofSeconds(4)).kv().get("k"));
+            assertThat(upload).isNotDone();
+        }
+    }
+
+    @Test
     void callsThatNeedMoreThanTheirShare_succeed() {
         try (EtcdClient client = warm(builder(ABC))) {
             servers = (host, request) -> new Reaction.Late(ofMillis(400), member.apply(request));
@@ -118,6 +152,35 @@ class SlowMemberTest {
             }
         }
         assertThat(suspects).isEmpty();
+    }
+
+    @Test
+    void shortDeadline_staysIfOthersAreOnlyALittleQuicker() {
+        Random random = new Random(1);
+        try (EtcdClient client = warm(builder(ABC))) {
+            servers = (host, request) -> new Reaction.Late(ofMillis(300 + random.nextInt(301)), member.apply(request));
+
+            for (int i = 0; i < 50; i++) {
+                client.withDeadline(ofSeconds(1)).kv().get("wanted");
+                pass(ofMillis(random.nextInt(301)));
+            }
+        }
+        assertThat(network.transport().sent()).filteredOn(SlowMemberTest::isGet).hasSize(50);
+        assertThat(suspects).isEmpty();
+    }
+
+    @Test
+    void stoppedMember_afterASlowPeriod_isLeftAsSoonAsEver() {
+        try (EtcdClient client = warm(builder(ABC))) {
+            servers = (host, request) -> new Reaction.Late(ofMillis(1_500), member.apply(request));
+            for (int i = 0; i < 10; i++) {
+                client.kv().get("k");
+            }
+            pass(ofSeconds(5));
+            servers = (host, request) -> host.equals("a") ? silence() : member.apply(request);
+
+            assertTakes(750, () -> client.kv().get("k"));
+        }
     }
 
     @Test
@@ -225,6 +288,17 @@ class SlowMemberTest {
         client.kv().get("k");
         pass(ofMillis(10));
         return client;
+    }
+
+    /** Lets all members want a login. Once it has reached the first one, that leaves some requests unanswered. */
+    private void failAtTheLogin(Predicate<HttpRequest> isUnanswered) {
+        AtomicBoolean hasFailed = new AtomicBoolean();
+        servers = (host, request) -> {
+            hasFailed.compareAndSet(false, FakeMember.is(request, "Authenticate"));
+            return host.equals("a") && hasFailed.get() && isUnanswered.test(request)
+                    ? silence()
+                    : withLogin(request, Duration.ZERO);
+        };
     }
 
     private long sent(String method) {
