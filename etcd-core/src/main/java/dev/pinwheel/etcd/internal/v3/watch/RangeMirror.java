@@ -71,8 +71,11 @@ final class RangeMirror implements Mirror {
 
     /** An application that listens to a mirror need not refer to it. */
     private void markInUse() {
-        tracking.closed();
-        Reference.reachabilityFence(this);
+        try {
+            tracking.closed();
+        } finally {
+            Reference.reachabilityFence(this);
+        }
     }
 
     @Override
@@ -85,9 +88,12 @@ final class RangeMirror implements Mirror {
             throw new IllegalArgumentException(position + " is not a position of this cluster, " + cluster
                     + ", in the v3 API; give that of a response or an event of this client");
         }
-        calls.await(BackgroundWork.bounded(
-                "waiting until " + watch + " includes " + position, () -> watch.whenReached(position.revision())));
-        Reference.reachabilityFence(this);
+        try {
+            calls.await(BackgroundWork.bounded(
+                    "waiting until " + watch + " includes " + position, () -> watch.whenReached(position.revision())));
+        } finally {
+            Reference.reachabilityFence(this);
+        }
     }
 
     @Override

@@ -13,7 +13,6 @@ import dev.pinwheel.etcd.v3.EtcdClient;
 import dev.pinwheel.etcd.v3.kv.KeyRange;
 import dev.pinwheel.etcd.v3.kv.Put;
 import dev.pinwheel.etcd.v3.watch.WatchOptions;
-import java.lang.ref.Reference;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -36,7 +35,7 @@ class ProbeCostTest {
             }
         };
         World.run(WorldOptions.of(millis), world -> {
-            watch(world, world.client("client", builder -> builder.listener(counting)));
+            var unused = watch(world, world.client("client", builder -> builder.listener(counting)));
             world.cluster().put("other", "value"); // From now on the member answers requests for progress.
             world.network().slowDown(ofMillis(millis));
 
@@ -82,7 +81,7 @@ class ProbeCostTest {
     @ValueSource(ints = {1, 2, 3})
     void registration_withoutAQuorum_backsOff_andIsSoonBack(int seed) {
         World.run(WorldOptions.of(seed), world -> {
-            Object registration = world.client("client").leases().register(Put.of("service", "here"), ofSeconds(5));
+            world.client("client").leases().register(Put.of("service", "here"), ofSeconds(5));
             world.cluster().stop(1);
             world.cluster().stop(2);
             world.sleep(ofSeconds(20));
@@ -100,7 +99,6 @@ class ProbeCostTest {
                                             one -> one.isWrite() && one.method().startsWith("KV/")),
                             ofSeconds(5)))
                     .isTrue();
-            Reference.reachabilityFence(registration);
         });
     }
 

@@ -105,7 +105,7 @@ record Sweep(Usage usage, int view, int variant) {
         if (kind < Mishap.all().size()) {
             return new Script.Hit(Mishap.all().get(kind), 0);
         }
-        Fault fault = Fault.values()[kind - Mishap.all().size()];
+        Fault fault = List.of(Fault.values()).get(kind - Mishap.all().size());
         return new Script.Disturb(SwitchedOff.has(fault) ? Fault.OTHERS_DELETE_ITS_KEY : fault, variant + number);
     }
 
