@@ -1,12 +1,12 @@
 package dev.pinwheel.etcd.tests.released;
 
-import dev.pinwheel.etcd.v3.lock.Elections;
 import dev.pinwheel.etcd.recipes.Recipes;
 import dev.pinwheel.etcd.recipes.Shard;
 import dev.pinwheel.etcd.recipes.Worker;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import dev.pinwheel.etcd.v3.kv.Put;
 import dev.pinwheel.etcd.v3.lease.Session;
+import dev.pinwheel.etcd.v3.lock.Elections;
 import dev.pinwheel.etcd.v3.lock.Lock;
 import java.io.IOException;
 import java.time.Duration;
@@ -27,13 +27,13 @@ final class RollingRecipes implements AutoCloseable {
 
     private final List<Lock> held = new ArrayList<>();
     private final Elections elections;
- private final Recipes recipes;
+    private final Recipes recipes;
     private final Session session;
     private final Worker worker;
 
     RollingRecipes(EtcdClient etcd) {
         elections = etcd.elections().withTtl(Timeouts.LONG);
- recipes = Recipes.of(etcd).withTtl(Timeouts.LONG);
+        recipes = Recipes.of(etcd).withTtl(Timeouts.LONG);
         session = etcd.leases().openSession(Timeouts.LONG);
         worker = recipes.shards("shards", SHARDS, this::serve);
     }
@@ -60,8 +60,8 @@ final class RollingRecipes implements AutoCloseable {
         held.add(recipes.readWriteLock(prefix + "read").acquireRead());
         held.add(recipes.semaphore(prefix + "permits", 1).acquire());
         held.add(session.claim(Put.of(prefix + "claimed", "")));
- held.add(elections.campaign(prefix + "boss", prefix));
- }
+        held.add(elections.campaign(prefix + "boss", prefix));
+    }
 
     /** Returns the ways in which this instance gets a recipe below a prefix at once. */
     List<String> findFree(String prefix) {
@@ -79,9 +79,10 @@ final class RollingRecipes implements AutoCloseable {
         note(free, "second permit", recipes.semaphore(prefix + "permits", 2).tryAcquire(Duration.ZERO));
         note(free, "claim", session.tryClaim(Put.of(prefix + "claimed", ""), Duration.ZERO));
         if (elections.leader(prefix + "boss").isEmpty()) {
- free.add("leadership");
- }
- return free; }
+            free.add("leadership");
+        }
+        return free;
+    }
 
     /** Returns waits in the queues below a prefix. Each gives its hold up at once. */
     List<Runnable> waitsFor(String prefix) {

@@ -1,6 +1,5 @@
 package dev.pinwheel.etcd.tests.released;
 
-import java.util.concurrent.CompletableFuture;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -15,6 +14,7 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -29,9 +29,9 @@ class RollingUpdateTest {
     private static final List<String> FREE_WHILE_HELD = List.of("second reader", "second permit");
 
     /** How many keys {@link RollingRecipes#hold} writes. */
- private static final int HELD = 6;
+    private static final int HELD = 6;
 
- @TempDir
+    @TempDir
     private Path dir;
 
     @Test
