@@ -99,24 +99,20 @@ class CoverageTest {
     }
 
     @Test
-    void ciSample_drawsEachDayAndFaultThatIsOn() {
+    void ciSample_drawsEachDayAndFault() {
         List<Script> scripts =
                 LongStream.range(1001, 1201).mapToObj(RandomScripts::of).toList();
 
         assertThat(scripts.stream()
                         .flatMap(script -> script.world().days().stream())
                         .distinct())
-                .containsExactlyInAnyOrderElementsOf(Stream.of(Day.values())
-                        .filter(day -> !SwitchedOff.has(day))
-                        .toList());
+                .containsExactlyInAnyOrder(Day.values());
         assertThat(scripts.stream()
                         .flatMap(script -> script.steps().stream())
                         .flatMap(step ->
                                 step.action() instanceof Disturb disturb ? Stream.of(disturb.fault()) : Stream.empty())
                         .distinct())
-                .containsExactlyInAnyOrderElementsOf(Stream.of(Fault.values())
-                        .filter(fault -> !SwitchedOff.has(fault))
-                        .toList());
+                .containsExactlyInAnyOrder(Fault.values());
     }
 
     @ParameterizedTest

@@ -48,9 +48,7 @@ record Focus(String usagePattern, Set<Day> days) {
     }
 
     Set<Day> daysOf(long seed) {
-        return days.isEmpty()
-                ? Day.random(seed).stream().filter(day -> !SwitchedOff.has(day)).collect(Collectors.toSet())
-                : days;
+        return days.isEmpty() ? Day.random(seed) : days;
     }
 
     /** Returns the options with which a test draws the same scripts, each after a space. */

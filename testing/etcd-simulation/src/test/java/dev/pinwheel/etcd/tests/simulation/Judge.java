@@ -102,9 +102,7 @@ public final class Judge {
 
     /** Records a violation unless the rule holds, and returns whether it does. */
     boolean require(boolean holds, Promise promise, String rule, Object... evidence) {
-        if (!holds && SwitchedOff.has(rule)) {
-            count("switched off: " + rule);
-        } else if (!holds) {
+        if (!holds) {
             violations.add(new Violation(
                     promise, rule, Stream.of(evidence).map(String::valueOf).collect(Collectors.joining("\n    "))));
         }

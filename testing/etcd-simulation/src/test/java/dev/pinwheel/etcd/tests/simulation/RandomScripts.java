@@ -121,7 +121,6 @@ public final class RandomScripts {
                 }
             }
         }
-        steps.removeIf(step -> step.action() instanceof Script.Disturb disturb && SwitchedOff.has(disturb.fault()));
         return List.copyOf(steps);
     }
 

@@ -106,7 +106,7 @@ record Sweep(Usage usage, int view, int variant) {
             return new Script.Hit(Mishap.all().get(kind), 0);
         }
         Fault fault = List.of(Fault.values()).get(kind - Mishap.all().size());
-        return new Script.Disturb(SwitchedOff.has(fault) ? Fault.OTHERS_DELETE_ITS_KEY : fault, variant + number);
+        return new Script.Disturb(fault, variant + number);
     }
 
     /** Some keys exist before, others change them meanwhile, and a second client competes for what the first holds. */
