@@ -15,7 +15,6 @@ import dev.pinwheel.etcd.internal.v3.lease.KeptLeases;
 import dev.pinwheel.etcd.internal.v3.watch.Watches;
 import dev.pinwheel.etcd.v3.kv.Put;
 import dev.pinwheel.etcd.v3.kv.Txn;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -23,8 +22,6 @@ import java.util.concurrent.CompletableFuture;
 
 /** The exactly-once writes of a client. They share guards, and end with the client. Thread-safe. */
 public final class ExactlyOnce implements OnceWrites {
-    private static final Duration GRANT = Duration.ofSeconds(10);
-
     private final Calls calls;
     private final Watches watches;
 
@@ -43,7 +40,7 @@ public final class ExactlyOnce implements OnceWrites {
 
         this.guards = guards;
         this.joinedPuts = new JoinedPuts(this, calls.options().settings().bodyLimit());
-        this.lease = new GuardLease(leases, calls.within(GRANT), guards.prefix());
+        this.lease = new GuardLease(leases, calls, guards.prefix());
     }
 
     @Override

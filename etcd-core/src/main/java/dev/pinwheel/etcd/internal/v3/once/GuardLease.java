@@ -23,11 +23,7 @@ final class GuardLease {
     private final AtomicLong names = new AtomicLong();
     private final AtomicReference<@Nullable CompletableFuture<KeptLease>> current = new AtomicReference<>();
 
-    /**
-     * Grants nothing yet.
-     *
-     * @param calls limits the time of a grant
-     */
+    /** Grants nothing yet. */
     GuardLease(KeptLeases leases, Calls calls, Bytes prefix) {
         this.leases = leases;
         this.calls = calls;
@@ -39,8 +35,8 @@ final class GuardLease {
         return prefix + names.incrementAndGet();
     }
 
-    /** Returns the lease, or grants one if there is none or it was lost. */
-    CompletableFuture<KeptLease> get() {
+    /** Returns the lease, or grants one within this time if there is none or it was lost. */
+    CompletableFuture<KeptLease> get(Duration time) {
         while (true) {
             CompletableFuture<KeptLease> now = current.get();
             if (now != null && isUsable(now)) {
@@ -48,7 +44,9 @@ final class GuardLease {
             }
             CompletableFuture<KeptLease> next = new CompletableFuture<>();
             if (current.compareAndSet(now, next)) {
-                Futures.guard(() -> Futures.forward(leases.grant(calls, TTL), next), next::completeExceptionally);
+                Futures.guard(
+                        () -> Futures.forward(leases.grant(calls.within(time), TTL), next),
+                        next::completeExceptionally);
                 return next;
             }
         }

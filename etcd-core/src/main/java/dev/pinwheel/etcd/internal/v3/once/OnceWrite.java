@@ -147,7 +147,7 @@ final class OnceWrite implements PendingWrite {
     }
 
     private void findLease() {
-        CompletableFuture<KeptLease> found = client.lease().get();
+        CompletableFuture<KeptLease> found = client.lease().get(limits.timeToGrant());
         work.follow(found, () -> {}, (granted, failure) -> {
             if (failure == null) {
                 guard.nameOn(granted);

@@ -17,6 +17,8 @@ record TimeLimits(Optional<Deadline> deadline) {
     private static final Duration FIRST_FENCE = Duration.ofSeconds(1);
     private static final int MAX_DOUBLINGS = 4;
     private static final Duration MAX_READ = Duration.ofSeconds(10);
+    private static final Duration MIN_GRANT = Duration.ofSeconds(4);
+    private static final Duration MAX_GRANT = Duration.ofSeconds(10);
 
     /** Returns the limits of a write that begins now. Earlier writes may have used a part of the same deadline. */
     static TimeLimits of(Optional<Deadline> deadline) {
@@ -30,6 +32,17 @@ record TimeLimits(Optional<Deadline> deadline) {
     /** Returns how much time is left until the fence is due. Negative after that. */
     static Duration timeToWrite(Deadline until) {
         return until.left().minus(until.allowed().dividedBy(SHARE_OF_THE_FENCE));
+    }
+
+    /**
+     * Returns the time for granting the guards' lease. A silent grant is repeated after half of it, which must be early
+     * enough for this write. The bounds are for other writes, which wait for the same grant.
+     */
+    Duration timeToGrant() {
+        return deadline.map(TimeLimits::timeToWrite)
+                .filter(time -> time.compareTo(MAX_GRANT) < 0)
+                .map(time -> time.compareTo(MIN_GRANT) < 0 ? MIN_GRANT : time)
+                .orElse(MAX_GRANT);
     }
 
     /**

@@ -1,0 +1,29 @@
+package dev.pinwheel.etcd.tests.simulation;
+
+import static dev.pinwheel.etcd.tests.simulation.Timing.assertTakes;
+import static dev.pinwheel.etcd.tests.simulation.Timing.hitNext;
+import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofSeconds;
+
+import dev.pinwheel.etcd.tests.simulation.world.Mishap;
+import dev.pinwheel.etcd.tests.simulation.world.World;
+import dev.pinwheel.etcd.tests.simulation.world.WorldOptions;
+import dev.pinwheel.etcd.v3.EtcdClient;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** One request gets no response, although its member works. The call must have time left to repeat it. */
+class SilentRequestTest {
+
+    @ParameterizedTest
+    @CsvSource({"5, 2005", "12, 4005", "60, 5005"})
+    void exactlyOnce_grantForGuardsIsSilent_succeeds(int deadlineSeconds, int millis) {
+        World.run(WorldOptions.of(1), world -> {
+            EtcdClient client = world.client("a").withDeadline(ofSeconds(deadlineSeconds));
+            client.kv().get("key");
+            hitNext(world, 1, "Lease/LeaseGrant", Mishap.REQUEST_SWALLOWED);
+
+            assertTakes(world, ofMillis(millis), () -> client.kv().exactlyOnce().put("key", "value"));
+        });
+    }
+}
