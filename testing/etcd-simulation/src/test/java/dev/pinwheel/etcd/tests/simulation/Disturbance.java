@@ -22,6 +22,8 @@ record Disturbance(Kind kind, String name, String client, Duration from, Duratio
         SILENT_ATTEMPT,
         /** Connections are dead, and the client learns that only when it uses them. */
         SILENT_CONNECTION,
+        /** The client waits for a login that gets no response. It cannot tell that from a slow one. */
+        SILENT_LOGIN,
         FAULTY_MEMBER,
         NO_LEADER,
         /** A proxy answers many requests with GOAWAY. */

@@ -39,6 +39,7 @@ final class Hindrances {
         Duration length = one.to().minus(one.from());
         return switch (one.kind()) {
             case SLOW_LOGIN -> Optional.of(Kind.SLOW);
+            case SILENT_LOGIN -> Optional.of(Kind.SILENT_LOGIN);
             case BUSY_LINK ->
                 length.compareTo(NOTICEABLE) < 0
                         ? Optional.empty()

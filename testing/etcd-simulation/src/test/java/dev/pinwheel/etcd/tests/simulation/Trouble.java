@@ -100,6 +100,7 @@ record Trouble(List<Disturbance> disturbances, Duration from, Duration to) {
             case SILENT_ATTEMPT, SILENT_CONNECTION, FAULTY_MEMBER, OVERLOAD -> RESPONSE_TIMEOUT;
             case NO_LEADER -> one.length().compareTo(ELECTION) > 0 ? overlap.plus(AFTER_EFFECTS) : costOfElection(one);
             case UNREACHABLE, PAUSE -> overlap.plus(AFTER_EFFECTS);
+            case SILENT_LOGIN -> overlap;
             case SLOW -> isDistance(one) ? RESPONSE_TIMEOUT : overlap;
             case GOAWAYS, STRANGER, EXPIRED_TOKENS, NO_SPACE, NO_RIGHTS, SLOW_DISK, OTHER -> Duration.ZERO;
         };

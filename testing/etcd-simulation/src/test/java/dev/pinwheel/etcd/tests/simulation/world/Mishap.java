@@ -112,6 +112,11 @@ public enum Mishap {
         return arrival != Arrival.NEVER;
     }
 
+    /** Returns whether the response is late or missing, while the member and the connection work. */
+    boolean silencesExchange() {
+        return arrival == Arrival.LATE || symptom == Symptom.LATE_RESPONSE || symptom == Symptom.SILENT_EXCHANGE;
+    }
+
     public Arrival arrival() {
         return arrival;
     }

@@ -27,6 +27,7 @@ final class Relay implements ServerCall.Output {
     private final List<Request> requests = new ArrayList<>();
     private Symptom instead = Symptom.NONE;
 
+    private boolean isSilentLogin;
     private boolean isCut;
     private boolean isSilent;
     private boolean isReset;
@@ -65,6 +66,10 @@ final class Relay implements ServerCall.Output {
 
     /** Tells the member that the client has ended the exchange. Earlier requests still arrive. */
     void close() {
+        if (isSilentLogin) {
+            isSilentLogin = false;
+            note(Hindrance.Kind.SILENT_LOGIN, last().sentAt());
+        }
         isCut = true;
         connection.remove(this);
         connection.downstream().drop(wire);
@@ -95,10 +100,7 @@ final class Relay implements ServerCall.Output {
     public void message(byte[] message, String description) {
         if (!isCut && network.cuts(message)) {
             instead = Symptom.HALF_RESPONSE;
-            scheduler
-                    .trace()
-                    .add(new Hindrance(
-                            Hindrance.Kind.CUT_MESSAGE, connection.client(), scheduler.now(), scheduler.now()));
+            note(Hindrance.Kind.CUT_MESSAGE, scheduler.now());
         }
         if (instead == Symptom.HALF_RESPONSE && !isCut) {
             wire.halfOf(message);
@@ -119,6 +121,7 @@ final class Relay implements ServerCall.Output {
         requests.add(request);
         wire.name("#" + requests.get(0).number());
         Mishap mishap = network.mishapOf(request);
+        isSilentLogin = method.equals("Auth/Authenticate") && mishap.silencesExchange();
         if (isCut) {
             return;
         }
@@ -251,6 +254,10 @@ final class Relay implements ServerCall.Output {
 
     private void toMember(int bytes, Duration delay, Runnable arrival) {
         wire.toMember(bytes, delay, () -> (losesRequests ? (Runnable) call::close : arrival).run());
+    }
+
+    private void note(Hindrance.Kind kind, Duration since) {
+        scheduler.trace().add(new Hindrance(kind, connection.client(), since, scheduler.now()));
     }
 
     private Request last() {
