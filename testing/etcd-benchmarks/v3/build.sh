@@ -20,7 +20,7 @@ if [ ! -x "$build/jetcd" ] || [ -n "$(find "$jetcd" "$here/../src/main" -newer "
     javac -sourcepath "$here/../src/main/java" -cp "$build/jetcd-lib/*" -d "$build/jetcd-classes" "$jetcd"/*.java
     cat >"$build/jetcd" <<SCRIPT
 #!/bin/sh
-exec java -cp "$build/jetcd-classes:$build/jetcd-lib/*" dev.pinwheel.etcd.benchmarks.driver.JetcdDriver "\$@"
+exec "\${JAVA_HOME:+\$JAVA_HOME/bin/}java" -cp "$build/jetcd-classes:$build/jetcd-lib/*" dev.pinwheel.etcd.benchmarks.driver.JetcdDriver "\$@"
 SCRIPT
     chmod +x "$build/jetcd"
 fi

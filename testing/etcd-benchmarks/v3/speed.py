@@ -8,8 +8,10 @@ all rounds. drivers.md says what the operations do.
 import argparse
 import collections
 import contextlib
+import glob
 import itertools
 import math
+import os
 import random
 import re
 import subprocess
@@ -22,6 +24,7 @@ from server import cpu_micros, running_server
 LOCKS = ["lock", "write-lock", "read-write-lock"]
 OPERATIONS = ["get", "put", "range", *LOCKS, "watch", "first", "memory"]
 DRIVERS = ["jdk", "raw-apache", "apache", "raw-okhttp", "okhttp", "raw-jetty", "jetty", "jetcd", "clientv3"]
+MODES = {"virtual": "virtual", "futures": "async"}  # By the word in the name of a driver.
 CALLERS = ["1", "8", "64"]
 CONTENDERS = ["1", "10"]
 COLD_STARTS = 5
@@ -32,28 +35,30 @@ Turn = collections.namedtuple("Turn", "server_cpu client_cpu rate p50 p99 errors
 
 
 class Driver(contextlib.AbstractContextManager):
-    """One client that measures when it is told to. Its name can end with ":expert" or ":joined", see drivers.md."""
+    """One client that measures when it is told to. Its name is like "jdk" or "jdk:joined:virtual", see drivers.md."""
 
     def __init__(self, name, server, operations, callers, seconds=1):
         self.server = server
-        program, _, settings = name.partition(":")
+        program, *words = name.split(":")
+        how = [part for word in words for part in (("--mode", MODES[word]) if word in MODES else ("--settings", word))]
         self.process = subprocess.Popen(
-            [f"{BUILD}/{program}", *server.client_options, "--settings", settings or "default",
+            [f"{BUILD}/{program}", *server.client_options, *how,
              "--bench", ",".join([*operations, "first"]),  # The last turn never comes, and keeps the client open.
              "--concurrency", ",".join(callers), "--warmup", str(seconds * LEAD_IN), "--seconds", str(seconds), "--turns"],
-            stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
+            stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True,
+            env={**os.environ, "JAVA_HOME": jdk25()} if "--mode" in how else None)
 
-    def figures(self):
-        """Runs the next measurement."""
-        print(file=self.process.stdin, flush=True)
+    def figures(self, rate=""):
+        """Runs the next measurement; with a rate, in an open loop."""
+        print(rate, file=self.process.stdin, flush=True)
         line = self.process.stdout.readline()
         if not line:
             raise RuntimeError(f"{self.process.args[0]} ended with {self.process.wait()}")
         return [int(word) for word in line.split()[3:]]
 
-    def turn(self):
+    def turn(self, rate=""):
         server, client = cpu_micros(*self.server.pids), cpu_micros(self.process.pid)
-        figures = self.figures()
+        figures = self.figures(rate)
         return Turn(cpu_micros(*self.server.pids) - server, cpu_micros(self.process.pid) - client, *figures)
 
     def status(self, field):
@@ -64,6 +69,13 @@ class Driver(contextlib.AbstractContextManager):
     def __exit__(self, *failure):
         self.process.kill()
         self.process.wait()
+
+
+def jdk25():
+    homes = [os.environ["JAVA25_HOME"]] if "JAVA25_HOME" in os.environ else glob.glob("/usr/lib/jvm/*25*")
+    if not homes:
+        raise SystemExit("drivers with virtual threads or futures run on JDK 25; set JAVA25_HOME")
+    return homes[0]
 
 
 def server_for(options):
@@ -79,28 +91,30 @@ def warmup_rounds(operations, callers, options):
     return math.ceil(seconds / (len(operations) * len(callers) * options.seconds * (1 + LEAD_IN)))
 
 
-def take_turns(names, operations, callers, options):
-    """Returns the turns by client, and by operation with its number of callers."""
+def take_turns(names, operations, callers, options, open_rounds=0):
+    """Returns the turns by client, and by operation with its number of callers; then those of the open loop."""
     warmup = warmup_rounds(operations, callers, options)
     rounds = warmup + options.rounds
-    turns = {name: collections.defaultdict(list) for name in names}
+    turns, open_turns = ({name: collections.defaultdict(list) for name in names} for _ in range(2))
     with server_for(options) as server, contextlib.ExitStack() as running:
-        drivers = {name: running.enter_context(Driver(name, server, operations * rounds, callers, options.seconds))
+        drivers = {name: running.enter_context(Driver(name, server, operations * (rounds + open_rounds), callers, options.seconds))
                    for name in names}
-        for number in range(rounds):
-            for column in map(", ".join, itertools.product(operations, callers)):
+        for number in range(rounds + open_rounds):
+            for operation, count in itertools.product(operations, callers):
                 for name in random.sample(names, len(names)):
-                    if name.startswith("clientv3") and number < warmup - 1:
-                        continue  # Go compiles nothing, so one round warms it up.
-                    turn = drivers[name].turn()
-                    if number >= warmup:
-                        turns[name][column].append(turn)
-            print(f"round {number + 1} of {rounds}", file=sys.stderr)
-    return turns
+                    if number >= rounds:
+                        rate = round(max(median(run.rate for run in turns["clientv3"][f"{operation}, {many}"]) for many in callers) / 2)
+                        open_turns[name][f"{operation}, {rate:,} a second"].append(drivers[name].turn(rate))
+                    elif number >= warmup:
+                        turns[name][f"{operation}, {count}"].append(drivers[name].turn())
+                    elif number == warmup - 1 or not name.startswith("clientv3"):  # Go compiles nothing, so one round warms it up.
+                        drivers[name].turn()
+            print(f"round {number + 1} of {rounds + open_rounds}", file=sys.stderr)
+    return turns, open_turns
 
 
 def measure_calls(names, operations, callers, what, options):
-    turns = take_turns(names, operations, callers, options)
+    turns, open_turns = take_turns(names, operations, callers, options, options.open if what == "call" else 0)
 
     def table(heading, cell):
         print_table(heading, {name: {column: cell(runs) for column, runs in turns[name].items()} for name in names})
@@ -123,11 +137,15 @@ def measure_calls(names, operations, callers, what, options):
     table(f"µs of the client's CPU for each {what}", lambda runs: f"{for_each_call(runs, 'client_cpu'):,.0f}")
     table(f"µs of the server's CPU for each {what}", lambda runs: f"{for_each_call(runs, 'server_cpu'):,.0f}")
     print_table("the server's CPU, multiple of clientv3", {name: server_ratios(name) for name in names if "clientv3" in names})
-    print(f"{sum(run.errors for name in names for runs in turns[name].values() for run in runs)} calls failed.\n")
+    print_table("open loop: 50th / 99th percentile, µs", {
+        name: {column: f"{median(run.p50 for run in runs):,.0f} / {median(run.p99 for run in runs):,.0f}" for column, runs in columns.items()}
+        for name, columns in open_turns.items() if columns})
+    every = [run for columns in (*turns.values(), *open_turns.values()) for runs in columns.values() for run in runs]
+    print(f"{sum(run.errors for run in every)} calls failed.\n")
 
 
 def measure_watches(names, options):
-    turns = take_turns(names, ["watch"] * 3, ["1000"], options)  # Three turns in a round, like each kind of call.
+    turns, _ = take_turns(names, ["watch"] * 3, ["1000"], options)  # Three turns in a round, like each kind of call.
     print_table("ms from a write to the last of 1,000 watches", {
         name: {"median": f"{median(run.p50 for run in runs) / 1000:.1f}",
                "slowest of a turn": f"{median(run.p99 for run in runs) / 1000:.1f}"}
@@ -176,7 +194,8 @@ def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--drivers", type=names,
                         help=f"default: {','.join(DRIVERS)}; clientv3:expert sends a timeout and asks for a leader; "
-                             "jdk:joined joins gets and puts")
+                             "jdk:joined joins gets and puts; a further :virtual or :futures, as in jetcd:futures, "
+                             "replaces the callers' platform threads, and runs on JDK 25")
     parser.add_argument("--operations", type=names, default=OPERATIONS, help="default: " + ",".join(OPERATIONS))
     parser.add_argument("--callers", type=numbers,
                         help=f"default: {','.join(CALLERS)} for calls, and {','.join(CONTENDERS)} for locks")
@@ -184,12 +203,16 @@ def main():
     parser.add_argument("--members", type=int, default=1, help="each client gets the endpoints of all; default: 1")
     parser.add_argument("--disk", action="store_true", help="members keep their data beside the drivers, not in memory")
     parser.add_argument("--rounds", type=int, default=15)
+    parser.add_argument("--open", type=int, default=0, metavar="ROUNDS",
+                        help="adds rounds in which calls begin at a fixed rate: half of the most that clientv3 has made")
     parser.add_argument("--warmup", type=int,
                         help=f"rounds that do not count; three times as many for locks; default: {WARMUP_SECONDS} s for each JVM")
     parser.add_argument("--seconds", type=float, default=0.25, help="the length of a turn")
     options = parser.parse_args()
     drivers = options.drivers or DRIVERS
     clients = [name for name in drivers if not name.startswith("raw-")]
+    if options.open and "clientv3" not in drivers:
+        parser.error("--open takes its rate from clientv3; add that to --drivers")
     if options.tls and options.drivers and clients != drivers:
         parser.error("the bare stacks have no TLS; leave them out of --drivers")
     if calls := [operation for operation in options.operations if operation not in (*LOCKS, "watch", "first", "memory")]:

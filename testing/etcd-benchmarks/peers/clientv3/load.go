@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"syscall"
 	"time"
 
 	clientv3 "go.etcd.io/etcd/client/v3"
@@ -27,7 +28,7 @@ var names = func() (all [keys]string) {
 func key(number int) string { return names[number%keys] }
 
 // measure prints "bench OPERATION CONCURRENCY CALLS_PER_SECOND P50_US P99_US ERRORS CALLS".
-func measure(ctx context.Context, timeout time.Duration, client *clientv3.Client, operation string, concurrency int, warmUp, seconds float64) {
+func measure(ctx context.Context, timeout time.Duration, client *clientv3.Client, operation string, concurrency, rate int, warmUp, seconds float64) {
 	if r, err := client.Get(ctx, key(keys-1)); err != nil || r.Count == 0 {
 		for i := range keys {
 			if _, err := client.Put(ctx, key(i), value); err != nil {
@@ -35,9 +36,42 @@ func measure(ctx context.Context, timeout time.Duration, client *clientv3.Client
 			}
 		}
 	}
-	repeat(operation, concurrency, warmUp, seconds, func(_, number int) error {
-		return limited(ctx, timeout, client, operation, key(number))
-	})
+	call := func(_, number int) error { return limited(ctx, timeout, client, operation, key(number)) }
+	if rate == 0 {
+		repeat(operation, concurrency, warmUp, seconds, call)
+	} else {
+		callAtRate(operation, concurrency, rate, warmUp, seconds, call)
+	}
+}
+
+// callAtRate starts so many calls in each second, and reports them. The time of a call counts from when it was due.
+func callAtRate(operation string, concurrency, rate int, warmUp, seconds float64, call func(caller, number int) error) {
+	begin, end := window(warmUp, seconds)
+	var lock sync.Mutex
+	var latencies []time.Duration
+	var calls sync.WaitGroup
+	failures, started := 0, 0
+	for next := time.Now(); next.Before(end); next = next.Add(time.Second / time.Duration(rate)) {
+		due, number := next, started
+		started++
+		for left := time.Until(due); left > 0; left = time.Until(due) {
+			pause := syscall.NsecToTimespec(left.Nanoseconds())
+			syscall.Nanosleep(&pause, nil) // time.Sleep can be late by a millisecond, which would count against the client.
+		}
+		calls.Go(func() {
+			err := call(number, number)
+			took := time.Since(due)
+			lock.Lock()
+			defer lock.Unlock()
+			if err != nil {
+				failures++
+			} else if due.After(begin) {
+				latencies = append(latencies, took)
+			}
+		})
+	}
+	calls.Wait()
+	fmt.Println(report(operation, concurrency, latencies, seconds, failures), started-failures)
 }
 
 // repeat lets each caller make one call after the other, and reports them.

@@ -2,6 +2,7 @@
 package main
 
 import (
+	"bufio"
 	"context"
 	"crypto/tls"
 	"crypto/x509"
@@ -54,16 +55,19 @@ func main() {
 		first := time.Since(begin)
 		watches := newWatchLoad(client)
 		locks := &lockLoad{client: client}
+		turns := bufio.NewScanner(os.Stdin)
 		for operation := range strings.SplitSeq(*operations, ",") {
 			for text := range strings.SplitSeq(*concurrencies, ",") {
 				concurrency, err := strconv.Atoi(text)
 				if err != nil {
 					panic(err)
 				}
-				if *takesTurns {
-					if _, err := os.Stdin.Read(make([]byte, 1)); err != nil {
-						return
-					}
+				if *takesTurns && !turns.Scan() {
+					return
+				}
+				rate := 0
+				if line := strings.TrimSpace(turns.Text()); line != "" {
+					rate = must(strconv.Atoi(line))
 				}
 				switch operation {
 				case "first":
@@ -79,7 +83,7 @@ func main() {
 					if w.isExpert {
 						timeout = w.deadline
 					}
-					measure(w.root, timeout, client, operation, concurrency, *warmUp, *seconds)
+					measure(w.root, timeout, client, operation, concurrency, rate, *warmUp, *seconds)
 				}
 			}
 		}

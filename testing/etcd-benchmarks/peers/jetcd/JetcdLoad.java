@@ -9,18 +9,17 @@ import io.etcd.jetcd.options.GetOption;
 import io.etcd.jetcd.options.PutOption;
 import io.etcd.jetcd.options.WatchOption;
 import io.etcd.jetcd.support.Observers;
+import java.io.IOException;
 import java.io.PrintStream;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 
 /** Measures one operation, as {@link KvLoad} does for Pinwheel. */
 final class JetcdLoad implements WatchLoad.Client {
-    private static final int KEYS = 1_000;
+    private static final int KEYS = CallLoop.KEYS;
     private static final ByteSequence PREFIX = bytes("/bench/");
     private static final ByteSequence VALUE = bytes("v".repeat(64));
     private static final GetOption ALL = GetOption.builder().isPrefix(true).build();
@@ -31,6 +30,7 @@ final class JetcdLoad implements WatchLoad.Client {
     private final KV kv;
     private final List<String> operations;
     private final List<Integer> concurrencies;
+    private final Mode mode;
     private final Duration time;
     private final Duration warmUp;
     private final boolean takesTurns;
@@ -43,6 +43,7 @@ final class JetcdLoad implements WatchLoad.Client {
         this.kv = client.getKVClient();
         this.operations = options.list("--bench", "", Function.identity());
         this.concurrencies = options.list("--concurrency", "8", Integer::valueOf);
+        this.mode = Mode.of(options);
         this.time = options.seconds("--seconds", "5");
         this.warmUp = options.seconds("--warmup", "5");
         this.takesTurns = options.has("--turns");
@@ -57,14 +58,15 @@ final class JetcdLoad implements WatchLoad.Client {
         }
         for (String operation : operations) {
             for (int concurrency : concurrencies) {
-                if (takesTurns && System.in.read() < 0) {
+                int rate = takesTurns ? CallLoop.awaitTurn(System.in) : 0;
+                if (rate < 0) {
                     return;
                 }
                 switch (operation) {
                     case "first" -> out.println("bench first 1 " + firstMicros);
                     case "watch" -> watches.delivery(concurrency, time, warmUp, out);
                     case "memory" -> watches.memory(concurrency, out);
-                    default -> measure(operation, concurrency, out);
+                    default -> measure(operation, concurrency, rate, out);
                 }
             }
         }
@@ -93,57 +95,38 @@ final class JetcdLoad implements WatchLoad.Client {
         kv.put(bytes(key), bytes(value), leased).join();
     }
 
-    private void measure(String operation, int concurrency, PrintStream out) throws InterruptedException {
-        Results results = new Results();
-        Results early = new Results();
-        long from = System.nanoTime() + warmUp.toNanos();
-        long end = from + time.toNanos();
-        List<Thread> callers = new ArrayList<>();
-        for (int i = 0; i < concurrency; i++) {
-            int worker = i;
-            Thread caller = new Thread(() -> {
-                int number = worker * KEYS / concurrency;
-                for (long begin = System.nanoTime(); begin - end < 0; begin = System.nanoTime()) {
-                    call(operation, keys.get(number++ % KEYS), begin - from < 0 ? early : results, worker, begin);
+    private void measure(String operation, int concurrency, int rate, PrintStream out) throws InterruptedException {
+        CallLoop.Call call = new CallLoop.Call() {
+            @Override
+            public void make(int caller, int number) throws IOException {
+                ByteSequence key = keys.get(number % KEYS);
+                switch (operation) {
+                    case "get" -> expect(1, kv.get(key).join().getKvs().size());
+                    case "put" -> kv.put(key, VALUE).join();
+                    case "range" ->
+                        expect(KEYS, kv.get(PREFIX, ALL).join().getKvs().size());
+                    default -> throw new IllegalArgumentException(operation + " is no operation; see drivers.md");
                 }
-            });
-            callers.add(caller);
-            caller.start();
-        }
-        for (Thread caller : callers) {
-            caller.join();
-        }
-        LatencyHistogram latencies = results.latencies();
-        long failures =
-                results.failures().values().stream().mapToLong(Long::longValue).sum();
-        out.printf(
-                "bench %s %d %d %d %d %d %d%n",
-                operation,
-                concurrency,
-                latencies.count() * 1_000 / time.toMillis(),
-                latencies.nanosAt(0.5) / 1_000,
-                latencies.nanosAt(0.99) / 1_000,
-                failures,
-                early.latencies().count() + latencies.count());
-    }
-
-    private void call(String operation, ByteSequence key, Results results, int worker, long begin) {
-        try {
-            switch (operation) {
-                case "get" -> expect(1, kv.get(key).get().getKvs().size());
-                case "put" -> kv.put(key, VALUE).get();
-                case "range" -> expect(KEYS, kv.get(PREFIX, ALL).get().getKvs().size());
-                default -> throw new IllegalArgumentException(operation + " is no operation; see drivers.md");
             }
-            results.succeeded(worker, System.nanoTime() - begin);
-        } catch (ExecutionException | InterruptedException failed) {
-            results.failed(failed.getClass().getSimpleName());
-        }
+
+            @Override
+            public CompletableFuture<?> start(int number) {
+                ByteSequence key = keys.get(number % KEYS);
+                return switch (operation) {
+                    case "get" -> kv.get(key);
+                    case "put" -> kv.put(key, VALUE);
+                    default -> throw new IllegalArgumentException("--mode async measures only get and put");
+                };
+            }
+        };
+        CallLoop loop = new CallLoop(mode, call, time, warmUp);
+        loop.run(concurrency, rate);
+        loop.print(operation, concurrency, out);
     }
 
-    private static void expect(int entries, int found) throws ExecutionException {
+    private static void expect(int entries, int found) throws IOException {
         if (found != entries) {
-            throw new ExecutionException(new IllegalStateException("found " + found + " entries, not " + entries));
+            throw new IOException("found " + found + " entries, not " + entries);
         }
     }
 }

@@ -15,6 +15,11 @@ public interface BenchmarkClient extends AutoCloseable {
     /** Makes a call and waits for the response. */
     KeysResponse call(Call call) throws IOException;
 
+    /** Makes a call, blocking or with a future, and waits for the response. */
+    default KeysResponse call(Call call, boolean withFuture) throws IOException {
+        return withFuture ? start(call).join() : call(call);
+    }
+
     /** Starts a call. */
     CompletableFuture<KeysResponse> start(Call call);
 

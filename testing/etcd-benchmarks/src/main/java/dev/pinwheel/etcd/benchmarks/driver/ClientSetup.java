@@ -2,7 +2,6 @@ package dev.pinwheel.etcd.benchmarks.driver;
 
 import dev.pinwheel.etcd.Tls;
 import dev.pinwheel.etcd.v3.EtcdClient;
-import dev.pinwheel.etcd.v3.kv.Kv;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -41,11 +40,7 @@ record ClientSetup(List<String> endpoints, Optional<Path> caCertificate, Setting
         return builder.build();
     }
 
-    /** Returns the view for gets and plain puts. */
-    Kv view(Kv kv) {
-        return switch (settings) {
-            case DEFAULT, EXPERT -> kv;
-            case JOINED -> kv.joined();
-        };
+    boolean isJoined() {
+        return settings == Settings.JOINED;
     }
 }

@@ -45,7 +45,7 @@ record CommandLine(
                 options.seconds("--warmup", "2"),
                 options.number("--keys", "1000", 1),
                 options.number("--value-size", "100", 0),
-                options.parse("--mode", "sync", name -> Options.named(Mode.class, name)),
+                Mode.of(options),
                 variant,
                 Duration.ofMillis(options.number("--timeout-ms", "0", 0)),
                 options.has("--fault-log"),

@@ -85,7 +85,7 @@ record FaultLog(CommandLine line, TestCluster cluster, BenchmarkClient client, P
         };
         LogLines.Entry entry = log.begin(Options.nameOf(op));
         try {
-            String result = line.mode().call(client, call).node().value();
+            String result = client.call(call, line.mode() == Mode.ASYNC).node().value();
             results.succeeded(worker, entry.end("ok", result));
         } catch (IOException | RuntimeException failure) {
             String errorClass = client.errorClass(failure);

@@ -12,7 +12,7 @@ record FirstCall(String client, double millis) {
     static FirstCall of(BenchmarkClient client, Mode mode, Call call) {
         long begin = System.nanoTime();
         try {
-            mode.call(client, call);
+            client.call(call, mode == Mode.ASYNC);
         } catch (IOException | EtcdException | CompletionException failed) {
             // The measurement counts its own failures.
         }

@@ -8,6 +8,7 @@ import dev.pinwheel.etcd.internal.v3.wire.Namespace;
 import dev.pinwheel.etcd.recipes.EtcdReadWriteLock;
 import dev.pinwheel.etcd.recipes.Recipes;
 import dev.pinwheel.etcd.v3.EtcdClient;
+import dev.pinwheel.etcd.v3.kv.AsyncKv;
 import dev.pinwheel.etcd.v3.kv.Get;
 import dev.pinwheel.etcd.v3.kv.KeyRange;
 import dev.pinwheel.etcd.v3.kv.Kv;
@@ -25,6 +26,12 @@ import java.util.List;
 interface KvCalls extends WatchLoad.Client, AutoCloseable {
     /** Returns the number of entries. */
     int get(Get get) throws IOException;
+
+    /** Returns the view for gets and plain puts with futures. */
+    default AsyncKv async() {
+        throw new IllegalStateException(
+                "the bare HTTP stacks have no futures; give --variant jdk, apache, okhttp or jetty");
+    }
 
     /** Writes exactly once. */
     default void putOnce(String key, String value) {
@@ -62,12 +69,16 @@ interface KvCalls extends WatchLoad.Client, AutoCloseable {
     void close();
 
     /** Calls by the client. */
-    record Pinwheel(EtcdClient client, Kv kv, Kv once, Kv joined, List<Lease> leases) implements KvCalls {
+    record Pinwheel(EtcdClient client, Kv kv, AsyncKv async, Kv once, Kv joined, List<Lease> leases)
+            implements KvCalls {
         static Pinwheel connect(ClientSetup setup, String transport) {
             EtcdClient client = setup.connect(transport);
             return new Pinwheel(
                     client,
-                    setup.view(client.kv()),
+                    setup.isJoined() ? client.kv().joined() : client.kv(),
+                    setup.isJoined()
+                            ? client.async().kv().joined()
+                            : client.async().kv(),
                     client.kv().exactlyOnce(),
                     client.kv().exactlyOnce().joined(),
                     new ArrayList<>());

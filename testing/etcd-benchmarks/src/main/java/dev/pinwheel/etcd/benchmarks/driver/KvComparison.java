@@ -39,6 +39,7 @@ record KvComparison(ClientSetup setup, List<Operation> operations, Comparison co
     }
 
     private static Comparison.Load load(Operation operation, KvCalls kv) {
-        return (concurrency, time) -> new KvLoad(operation, concurrency, time, Duration.ofMillis(50)).measure(kv);
+        return (concurrency, time) ->
+                new KvLoad(operation, Mode.SYNC, concurrency, time, Duration.ofMillis(50)).measure(kv);
     }
 }

@@ -19,12 +19,18 @@ record KvLoads(ClientSetup setup, Variant variant, List<KvLoad> all, boolean tak
         Duration warmUp = options.seconds("--warmup", "5");
         List<Integer> concurrencies = options.list("--concurrency", "8", text -> Options.atLeast(1, text));
         List<Operation> operations = options.list("--bench", "", name -> Options.named(Operation.class, name));
+        Mode mode = Mode.of(options);
+        Options.check(
+                mode != Mode.ASYNC
+                        || List.of(Operation.GET, Operation.PUT, Operation.FIRST)
+                                .containsAll(operations),
+                "--mode async measures only get, put and first");
         return new KvLoads(
                 ClientSetup.of(options),
                 options.parse("--variant", "apache", name -> Options.named(Variant.class, name)),
                 operations.stream()
                         .flatMap(operation -> concurrencies.stream()
-                                .map(concurrency -> new KvLoad(operation, concurrency, time, warmUp)))
+                                .map(concurrency -> new KvLoad(operation, mode, concurrency, time, warmUp)))
                         .toList(),
                 options.has("--turns"));
     }
@@ -37,7 +43,8 @@ record KvLoads(ClientSetup setup, Variant variant, List<KvLoad> all, boolean tak
             KvLoad.createKeys(kv);
             WatchLoad watches = new WatchLoad(kv);
             for (KvLoad load : all) {
-                if (takesTurns && System.in.read() < 0) {
+                int rate = takesTurns ? CallLoop.awaitTurn(System.in) : 0;
+                if (rate < 0) {
                     return;
                 }
                 switch (load.operation()) {
@@ -45,7 +52,7 @@ record KvLoads(ClientSetup setup, Variant variant, List<KvLoad> all, boolean tak
                     case WATCH -> watches.delivery(load.concurrency(), load.time(), load.warmUp(), out);
                     case MEMORY -> watches.memory(load.concurrency(), out);
                     case GROWTH -> new Growth(load.time(), load.warmUp()).run(kv, out);
-                    default -> load.run(kv, out);
+                    default -> load.run(kv, rate, out);
                 }
             }
         }

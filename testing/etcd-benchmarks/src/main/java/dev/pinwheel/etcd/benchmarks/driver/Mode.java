@@ -1,10 +1,7 @@
 package dev.pinwheel.etcd.benchmarks.driver;
 
-import dev.pinwheel.etcd.benchmarks.client.BenchmarkClient;
-import dev.pinwheel.etcd.benchmarks.client.Call;
-import dev.pinwheel.etcd.v2.keys.KeysResponse;
-import java.io.IOException;
-import org.eclipse.jetty.util.VirtualThreads;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 
 /** How the driver keeps calls in flight. */
 enum Mode {
@@ -15,20 +12,31 @@ enum Mode {
     /** Blocking calls, each on its own virtual thread. */
     VIRTUAL;
 
-    /** Makes a call and waits for the response. */
-    KeysResponse call(BenchmarkClient client, Call call) throws IOException {
-        return this == ASYNC ? client.start(call).join() : client.call(call);
+    static Mode of(Options options) {
+        return options.parse("--mode", "sync", name -> Options.named(Mode.class, name));
     }
 
-    /** Runs a task on a new thread: a virtual one in that mode, or else a platform thread. */
+    /** Runs a task on a new thread. */
     void startThread(Runnable task) {
-        if (this == VIRTUAL) {
-            // The driver is compiled for Java 17, which has no API for virtual threads. Jetty calls it by reflection.
-            VirtualThreads.getNamedVirtualThreadsExecutor("bench-").execute(task);
-            return;
+        ExecutorService threads = newThreads();
+        threads.execute(task);
+        threads.shutdown();
+    }
+
+    /** Returns threads without a limit: virtual ones in that mode, or else platform threads. */
+    ExecutorService newThreads() {
+        if (this != VIRTUAL) {
+            return Executors.newCachedThreadPool(task -> {
+                Thread thread = new Thread(task, "bench");
+                thread.setDaemon(true);
+                return thread;
+            });
         }
-        Thread thread = new Thread(task, "bench");
-        thread.setDaemon(true);
-        thread.start();
+        try { // The drivers are compiled for Java 17, which has no API for virtual threads.
+            return (ExecutorService)
+                    Executors.class.getMethod("newVirtualThreadPerTaskExecutor").invoke(null);
+        } catch (ReflectiveOperationException missing) {
+            throw new IllegalStateException("virtual threads need JDK 21 or later; set JAVA_HOME", missing);
+        }
     }
 }
