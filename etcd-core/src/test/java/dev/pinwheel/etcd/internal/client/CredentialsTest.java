@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -155,7 +156,8 @@ class CredentialsTest {
     }
 
     /** The supplier gives these results in their order, and then stays with the last one. */
-    private EtcdV2Client.Builder supplied(Credentials... results) {
+    @SuppressWarnings("NullAway") // A supplier that returns null is one that fails.
+    private EtcdV2Client.Builder supplied(@Nullable Credentials... results) {
         return clientOf(transport, "a")
                 .credentialsFrom(() -> results[Math.min(asked.getAndIncrement(), results.length - 1)]);
     }

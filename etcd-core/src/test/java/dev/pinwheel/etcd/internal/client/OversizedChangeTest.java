@@ -7,6 +7,7 @@ import static dev.pinwheel.etcd.internal.client.VirtualTime.settle;
 import static dev.pinwheel.etcd.internal.v3.wire.FakeWatches.FIRST;
 import static dev.pinwheel.etcd.internal.v3.wire.FakeWatches.created;
 import static dev.pinwheel.etcd.internal.v3.wire.FakeWatches.puts;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -70,7 +71,7 @@ class OversizedChangeTest {
                             server.send(puts(FIRST + 1, "a", 1_000, List.of(3L)));
                             settle();
                         });
-                first.get().request(1);
+                requireNonNull(first.get()).request(1);
                 assertThatThrownBy(() -> second.next(SOON)).isInstanceOf(InvalidResponseException.class);
             }
         }
