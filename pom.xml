@@ -442,6 +442,8 @@
               <compilerArgs combine.children="append">
                 <!-- Less "missing": it asks for every @param a second time on the compact constructor of a record. -->
                 <arg>-Xdoclint:all/protected,-missing</arg>
+                <!-- Otherwise the JVM generates code for each concatenation when it first runs, which slows a new process. -->
+                <arg>-XDstringConcat=inline</arg>
               </compilerArgs>
             </configuration>
           </execution>
@@ -544,7 +546,9 @@
               <execution>
                 <id>default-compile</id>
                 <configuration>
-                  <compilerArgs combine.self="override" />
+                  <compilerArgs combine.self="override">
+                    <arg>-XDstringConcat=inline</arg>
+                  </compilerArgs>
                 </configuration>
               </execution>
             </executions>

@@ -8,6 +8,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * HTTP headers in the order in which they are sent, including duplicates. Names are compared without regard to case.
@@ -40,6 +41,18 @@ public record Headers(List<Field> fields) {
             if (breaksLine(value)) {
                 throw new IllegalArgumentException("value of header " + name + " has a line break or NUL; take it out");
             }
+        }
+
+        // The generated methods do the same, but linking them slows the first call of a new process.
+
+        @Override
+        public boolean equals(@Nullable Object other) {
+            return other instanceof Field that && name.equals(that.name) && value.equals(that.value);
+        }
+
+        @Override
+        public int hashCode() {
+            return 31 * name.hashCode() + value.hashCode();
         }
 
         // Loops instead of streams, which made a seventh of all allocations of a get.

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import java.net.InetAddress;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Says which connections a request may use. A transport without {@link Capability#ROUTES} ignores it.
@@ -36,5 +37,17 @@ public record Route(Optional<InetAddress> address, long generation) {
         if (generation < 0) {
             throw new IllegalArgumentException("generation is " + generation + "; give zero or more");
         }
+    }
+
+    // The generated methods do the same, but linking them slows the first call of a new process.
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof Route that && generation == that.generation && address.equals(that.address);
+    }
+
+    @Override
+    public int hashCode() {
+        return 31 * address.hashCode() + Long.hashCode(generation);
     }
 }

@@ -2,6 +2,7 @@ package dev.pinwheel.etcd.transport.jdk;
 
 import dev.pinwheel.etcd.spi.HttpRequest;
 import dev.pinwheel.etcd.spi.Route;
+import org.jspecify.annotations.Nullable;
 
 /** What requests must have in common to share a connection. */
 record Destination(boolean isTls, String authority, Route route) {
@@ -16,5 +17,20 @@ record Destination(boolean isTls, String authority, Route route) {
                 && isTls == other.isTls
                 && authority.equals(other.authority)
                 && route.address().equals(other.route.address());
+    }
+
+    // The generated methods do the same, but linking them slows the first call of a new process.
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof Destination that
+                && isTls == that.isTls
+                && authority.equals(that.authority)
+                && route.equals(that.route);
+    }
+
+    @Override
+    public int hashCode() {
+        return 31 * authority.hashCode() + route.hashCode();
     }
 }

@@ -20,6 +20,7 @@ final class GuardLease {
     private final KeptLeases leases;
     private final Calls calls;
     private final String prefix;
+    private final AtomicLong id = new AtomicLong(); // Drawn late, because a secure random number slows the start.
     private final AtomicLong names = new AtomicLong();
     private final AtomicReference<@Nullable CompletableFuture<KeptLease>> current = new AtomicReference<>();
 
@@ -27,12 +28,13 @@ final class GuardLease {
     GuardLease(KeptLeases leases, Calls calls, Bytes prefix) {
         this.leases = leases;
         this.calls = calls;
-        this.prefix = prefix.utf8() + Long.toHexString(leases.newId()) + "/";
+        this.prefix = prefix.utf8();
     }
 
     /** Returns a name that was never used. */
     String newName() {
-        return prefix + names.incrementAndGet();
+        long own = id.updateAndGet(drawn -> drawn == 0 ? leases.newId() : drawn);
+        return prefix + Long.toHexString(own) + "/" + names.incrementAndGet();
     }
 
     /** Returns the lease, or grants one within this time if there is none or it was lost. */
