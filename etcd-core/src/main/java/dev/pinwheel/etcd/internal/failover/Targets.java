@@ -1,11 +1,17 @@
 package dev.pinwheel.etcd.internal.failover;
 
+import static java.util.stream.Collectors.counting;
+import static java.util.stream.Collectors.groupingBy;
+import static java.util.stream.Collectors.partitioningBy;
+
 import java.net.URI;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * Converts between endpoints and targets. A target is where an attempt goes: an endpoint, or one address of an endpoint
@@ -34,6 +40,17 @@ public final class Targets {
     /** Returns the endpoints of the targets, in the same order, each once. */
     public static List<URI> endpointsOf(Collection<URI> targets) {
         return targets.stream().map(Targets::endpointOf).distinct().toList();
+    }
+
+    /** Counts the servers at the targets. An IPv4 and an IPv6 address of one name usually lead to the same one. */
+    public static long serverCount(Collection<URI> targets) {
+        Predicate<URI> isIpv6 = target -> addressOf(target).orElse("").contains(":");
+        return targets.stream()
+                .collect(groupingBy(Targets::endpointOf, partitioningBy(isIpv6, counting())))
+                .values()
+                .stream()
+                .mapToLong(byVersion -> Collections.max(byVersion.values()))
+                .sum();
     }
 
     /** Returns whether two targets belong to one endpoint. Parses nothing, because each call asks. */

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import dev.pinwheel.etcd.internal.engine.Environment;
 import dev.pinwheel.etcd.internal.failover.EndpointRing;
+import dev.pinwheel.etcd.internal.failover.Targets;
 import dev.pinwheel.etcd.internal.observe.ClientEvents;
 import dev.pinwheel.etcd.internal.protocol.Origin;
 import dev.pinwheel.etcd.internal.runtime.ClientRuntime;
@@ -81,17 +82,18 @@ final class ClusterIdentity {
             return false;
         }
         shownBy.add(target);
-        if (ring.endpointCount() > 2 && known().id() != 0 && !isUnconfirmed(ring.all())) {
+        if (Targets.serverCount(ring.all()) > 2 && known().id() != 0 && !isUnconfirmed(ring.all())) {
             isConfirmed = true;
         }
         return !isConfirmed;
     }
 
-    /** Whether most of three or more targets have never shown the client's id, which may be that of a stray member. */
+    /** Whether most of three or more servers have never shown the client's id, which may be that of a stray member. */
     boolean isUnconfirmed(List<URI> targets) {
-        long others =
-                targets.stream().filter(target -> !shownBy.contains(target)).count();
-        return !isConfirmed && known().id() != 0 && targets.size() > 2 && 2 * others > targets.size();
+        long all = Targets.serverCount(targets);
+        long witnesses =
+                Targets.serverCount(targets.stream().filter(shownBy::contains).toList());
+        return !isConfirmed && known().id() != 0 && all > 2 && 2 * witnesses < all;
     }
 
     /** Returns whether a member of the client's cluster has answered since the given time. */

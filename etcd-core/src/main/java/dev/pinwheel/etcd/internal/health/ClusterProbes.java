@@ -7,6 +7,7 @@ import static java.util.stream.Collectors.toSet;
 import dev.pinwheel.etcd.internal.engine.Environment;
 import dev.pinwheel.etcd.internal.failover.ClusterReplacement;
 import dev.pinwheel.etcd.internal.failover.Rings;
+import dev.pinwheel.etcd.internal.failover.Targets;
 import dev.pinwheel.etcd.internal.health.ClusterIdentity.Known;
 import dev.pinwheel.etcd.internal.protocol.Origin;
 import dev.pinwheel.etcd.internal.runtime.Futures;
@@ -107,19 +108,19 @@ final class ClusterProbes {
                 },
                 () -> {
                     if (identity().isUnconfirmed(targets)) {
-                        followMajority(known, answers.values(), targets.size());
+                        followMajority(known, answers.values(), Targets.serverCount(targets));
                     }
                     decide(known, seen, answers.size() < targets.size());
                 });
     }
 
     /** Several addresses of one member have one vote, because that member may be the stray one. */
-    private void followMajority(Known known, Collection<Origin> answers, int targets) {
+    private void followMajority(Known known, Collection<Origin> answers, long servers) {
         Map<Long, Set<Long>> members = answers.stream()
                 .filter(origin -> origin.cluster() != 0 && origin.cluster() != known.id())
                 .collect(groupingBy(Origin::cluster, mapping(Origin::member, toSet())));
         members.forEach((cluster, voters) -> {
-            if (2 * voters.size() > targets) {
+            if (2 * voters.size() > servers) {
                 identity().follow(known, cluster, "most endpoints belong to it");
             }
         });

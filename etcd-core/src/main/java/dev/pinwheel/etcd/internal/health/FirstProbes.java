@@ -2,6 +2,7 @@ package dev.pinwheel.etcd.internal.health;
 
 import dev.pinwheel.etcd.internal.engine.Authorization;
 import dev.pinwheel.etcd.internal.engine.Environment;
+import dev.pinwheel.etcd.internal.failover.Targets;
 import dev.pinwheel.etcd.internal.health.ClusterIdentity.Known;
 import dev.pinwheel.etcd.internal.protocol.Origin;
 import dev.pinwheel.etcd.internal.protocol.Request;
@@ -9,7 +10,6 @@ import dev.pinwheel.etcd.internal.runtime.Futures;
 import dev.pinwheel.etcd.internal.runtime.Timer;
 import java.net.URI;
 import java.time.Duration;
-import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -32,14 +32,14 @@ final class FirstProbes {
     private final ForeignMembers foreign;
     private final ClusterIdentity identity;
     private final int changesBefore;
-    private final int targets;
+    private final List<URI> targets;
     private final CompletableFuture<Boolean> mayCall = new CompletableFuture<>();
 
     // Only the timer's thread uses the fields below.
     private final Map<URI, Origin> answers = new LinkedHashMap<>();
     private int ended;
 
-    private FirstProbes(Timer timer, Authorization authorization, ForeignMembers foreign, int targets) {
+    private FirstProbes(Timer timer, Authorization authorization, ForeignMembers foreign, List<URI> targets) {
         this.timer = timer;
         this.authorization = authorization;
         this.foreign = foreign;
@@ -52,10 +52,10 @@ final class FirstProbes {
     static CompletableFuture<Boolean> send(
             Environment environment, List<URI> targets, Probes probes, ForeignMembers foreign) {
         Optional<Request> probe = probes.identityProbe();
-        if (probe.isEmpty() || targets.size() <= MIN_MAJORITY) {
-            return CompletableFuture.completedFuture(true); // One target cannot be outvoted by one other.
+        if (probe.isEmpty() || Targets.serverCount(targets) <= MIN_MAJORITY) {
+            return CompletableFuture.completedFuture(true); // One server cannot be outvoted by one other.
         }
-        FirstProbes first = new FirstProbes(environment.timer(), probes.authorization(), foreign, targets.size());
+        FirstProbes first = new FirstProbes(environment.timer(), probes.authorization(), foreign, targets);
         Timer.Task limit = environment.pauses().after(MAX_WAIT, () -> first.mayCall.complete(true));
         Futures.onSuccess(first.mayCall, yes -> limit.cancel());
         for (URI target : targets) {
@@ -72,9 +72,10 @@ final class FirstProbes {
     private void probed(URI target, Optional<Origin> origin) {
         ended++;
         origin.filter(one -> one.cluster() != 0).ifPresent(one -> answers.put(target, one));
-        boolean isMajority =
-                mostNamed().filter(most -> 2 * votes(most.cluster()) > targets).isPresent();
-        if (mayCall.isDone() || isMajority || ended == targets) {
+        boolean isMajority = mostNamed()
+                .filter(most -> 2 * votes(most.cluster()) > Targets.serverCount(targets))
+                .isPresent();
+        if (mayCall.isDone() || isMajority || ended == targets.size()) {
             decide();
         } else if (origin.isPresent()) {
             awaitOthers();
@@ -111,9 +112,11 @@ final class FirstProbes {
                 .reduce((one, other) -> votes(other.cluster()) > votes(one.cluster()) ? other : one);
     }
 
-    private int votes(long cluster) {
-        return Collections.frequency(
-                answers.values().stream().map(Origin::cluster).toList(), cluster);
+    private long votes(long cluster) {
+        return Targets.serverCount(answers.entrySet().stream()
+                .filter(answer -> answer.getValue().cluster() == cluster)
+                .map(Map.Entry::getKey)
+                .toList());
     }
 
     private void onInternalError(Throwable thrown) {

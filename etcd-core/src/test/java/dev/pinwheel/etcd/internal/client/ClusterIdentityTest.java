@@ -106,6 +106,56 @@ class ClusterIdentityTest {
         }
     }
 
+    @Test // F18
+    void dualStack_strayMemberStartsFirst_isLeft() {
+        a.cluster = FakeMember.FOREIGN;
+        b.id = 2;
+        c.id = 3;
+        List.of(b, c).forEach(member -> member.hangs = true);
+        try (EtcdClient client = dualStack()
+                .name("b", "10.0.0.2", "fd00::2")
+                .name("c", "10.0.0.3", "fd00::3")
+                .client(ABC)
+                .build()) {
+            assertThat(clusterOf(client)).isEqualTo("f");
+            VirtualTime.pass(Duration.ofMinutes(1));
+            List.of(b, c).forEach(member -> member.hangs = false);
+            VirtualTime.pass(Duration.ofSeconds(33));
+
+            assertThat(clusterOf(client)).isEqualTo("a");
+        }
+    }
+
+    @Test // F18
+    void dualStack_strayMember_doesNotConfirmItsOwnCluster() {
+        a.cluster = FakeMember.FOREIGN;
+        b.id = 2;
+        c.id = 3;
+        List.of(b, c).forEach(member -> member.hangs = true);
+        try (EtcdClient client = dualStack().client(ABC).build()) {
+            assertThat(clusterOf(client)).isEqualTo("f");
+            VirtualTime.pass(Duration.ofMinutes(1));
+            List.of(b, c).forEach(member -> member.hangs = false);
+            VirtualTime.pass(Duration.ofSeconds(33));
+
+            assertThat(clusterOf(client)).isEqualTo("a");
+        }
+    }
+
+    @Test // F18
+    void dualStack_strayMember_doesNotOutvoteAnother() {
+        a.cluster = FakeMember.FOREIGN;
+        try (EtcdClient client = dualStack().client("http://b:1", "http://a:1").build()) {
+            assertThat(clusterOf(client)).isEqualTo("a");
+        }
+    }
+
+    /** Returns a network in which the name "a" has an IPv4 and an IPv6 address. */
+    private FakeNetwork dualStack() {
+        Map<Character, FakeMember> byLastCharacter = Map.of('1', a, '2', b, 'b', b, '3', c, 'c', c);
+        return new FakeNetwork(at -> byLastCharacter.get(at.charAt(at.length() - 1))).name("a", "10.0.0.1", "fd00::1");
+    }
+
     @Test
     void majorityThatHasShownOurCluster_doesNotTakeTheClientAway() {
         b.id = 2;
