@@ -34,7 +34,6 @@ final class OwnKeyWatch {
     private final KeyWatch watch;
     private Timer.Task start = Timer.Task.NEVER;
     private boolean hasBegun;
-    private boolean isHolder;
     private boolean isStopped;
 
     OwnKeyWatch(Queues queues, OwnKey own) {
@@ -58,17 +57,14 @@ final class OwnKeyWatch {
         return loss;
     }
 
-    /** The key was intact at a revision, and the contender waits. It looks at the key by itself from time to time. */
+    /** The key was intact at a revision, and the contender waits. */
     void waitsAt(long revision) {
         steps.execute(() -> watchSoon(SHORT_WAIT, revision));
     }
 
     /** The key was intact at a revision, and the contender holds it. */
     void holdsAt(long revision) {
-        steps.execute(() -> {
-            isHolder = true;
-            watchSoon(SHORT_HOLD, revision);
-        });
+        steps.execute(() -> watchSoon(SHORT_HOLD, revision));
     }
 
     void stop() {
@@ -99,7 +95,7 @@ final class OwnKeyWatch {
     }
 
     private void readIfDue() {
-        if (isHolder && !isStopped && watch.beginRead()) {
+        if (!isStopped && watch.beginRead()) {
             Futures.whenDone(
                     queues.calls().startInBackground(queues.operations().get(Get.key(own.key()))),
                     (found, failure) -> unlessStopped(() -> {

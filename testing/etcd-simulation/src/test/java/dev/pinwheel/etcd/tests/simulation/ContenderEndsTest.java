@@ -7,6 +7,7 @@ import static dev.pinwheel.etcd.tests.simulation.Timing.sent;
 import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
+import static java.util.Comparator.comparing;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -16,8 +17,12 @@ import dev.pinwheel.etcd.tests.simulation.world.Job;
 import dev.pinwheel.etcd.tests.simulation.world.Mishap;
 import dev.pinwheel.etcd.tests.simulation.world.World;
 import dev.pinwheel.etcd.v3.EtcdClient;
+import dev.pinwheel.etcd.v3.kv.Get;
+import dev.pinwheel.etcd.v3.kv.KeyRange;
+import dev.pinwheel.etcd.v3.kv.KeyValue;
 import dev.pinwheel.etcd.v3.lock.Lock;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
@@ -131,6 +136,33 @@ class ContenderEndsTest {
 
             world.sleep(ofMillis(10));
             assertThat(world.history().current()).hasSize(1);
+        });
+    }
+
+    @Test
+    void waiter_whoseWatchMetACompaction_noticesItsDeletedKey() {
+        World.run(ONE_MEMBER, world -> {
+            world.keep(world.client("holder").locks().acquire("a"));
+            CompletableFuture<Lock> waiting = connected(world).async().locks().acquire("a");
+            world.sleep(ofMillis(100)); // It does not watch its own key yet.
+            world.cluster().put("other", "1");
+            world.cluster().put("other", "2");
+            world.cluster().delete("other");
+            world.cluster().compact();
+            world.sleep(ofSeconds(2));
+
+            KeyValue last = Collections.max(
+                    world.client("operator")
+                            .kv()
+                            .get(Get.range(KeyRange.prefix("a/")))
+                            .entries(),
+                    comparing(KeyValue::createRevision));
+            world.cluster().delete(last.key());
+            assertThat(world.history().current()).hasSize(1);
+
+            world.sleep(ofMillis(100));
+            assertThat(world.history().current()).hasSize(2);
+            waiting.cancel(true);
         });
     }
 
