@@ -44,6 +44,7 @@ enum Allowance {
     // Watches.
     COMPACTED_CHANGE("a watch has a gap, because a change was compacted before it arrived"),
     COMPACTED_POSITION("a watch has a gap, because it had to start or resume at a compacted revision"),
+    OVERTAKEN_WATCH("a watch has a gap, because its member has let it fall behind a compaction"),
     SLOW_LISTENER("a listener of a mirror hears several revisions at once, because 4 MiB have waited for it"),
     STUCK_MIRROR("a mirror loads its range again after 30 s behind the store"),
     COMPACTED_PREVIOUS("an event lacks its previous entry after a compaction");

@@ -25,6 +25,9 @@ final class Hindrances {
                     Kind.SLOW, Day.SLOW_RESPONSES.name(), Disturbance.ALL, Duration.ZERO, journal.healed.time()));
         }
         for (Hindrance one : world.trace().hindrances()) {
+            if (one.kind() == Hindrance.Kind.OVERTAKEN_WATCH) {
+                journal.note(new WatchRules.Overtaken(one.client(), one.from()));
+            }
             kindOf(one).ifPresent(kind -> {
                 journal.hadTrouble = true;
                 journal.disturbances.add(new Disturbance(kind, one.kind().name(), one.client(), one.from(), one.to()));
@@ -46,6 +49,7 @@ final class Hindrances {
                         : Optional.of(length.compareTo(SATURATED) > 0 ? Kind.UNREACHABLE : Kind.SLOW);
             case CUT_MESSAGE -> Optional.of(Kind.FAILED_ATTEMPT);
             case EXPIRED_TOKEN, DENIAL -> Optional.empty(); // Only a role that is away excuses a denial.
+            case OVERTAKEN_WATCH -> Optional.empty();
         };
     }
 }

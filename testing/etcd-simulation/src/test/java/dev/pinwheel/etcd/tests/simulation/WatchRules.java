@@ -26,6 +26,9 @@ import java.util.stream.Stream;
 /** Compares what watches, mirrors and observations have shown with the past. */
 final class WatchRules {
 
+    /** A member has ended a watch of a client, because it was too busy to keep that watch ahead of a compaction. */
+    record Overtaken(String client, Duration time) {}
+
     private final Judge judge;
 
     private WatchRules(Judge judge) {
@@ -267,7 +270,15 @@ final class WatchRules {
                     || judge.journal.disturbances.stream()
                             .anyMatch(one -> one.meets(watch.opening.client, Duration.ZERO, moment.time()));
             return judge.allows(Allowance.COMPACTED_CHANGE, nextRevision() <= compacted)
-                    || judge.allows(Allowance.COMPACTED_POSITION, mayHaveResumed);
+                    || judge.allows(Allowance.COMPACTED_POSITION, mayHaveResumed)
+                    || judge.allows(Allowance.OVERTAKEN_WATCH, wasOvertaken(moment));
+        }
+
+        /** The member does not say whether the revisions that it has skipped had a change for the watch. */
+        private boolean wasOvertaken(Moment moment) {
+            return judge.journal.notes(Overtaken.class).stream()
+                    .filter(one -> one.client().equals(watch.opening.client) && !moment.isBefore(one.time()))
+                    .anyMatch(one -> past.compactedAt(new Moment(one.time(), Long.MAX_VALUE)) > complete);
         }
 
         private void skipTo(long revision) {

@@ -18,6 +18,8 @@ public record Hindrance(Kind kind, String client, Duration from, Duration to) {
         /** A member has refused a token that was too old. */
         EXPIRED_TOKEN,
         /** A member has refused a request that the role does not allow. Probes do not count. */
-        DENIAL
+        DENIAL,
+        /** A busy member has let a current watch fall behind, and a compaction has overtaken it. */
+        OVERTAKEN_WATCH
     }
 }
