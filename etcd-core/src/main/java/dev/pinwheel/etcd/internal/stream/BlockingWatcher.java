@@ -9,31 +9,29 @@ import dev.pinwheel.etcd.internal.runtime.WaitingThreads;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Lets a thread wait for the events of a source. Fetches one event ahead. Thread-safe. */
-public final class BlockingWatcher<E> implements Source.Listener<E> {
+public class BlockingWatcher<E> implements Source.Listener<E> {
     private static final long FOR_EVER = Long.MAX_VALUE / 2; // 146 years.
 
     private final String awaited;
     private final Function<E, WatchPosition> positionOf;
     private final ClientRuntime runtime;
     private final WaitingThreads waitingThreads;
-    private final AtomicLong changes = new AtomicLong();
     private final EventSource source;
 
-    // The lock guards the fields below. Nothing that can block is called while it is held.
-    private final ReentrantLock lock = new ReentrantLock();
-    private @Nullable E ready;
+    private volatile @Nullable E ready;
+    private volatile @Nullable Supplier<RuntimeException> end;
+    private volatile boolean isClosed;
+    private volatile boolean isPromised; // An iterator has said that there is a next event.
+
+    // The lock guards the fields below, and lets only one thread take an event.
+    private final Object lock = new Object();
     private @Nullable WatchPosition taken; // The position of the last event that the user has taken.
     private @Nullable WatchPosition passed; // The position of the source at that moment.
-    private @Nullable Supplier<RuntimeException> end;
-    private boolean isClosed;
-    private boolean isPromised; // An iterator has said that there is a next event.
 
     /**
      * Waits for the events of a new source.
@@ -41,6 +39,7 @@ public final class BlockingWatcher<E> implements Source.Listener<E> {
      * @param awaited what the events are, for messages, such as "a change of /foo"
      * @param opening opens the source for this listener
      */
+    @SuppressWarnings("this-escape") // Subclasses add no state.
     public BlockingWatcher(
             ClientRuntime runtime,
             String awaited,
@@ -56,12 +55,14 @@ public final class BlockingWatcher<E> implements Source.Listener<E> {
 
     @Override
     public void event(E event) {
-        change(() -> ready = event);
+        ready = event;
+        waitingThreads.wakeAll();
     }
 
     @Override
     public void ended(Supplier<RuntimeException> reason) {
-        change(() -> end = reason);
+        end = reason;
+        waitingThreads.wakeAll();
     }
 
     /** Waits for the next event. */
@@ -82,77 +83,63 @@ public final class BlockingWatcher<E> implements Source.Listener<E> {
         if (Thread.currentThread().isInterrupted()) {
             throw interrupted();
         }
-        Optional<E> event = await(atMost);
-        if (event.isPresent()) {
-            source.request(1);
+        if (isClosed && !(isPromised && ready != null)) {
+            throw new IllegalStateException(
+                    "the watcher is closed, so it cannot wait for " + awaited + "; open another");
         }
-        return event;
-    }
-
-    private Optional<E> await(long atMost) {
-        Supplier<RuntimeException> over;
-        lock.lock();
         try {
-            if (isPromised && ready != null) {
-                return takeReady();
-            }
-            if (isClosed) {
-                throw new IllegalStateException(
-                        "the watcher is closed, so it cannot wait for " + awaited + "; open another");
-            }
-            awaitChange(atMost);
-            if (isClosed) {
-                throw cancelled("the watcher was closed");
-            }
-            if (ready != null || end == null) {
-                return takeReady();
-            }
-            over = end;
+            return await(atMost);
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
             throw interrupted();
-        } finally {
-            lock.unlock();
         }
-        throw over.get();
     }
 
-    /** Releases the lock meanwhile. */
-    private void awaitChange(long atMost) throws InterruptedException {
+    private Optional<E> await(long atMost) throws InterruptedException {
         long start = runtime.nanoTime();
         for (long left = atMost;
-                ready == null && end == null && left > 0;
+                waitingThreads.await(this::hasNews, left);
                 left = atMost - (runtime.nanoTime() - start)) {
-            long seen = changes.get();
-            lock.unlock();
-            try {
-                waitingThreads.await(() -> changes.get() != seen, left);
-            } finally {
-                lock.lock();
+            Supplier<RuntimeException> over = end; // Read first, because the last event comes before the end.
+            Optional<E> event = takeReady();
+            if (event.isPresent()) {
+                source.request(1);
+                return event;
+            }
+            if (isClosed) {
+                throw cancelled("the watcher was closed");
+            }
+            if (over != null) {
+                throw over.get();
             }
         }
+        return Optional.empty();
     }
 
+    private boolean hasNews() {
+        return ready != null || end != null || isClosed;
+    }
+
+    /** Empty if another thread was faster. After the close, only an event that was promised can be taken. */
     private Optional<E> takeReady() {
-        isPromised = false;
-        E event = ready;
-        if (event == null) {
-            return Optional.empty();
+        synchronized (lock) {
+            E event = isClosed && !isPromised ? null : ready;
+            isPromised = false;
+            if (event == null) {
+                return Optional.empty();
+            }
+            ready = null;
+            taken = positionOf.apply(event);
+            passed = source.position();
+            return Optional.of(event);
         }
-        ready = null;
-        taken = positionOf.apply(event);
-        passed = source.position();
-        return Optional.of(event);
     }
 
     /** Returns the position after the last event that was taken, or further on if nothing has happened since. */
     public WatchPosition position() {
-        lock.lock();
-        try {
+        synchronized (lock) {
             WatchPosition now = source.position();
             return taken != null && now.equals(passed) ? taken : now;
-        } finally {
-            lock.unlock();
         }
     }
 
@@ -173,38 +160,21 @@ public final class BlockingWatcher<E> implements Source.Listener<E> {
 
     /** Returns true also if next() will throw the reason why there is no event. */
     private boolean awaitPromise() {
-        lock.lock();
         try {
-            if (!isClosed) {
-                awaitChange(FOR_EVER);
-            }
-            isPromised = !isClosed;
+            waitingThreads.await(this::hasNews, FOR_EVER);
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
             return true;
-        } finally {
-            lock.unlock();
         }
-        return isPromised;
+        boolean isOpen = !isClosed;
+        isPromised = isOpen;
+        return isOpen;
     }
 
     /** Ends the source. A thread that waits for an event gets an exception. */
     public void close() {
         source.cancel();
-        change(() -> {
-            isClosed = true;
-            end = () -> cancelled("the watcher was closed");
-        });
-    }
-
-    private void change(Runnable news) {
-        lock.lock();
-        try {
-            news.run();
-            changes.incrementAndGet();
-        } finally {
-            lock.unlock();
-        }
+        isClosed = true;
         waitingThreads.wakeAll();
     }
 

@@ -4,7 +4,6 @@ import dev.pinwheel.etcd.internal.engine.CallOptions;
 import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.failover.EndpointRing;
 import dev.pinwheel.etcd.internal.runtime.OrderedSet;
-import dev.pinwheel.etcd.internal.stream.BlockingWatcher;
 import dev.pinwheel.etcd.internal.stream.EventPublisher;
 import dev.pinwheel.etcd.v2.keys.WatchEvent;
 import dev.pinwheel.etcd.v2.keys.WatchOptions;
@@ -39,11 +38,10 @@ public final class OpenWatches implements AutoCloseable {
      */
     public Watcher watcher(WatchedKey key, WatchOptions options, Calls calls) {
         polls.requireOpen();
-        return new KeysWatcher(new BlockingWatcher<>(
+        return new KeysWatcher(
                 polls.runtime(),
-                "a change of " + key,
-                WatchEvent::position,
-                listener -> calls.await(new PollingWatch(this, key, options, calls, listener).opening())));
+                key,
+                listener -> calls.await(new PollingWatch(this, key, options, calls, listener).opening()));
     }
 
     /** A publisher that opens a watch for each subscriber. */

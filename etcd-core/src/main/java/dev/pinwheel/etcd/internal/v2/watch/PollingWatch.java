@@ -7,13 +7,12 @@ import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.engine.Steps;
 import dev.pinwheel.etcd.internal.observe.WatchLag;
 import dev.pinwheel.etcd.internal.runtime.Futures;
-import dev.pinwheel.etcd.internal.runtime.Mailbox;
 import dev.pinwheel.etcd.internal.stream.EventSource;
+import dev.pinwheel.etcd.internal.stream.SourceSteps;
 import dev.pinwheel.etcd.v2.keys.OnGap;
 import dev.pinwheel.etcd.v2.keys.WatchEvent;
 import dev.pinwheel.etcd.v2.keys.WatchOptions;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -29,14 +28,12 @@ final class PollingWatch implements EventSource {
     private final Optional<KnownNodes> known;
     private final Calls calls;
     private final Listener<WatchEvent> listener;
-    private final Mailbox serial = new Mailbox(this::onInternalError);
+    private final SourceSteps steps = new SourceSteps(this::onInternalError);
     private final WatchLag lag;
 
     private volatile WatchPosition position;
-    private volatile CompletableFuture<?> firstRead = CompletableFuture.completedFuture("not needed");
-    private volatile boolean hasEnded;
 
-    // Only tasks of the serial executor use the fields below.
+    // Only steps use the fields below.
     private final WatchExchange exchange;
     private PollingState state;
     private int wanted;
@@ -53,7 +50,7 @@ final class PollingWatch implements EventSource {
         this.watches = watches;
         this.key = key;
         this.state = PollingState.of(key.scope(), options);
-        this.exchange = new WatchExchange(watches, key, this::inOrder, this::advance);
+        this.exchange = new WatchExchange(watches, key, steps, this::advance);
         this.known = options.onGap() == OnGap.RESYNC_WITH_DIFFERENCES
                 ? Optional.of(new KnownNodes(state.scope()))
                 : Optional.empty();
@@ -75,23 +72,16 @@ final class PollingWatch implements EventSource {
 
     @Override
     public void start() {
-        try {
-            firstRead = calls.start(opening());
-        } catch (RuntimeException refused) {
-            firstRead = CompletableFuture.failedFuture(refused); // For example, because the client is closed.
-        }
-        if (hasEnded) {
-            firstRead.cancel(true);
-        }
-        Futures.whenDone(firstRead, (begun, failure) -> {
-            if (failure != null) {
-                inOrder(() -> end(() -> Futures.unchecked(failure)));
-            }
-        });
+        // The read is refused at once if the client is closed, for example.
+        steps.add(() -> Futures.guard(() -> steps.follow(calls.start(opening()), begun -> {}, this::fail), this::fail));
+    }
+
+    private void fail(Throwable failure) {
+        end(() -> Futures.unchecked(failure));
     }
 
     private void begin(Optional<ReadEnd.Found> first) {
-        inOrder(() -> {
+        steps.add(() -> {
             lag.behind();
             watches.add(this);
             hasBegun = true;
@@ -111,7 +101,7 @@ final class PollingWatch implements EventSource {
 
     @Override
     public void request(int events) {
-        inOrder(() -> {
+        steps.add(() -> {
             boolean wasIdle = wanted == 0;
             wanted += events;
             if (wasIdle) {
@@ -122,17 +112,17 @@ final class PollingWatch implements EventSource {
 
     @Override
     public void cancel() {
-        inOrder(this::stop);
+        steps.add(this::stop);
     }
 
     /** Ends the watch because its client is closed. */
     void clientClosed() {
-        inOrder(() -> end(this::clientWasClosed));
+        steps.add(() -> end(this::clientWasClosed));
     }
 
     /** The store has reached this index. */
     void storeChanged(long index) {
-        inOrder(() -> {
+        steps.add(() -> {
             if (state.isOvertaken(index, watches.now())) {
                 exchange.stopWaiting();
             }
@@ -163,7 +153,7 @@ final class PollingWatch implements EventSource {
             lag.caughtUp();
         } else {
             lag.behind();
-            exchange.end();
+            steps.stopCurrent();
         }
         reportGap(step);
         if (step.event().isPresent()) {
@@ -190,32 +180,17 @@ final class PollingWatch implements EventSource {
     }
 
     private void end(Supplier<RuntimeException> reason) {
-        Futures.guard(this::stop, Futures::log);
+        stop();
         listener.ended(reason);
     }
 
     private void stop() {
-        hasEnded = true;
-        firstRead.cancel(true);
-        exchange.end();
+        steps.end();
         watches.remove(this);
     }
 
-    /** Runs the task after those before it, unless the watch has ended. */
-    private void inOrder(Runnable task) {
-        serial.execute(() -> {
-            if (!hasEnded) {
-                task.run();
-            }
-        });
-    }
-
     private void onInternalError(Throwable cause) {
-        if (hasEnded) {
-            Futures.log(cause);
-        } else {
-            end(() -> watches.isClosed() ? clientWasClosed() : internalError(cause));
-        }
+        end(() -> watches.isClosed() ? clientWasClosed() : internalError(cause));
     }
 
     private RuntimeException internalError(Throwable cause) {

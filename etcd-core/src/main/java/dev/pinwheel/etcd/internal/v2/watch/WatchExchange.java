@@ -8,22 +8,20 @@ import dev.pinwheel.etcd.internal.failover.EndpointRing;
 import dev.pinwheel.etcd.internal.protocol.AttemptResult;
 import dev.pinwheel.etcd.internal.protocol.RefusedToken;
 import dev.pinwheel.etcd.internal.protocol.Request;
-import dev.pinwheel.etcd.internal.runtime.Timer;
+import dev.pinwheel.etcd.internal.stream.SourceSteps;
 import dev.pinwheel.etcd.internal.v2.watch.Phase.Target;
 import dev.pinwheel.etcd.spi.ResponseHead;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a watch has in progress: a poll, a read, or the pause before one of them. The results of anything that it has
- * ended are dropped.
+ * Makes the requests of a watch: a poll or a read, after a pause if others have failed.
  *
- * <p>Not thread-safe: except for what polls report, all calls must come from tasks of the watch.
+ * <p>Not thread-safe: except for what polls report, all calls must come from steps of the watch.
  */
 final class WatchExchange implements MessageStream.Listener {
     /** How long the second poll of {@link #openSecondPoll} is open. */
@@ -34,29 +32,25 @@ final class WatchExchange implements MessageStream.Listener {
 
     private final OpenWatches watches;
     private final WatchedKey key;
-    private final Executor inOrder;
+    private final SourceSteps steps;
     private final Consumer<Function<PollingState, PollingStep>> advance;
 
     private EndpointChoice endpoint = EndpointChoice.NONE;
-    private @Nullable Object current;
-    private Runnable cancel = () -> {};
     private @Nullable MessageStream secondPoll;
-    private Timer.Task task = Timer.Task.NEVER;
 
     /**
      * Nothing is in progress yet.
      *
-     * @param inOrder runs the watch's tasks one after the other
      * @param advance gets every result, as a transition of the watch's state
      */
     WatchExchange(
             OpenWatches watches,
             WatchedKey key,
-            Executor inOrder,
+            SourceSteps steps,
             Consumer<Function<PollingState, PollingStep>> advance) {
         this.watches = watches;
         this.key = key;
-        this.inOrder = inOrder;
+        this.steps = steps;
         this.advance = advance;
     }
 
@@ -69,8 +63,10 @@ final class WatchExchange implements MessageStream.Listener {
         pause(target == Target.SAME_ENDPOINT ? failures : roundsOf(failures), () -> {
             endpoint = endpoint.next(target, watches.ring());
             MessageStream poll = open(key.poll(index));
-            current = poll;
-            cancel = poll::close;
+            steps.doing(poll, () -> {
+                poll.close();
+                endSecondPoll();
+            });
         });
     }
 
@@ -93,25 +89,15 @@ final class WatchExchange implements MessageStream.Listener {
             Request request = key.read(withTree);
             options.requireSendable(request);
             Call call = new Call(options, request);
-            current = call;
-            cancel = () -> call.cancel("its watch goes on without it");
-            call.start(result -> ifCurrent(call, () -> advance.accept(state -> state.after(key.ofRead(result)))));
+            steps.doing(call, () -> call.cancel("its watch goes on without it"));
+            call.start(result ->
+                    steps.addIfCurrent(call, () -> advance.accept(state -> state.after(key.ofRead(result)))));
         });
-    }
-
-    /** Ends whatever is in progress. */
-    void end() {
-        current = null;
-        task.cancel();
-        task = Timer.Task.NEVER;
-        cancel.run();
-        cancel = () -> {};
-        endSecondPoll();
     }
 
     /** Ends the open poll after some time, or earlier if the store changes often. */
     void waitFor(Duration atMost) {
-        if (current instanceof MessageStream poll) {
+        if (steps.current() instanceof MessageStream poll) {
             Duration time = ChangeRate.shorter(atMost, watches.progress().pollTime());
             waitFor(poll, now().plus(ChangeRate.withJitter(time, watches.random())));
         }
@@ -149,7 +135,7 @@ final class WatchExchange implements MessageStream.Listener {
 
     /** Ends the open poll early, unless its event is arriving. */
     void stopWaiting() {
-        if (current instanceof MessageStream poll && poll.parts() == 0) {
+        if (steps.current() instanceof MessageStream poll && poll.parts() == 0) {
             stopWaiting(poll, 0);
         }
     }
@@ -167,27 +153,11 @@ final class WatchExchange implements MessageStream.Listener {
     }
 
     private void pause(int failures, Runnable next) {
-        Duration delay = BackOff.before(failures, watches.random());
-        if (delay.isZero()) {
-            next.run();
-        } else {
-            Object pause = new Object();
-            current = pause;
-            after(delay, pause, next);
-        }
+        steps.pause(watches.polls().timer(), BackOff.before(failures, watches.random()), next);
     }
 
-    private void after(Duration delay, Object expected, Runnable action) {
-        task.cancel();
-        task = watches.polls().timer().after(delay, () -> ifCurrent(expected, action));
-    }
-
-    private void ifCurrent(Object expected, Runnable action) {
-        inOrder.execute(() -> {
-            if (expected.equals(current)) {
-                action.run();
-            }
-        });
+    private void after(Duration delay, MessageStream poll, Runnable step) {
+        steps.after(watches.polls().timer(), delay, poll, step);
     }
 
     private void endSecondPoll() {
@@ -204,7 +174,7 @@ final class WatchExchange implements MessageStream.Listener {
         poll.fetch(Long.MAX_VALUE);
         Optional<PollHead> valid = WatchedKey.head(poll.endpoint(), head, isRedirected, now());
         valid.ifPresent(one -> watches.progress().seen(one.index(), one.at()));
-        ifCurrent(poll, () -> {
+        steps.addIfCurrent(poll, () -> {
             endpoint = endpoint.answered();
             advance.accept(state -> valid.isPresent()
                     ? state.after(valid.get())
@@ -226,7 +196,7 @@ final class WatchExchange implements MessageStream.Listener {
     }
 
     private void report(MessageStream poll, Supplier<PollEnd> end) {
-        ifCurrent(poll, () -> advance.accept(state -> state.after(end.get())));
+        steps.addIfCurrent(poll, () -> advance.accept(state -> state.after(end.get())));
     }
 
     private Duration now() {

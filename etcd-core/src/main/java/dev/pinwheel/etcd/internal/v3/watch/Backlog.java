@@ -1,5 +1,6 @@
 package dev.pinwheel.etcd.internal.v3.watch;
 
+import dev.pinwheel.etcd.WatchPosition;
 import dev.pinwheel.etcd.internal.observe.WatchLag;
 import dev.pinwheel.etcd.internal.runtime.ClientRuntime;
 import dev.pinwheel.etcd.internal.stream.Source;
@@ -10,8 +11,8 @@ import java.util.Queue;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * The events that wait for the listener of a watch. One thread at a time may change them, and any thread may ask how
- * many bytes they take.
+ * The events that wait for the listener of a watch, and the position that the listener has reached. One thread at a
+ * time may change them, and any thread may ask for their size and the position.
  */
 final class Backlog {
     private static final long MEBIBYTE = 1024L * 1024;
@@ -29,16 +30,27 @@ final class Backlog {
     private long wanted;
     private final AtomicLong bytes = new AtomicLong();
     private final WaitingBytes bytesOfAll;
+    private final Runnable whenMoved;
+    private volatile WatchPosition position;
+    private Runnable takeMore = () -> {};
 
     /**
      * An empty backlog.
      *
+     * @param whenMoved runs when the position has moved. Must not block
      * @param bytesOfAll the sum of all backlogs of the client
      */
-    Backlog(Source.Listener<WatchEvent> listener, WaitingBytes bytesOfAll, ClientRuntime runtime) {
+    Backlog(
+            Source.Listener<WatchEvent> listener,
+            WatchPosition start,
+            Runnable whenMoved,
+            WaitingBytes bytesOfAll,
+            ClientRuntime runtime) {
         this.lag = new WatchLag(runtime);
         this.runtime = runtime;
         this.listener = listener;
+        this.position = start;
+        this.whenMoved = whenMoved;
         this.bytesOfAll = bytesOfAll;
     }
 
@@ -90,8 +102,25 @@ final class Backlog {
         wanted = more == Integer.MAX_VALUE ? Long.MAX_VALUE / 2 : wanted + more; // More than any watch has.
     }
 
-    /** Delivers what the listener wants. Returns whether it wants more. */
-    boolean deliver() {
+    WatchPosition position() {
+        return position;
+    }
+
+    /** Moves the position, because no event before it is left for the listener. */
+    void moveTo(WatchPosition reached) {
+        if (!position.equals(reached)) {
+            position = reached;
+            whenMoved.run();
+        }
+    }
+
+    /** Lets {@link #deliver} run an action once, when the listener has taken most events. */
+    void whenCaughtUp(Runnable action) {
+        takeMore = action;
+    }
+
+    /** Delivers what the listener wants. {@code received} is the position after the last event. */
+    void deliver(WatchPosition received) {
         while (wanted > 0 && !events.isEmpty()) {
             wanted--;
             WatchEvent event = events.remove().event();
@@ -103,7 +132,15 @@ final class Backlog {
         } else {
             lag.behindSince(events.element().since());
         }
-        return wanted > 0;
+        // While an event waits, or was delivered and perhaps not taken, the position stays before it.
+        if (wanted > 0) {
+            moveTo(received);
+        }
+        if (!isLarge()) {
+            Runnable take = takeMore;
+            takeMore = () -> {};
+            take.run();
+        }
     }
 
     void clear() {

@@ -11,19 +11,10 @@ import java.util.function.Consumer;
 
 /** Passes the events of a watch to a consumer of the application, one at a time. Thread-safe. */
 final class ConsumerSubscriber implements Flow.Subscriber<WatchEvent> {
-    private static final Flow.Subscription NONE = new Flow.Subscription() {
-        @Override
-        public void request(long count) {}
-
-        @Override
-        public void cancel() {}
-    };
-
     private final Consumer<WatchEvent> consumer;
     private final ClientEvents events;
     private final CallFuture<Void> future = new CallFuture<>(this::cancel);
-    private volatile Flow.Subscription subscription = NONE;
-    private volatile boolean isCancelled;
+    private final CompletableFuture<Flow.Subscription> subscription = new CompletableFuture<>();
 
     ConsumerSubscriber(Consumer<WatchEvent> consumer, ClientEvents events) {
         this.consumer = consumer;
@@ -36,25 +27,20 @@ final class ConsumerSubscriber implements Flow.Subscriber<WatchEvent> {
     }
 
     private void cancel() {
-        isCancelled = true;
-        subscription.cancel();
+        Futures.onSuccess(subscription, Flow.Subscription::cancel);
         future.fail(new CancellationException()); // It is still open if only a derived future has ended.
     }
 
     @Override
     public void onSubscribe(Flow.Subscription started) {
-        subscription = started;
-        if (isCancelled) {
-            started.cancel();
-        } else {
-            started.request(1);
-        }
+        subscription.complete(started);
+        started.request(1); // Does nothing after a cancellation.
     }
 
     @Override
     public void onNext(WatchEvent event) {
         Futures.guard(() -> consumer.accept(event), events::callbackFailed);
-        subscription.request(1);
+        subscription.join().request(1);
     }
 
     @Override

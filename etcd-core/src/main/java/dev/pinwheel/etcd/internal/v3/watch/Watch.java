@@ -2,19 +2,18 @@ package dev.pinwheel.etcd.internal.v3.watch;
 
 import dev.pinwheel.etcd.EtcdException;
 import dev.pinwheel.etcd.WatchPosition;
+import dev.pinwheel.etcd.internal.engine.Environment;
 import dev.pinwheel.etcd.internal.engine.Steps;
 import dev.pinwheel.etcd.internal.observe.ClientEvents;
 import dev.pinwheel.etcd.internal.observe.WatchLag;
-import dev.pinwheel.etcd.internal.runtime.Futures;
-import dev.pinwheel.etcd.internal.runtime.Timer;
 import dev.pinwheel.etcd.internal.stream.EventSource;
+import dev.pinwheel.etcd.internal.stream.SourceSteps;
 import dev.pinwheel.etcd.internal.v3.GrpcStream;
 import dev.pinwheel.etcd.internal.v3.GrpcStream.End.Kind;
 import dev.pinwheel.etcd.internal.v3.wire.WatchedChange;
 import dev.pinwheel.etcd.v3.kv.Header;
 import dev.pinwheel.etcd.v3.watch.WatchEvent;
 import dev.pinwheel.etcd.v3.watch.WatchOptions;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
@@ -34,9 +33,8 @@ final class Watch implements EventSource {
     private final WatchOptions options;
     private final Listener<WatchEvent> listener;
     private final Backlog backlog;
-    private final Delivery delivery;
     private final WatchLag withoutStream;
-    private final WatchSteps steps = new WatchSteps(this::endWithInternalError);
+    private final SourceSteps steps = new SourceSteps(this::endWithInternalError);
 
     /** Ends when the watch has read where it starts, or has ended. */
     private final CompletableFuture<Void> firstRead = new CompletableFuture<>();
@@ -70,9 +68,8 @@ final class Watch implements EventSource {
         this.options = options;
         this.optionsOfMember = options;
         this.listener = listener;
-        this.backlog = watches.newBacklog(listener);
         this.state = WatchState.of(options);
-        this.delivery = new Delivery(backlog, state.position(), whenMoved);
+        this.backlog = watches.newBacklog(listener, state.position(), whenMoved);
     }
 
     /** Returns steps that start the watch. If it begins with a read, they end after it, or with its failure. */
@@ -128,7 +125,7 @@ final class Watch implements EventSource {
 
     @Override
     public WatchPosition position() {
-        return delivery.position();
+        return backlog.position();
     }
 
     /** Asks the member how far the watch has come; see {@link WatchStream#requestProgress}. */
@@ -186,16 +183,8 @@ final class Watch implements EventSource {
         if (!hasBegun || !steps.isIdle() || (canWait && !backlog.isEmpty())) {
             return;
         }
-        Duration pause = state.pause(watches.environment().random());
-        if (pause.isZero()) {
-            begin(state.task());
-        } else {
-            Object waiting = new Object();
-            Timer.Task wake = watches.environment()
-                    .timer()
-                    .after(pause, () -> steps.addIfCurrent(waiting, () -> begin(state.task())));
-            steps.doing(waiting, wake::cancel);
-        }
+        Environment environment = watches.environment();
+        steps.pause(environment.timer(), state.pause(environment.random()), () -> begin(state.task()));
     }
 
     private void begin(WatchTask task) {
@@ -222,34 +211,24 @@ final class Watch implements EventSource {
         CompletableFuture<RangeRead> read = task instanceof WatchTask.Verify
                 ? watches.readRevision(range.reader())
                 : range.reader().start(task.withEntries());
-        steps.doing(read, () -> read.cancel(true));
-        Futures.whenDone(
-                read,
-                (found, failure) -> steps.addIfCurrent(read, () -> {
-                    steps.stopCurrent();
-                    if (failure == null) {
-                        reportGap(task);
-                        found(found);
-                    } else {
-                        readFailed(failure);
-                    }
-                }));
+        steps.follow(read, this::found, this::readFailed);
     }
 
-    private void reportGap(WatchTask.Read done) {
+    private void reportGap() {
         ClientEvents events = watches.environment().events();
         if (isReloading) {
             events.mirrorReloaded(range.toString());
-        } else if (done instanceof WatchTask.Resync gap && !watches.isInternal(this)) {
+        } else if (state.task() instanceof WatchTask.Resync gap && !watches.isInternal(this)) {
             events.watchGap(range.toString(), gap.reason(), gap.withEntries());
         }
         isReloading = false;
     }
 
     private void found(RangeRead found) {
+        reportGap();
         WatchStep step = state.read(found);
         if (state.task() instanceof WatchTask.Begin && step.events().isEmpty()) {
-            delivery.moveTo(step.state().position());
+            backlog.moveTo(step.state().position());
         }
         firstRead.complete(null);
         advance(step);
@@ -277,7 +256,7 @@ final class Watch implements EventSource {
         if (leavesMember) {
             leaveMember();
         }
-        delivery.deliver(state.position());
+        backlog.deliver(state.position());
         act();
     }
 
@@ -297,7 +276,7 @@ final class Watch implements EventSource {
     }
 
     private void stop() {
-        Futures.guard(steps::end, Futures::log);
+        steps.end();
         firstRead.complete(null);
         backlog.clear();
         watches.remove(this);
@@ -327,7 +306,7 @@ final class Watch implements EventSource {
     /** Runs an action when the listener has taken most events. */
     void whenCaughtUp(MemberWatch by, Runnable action) {
         steps.addIfCurrent(by, () -> {
-            delivery.whenCaughtUp(action);
+            backlog.whenCaughtUp(action);
             advance(state);
         });
     }

@@ -2,6 +2,7 @@ package dev.pinwheel.etcd.internal.v3.watch;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.pinwheel.etcd.WatchPosition;
 import dev.pinwheel.etcd.internal.engine.BackgroundWork;
 import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.engine.Environment;
@@ -176,8 +177,8 @@ public final class Watches implements AutoCloseable {
         return internal.contains(watch);
     }
 
-    Backlog newBacklog(Source.Listener<WatchEvent> listener) {
-        return new Backlog(listener, backlogs, environment().runtime());
+    Backlog newBacklog(Source.Listener<WatchEvent> listener, WatchPosition start, Runnable whenMoved) {
+        return new Backlog(listener, start, whenMoved, backlogs, environment().runtime());
     }
 
     /** Returns what a watch requests of a member, with an id of its own. */

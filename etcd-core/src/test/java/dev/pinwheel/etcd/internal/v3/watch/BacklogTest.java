@@ -20,7 +20,8 @@ class BacklogTest {
     private static final WatchPosition POSITION = new WatchPosition(WatchPosition.ApiVersion.V3, "", 2);
 
     private final WaitingBytes all = new WaitingBytes();
-    private final List<Backlog> backlogs = Stream.generate(() -> new Backlog(new Ignoring(), all, new SystemRuntime()))
+    private final List<Backlog> backlogs = Stream.generate(
+                    () -> new Backlog(new Ignoring(), POSITION, () -> {}, all, new SystemRuntime()))
             .limit(70)
             .toList();
 
@@ -34,7 +35,7 @@ class BacklogTest {
         assertThat(all.total()).isBetween(2_000_000L, 2_001_000L);
 
         backlogs.get(69).request(1);
-        backlogs.get(69).deliver();
+        backlogs.get(69).deliver(POSITION);
         assertThat(all.total()).isZero();
     }
 
