@@ -36,9 +36,20 @@ public final class GrpcCalls {
      */
     public static <T> ApiCall<T> of(
             String method, byte[] message, CallKind kind, Object subject, MessageReader<T> reader) {
-        RequestBody body = new RequestBody("application/grpc", message);
-        Request request = new Request("POST", PACKAGE + method, "", body, kind, subject);
-        return new ApiCall<>(request, (sent, response) -> read(sent, response, reader));
+        return new ApiCall<>(request(method, message, kind, subject), (sent, response) -> read(sent, response, reader));
+    }
+
+    /** Returns only the request of such a call. */
+    public static Request request(String method, byte[] message, CallKind kind, Object subject) {
+        return new Request("POST", PACKAGE + method, "", new RequestBody("application/grpc", message), kind, subject);
+    }
+
+    /** Returns the same call, which gives a result instead of a refusal for this reason. */
+    public static <T> ApiCall<T> orIfRefused(ApiCall<T> call, String reason, T result) {
+        return new ApiCall<>(
+                call.request(),
+                (sent, response) ->
+                        isRefusal(response, reason) ? result : call.reader().read(sent, response));
     }
 
     /** Returns the same read, which gives an empty result instead of a response with more bytes. */

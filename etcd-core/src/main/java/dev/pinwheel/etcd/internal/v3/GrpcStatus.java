@@ -1,9 +1,10 @@
 package dev.pinwheel.etcd.internal.v3;
 
 import dev.pinwheel.etcd.internal.protocol.Response;
-import dev.pinwheel.etcd.internal.v3.wire.GrpcStatusText;
 import dev.pinwheel.etcd.spi.Headers;
 import dev.pinwheel.etcd.spi.ServerText;
+import java.net.URLDecoder;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -19,6 +20,7 @@ record GrpcStatus(int code, String text) {
     private static final String STATUS = "grpc-status";
     private static final Pattern CODE = Pattern.compile("[0-9]{1,9}");
     private static final Pattern IN_MESSAGE = Pattern.compile("rpc error: code = (\\w+) desc = (.*)", Pattern.DOTALL);
+    private static final Pattern PLAIN_PERCENT = Pattern.compile("%(?![0-9a-fA-F]{2})");
     private static final int UNKNOWN = 2;
     private static final Optional<GrpcStatus> SUCCESS = Optional.of(new GrpcStatus(0, ""));
 
@@ -55,8 +57,14 @@ record GrpcStatus(int code, String text) {
                 .filter(code -> CODE.matcher(code).matches())
                 .map(code -> {
                     String message = headers.first("grpc-message").orElse("");
-                    return new GrpcStatus(Integer.parseInt(code), GrpcStatusText.decode(message));
+                    return new GrpcStatus(Integer.parseInt(code), decode(message));
                 });
+    }
+
+    /** Decodes the header {@code grpc-message}. Unlike in a form, a plus and a percent sign without digits stay. */
+    static String decode(String header) {
+        String asInForm = PLAIN_PERCENT.matcher(header).replaceAll("%25").replace("+", "%2B");
+        return URLDecoder.decode(asInForm, StandardCharsets.UTF_8);
     }
 
     /** Reads the text of a refusal that came in a message, such as "rpc error: code = Unauthenticated desc = …". */

@@ -22,11 +22,9 @@ import dev.pinwheel.etcd.internal.protocol.RequestBody;
 import dev.pinwheel.etcd.internal.protocol.Response;
 import dev.pinwheel.etcd.internal.runtime.Deadline;
 import dev.pinwheel.etcd.internal.v3.wire.AuthMessages;
-import dev.pinwheel.etcd.internal.v3.wire.ClusterMember;
 import dev.pinwheel.etcd.internal.v3.wire.ClusterMessages;
+import dev.pinwheel.etcd.internal.v3.wire.HeaderMessages;
 import dev.pinwheel.etcd.internal.v3.wire.KvRequests;
-import dev.pinwheel.etcd.internal.v3.wire.KvResponses;
-import dev.pinwheel.etcd.internal.v3.wire.MaintenanceMessages;
 import dev.pinwheel.etcd.internal.v3.wire.MalformedMessageException;
 import dev.pinwheel.etcd.internal.v3.wire.Namespace;
 import dev.pinwheel.etcd.internal.v3.wire.OriginReader;
@@ -127,9 +125,8 @@ public final class V3Protocol implements ClusterProtocol {
                 AuthMessages::token);
         return new Login(
                 login.request(),
-                (request, response) -> GrpcCalls.isRefusal(response, "authentication is not enabled")
-                        ? ""
-                        : login.reader().read(request, response));
+                GrpcCalls.orIfRefused(login, "authentication is not enabled", "")
+                        .reader());
     }
 
     @Override
@@ -187,7 +184,7 @@ public final class V3Protocol implements ClusterProtocol {
 
     private static Optional<Header> header(Response response) {
         try {
-            return Optional.of(KvResponses.compact(GrpcCalls.message(response.body())));
+            return Optional.of(HeaderMessages.of(GrpcCalls.message(response.body())));
         } catch (MalformedMessageException withoutHeader) {
             return Optional.empty();
         }
@@ -215,13 +212,7 @@ public final class V3Protocol implements ClusterProtocol {
 
     /** A member has the list in memory, and shows it to every user. */
     private static Request memberList(CallKind kind) {
-        return GrpcCalls.of(
-                        V3Names.CLUSTER_MEMBER_LIST,
-                        ClusterMessages.memberList(false),
-                        kind,
-                        "a probe",
-                        message -> message)
-                .request();
+        return GrpcCalls.request(V3Names.CLUSTER_MEMBER_LIST, ClusterMessages.memberList(false), kind, "a probe");
     }
 
     /**
@@ -230,19 +221,14 @@ public final class V3Protocol implements ClusterProtocol {
      */
     @Override
     public Request probe(Probe probe) {
-        return GrpcCalls.of(V3Names.KV_RANGE, HEALTH, CallKind.READ, "a probe", message -> message)
-                .request();
+        return GrpcCalls.request(V3Names.KV_RANGE, HEALTH, CallKind.READ, "a probe");
     }
 
     /** Asks for the status, because the list of alarms costs a write to the log of the cluster. */
     @Override
     public Optional<ApiCall<List<String>>> alarms() {
-        return Optional.of(GrpcCalls.of(
-                V3Names.MAINTENANCE_STATUS,
-                MaintenanceMessages.empty(),
-                CallKind.LOCAL_READ,
-                "the status",
-                message -> MaintenanceMessages.status(message).errors().stream()
+        return Optional.of(MemberCalls.status(CallKind.LOCAL_READ, "the status")
+                .map(status -> status.errors().stream()
                         .filter(error -> error.contains("alarm:"))
                         .map(String::strip)
                         .toList()));
@@ -277,8 +263,7 @@ public final class V3Protocol implements ClusterProtocol {
         byte[] count = body != null && allowed.path().endsWith(".KV/Range")
                 ? KvRequests.quorumRead(body.bytes(), GrpcCalls.PREFIX_LENGTH)
                 : HEALTH;
-        return GrpcCalls.of(V3Names.KV_RANGE, count, CallKind.READ, "a probe", message -> message)
-                .request();
+        return GrpcCalls.request(V3Names.KV_RANGE, count, CallKind.READ, "a probe");
     }
 
     @Override
@@ -294,32 +279,16 @@ public final class V3Protocol implements ClusterProtocol {
 
     @Override
     public ApiCall<List<MemberAddress>> members() {
-        return GrpcCalls.of(
-                V3Names.CLUSTER_MEMBER_LIST,
-                ClusterMessages.memberList(true),
-                CallKind.READ,
-                "the member list",
-                message -> ClusterMessages.members(message).stream()
+        return MemberCalls.list(CallKind.READ, "the member list")
+                .map(all -> all.stream()
                         .filter(member -> !member.isLearner()) // They serve almost no calls.
-                        .map(V3Protocol::address)
+                        .map(MemberCalls::address)
                         .toList());
-    }
-
-    private static MemberAddress address(ClusterMember member) {
-        return new MemberAddress(
-                member.id(),
-                member.name(),
-                member.clientUrls().stream().map(URI::create).toList());
     }
 
     @Override
     public ApiCall<String> leaderId() {
-        return GrpcCalls.of(
-                V3Names.MAINTENANCE_STATUS,
-                MaintenanceMessages.empty(),
-                CallKind.READ,
-                "the status",
-                message -> MaintenanceMessages.status(message).leaderId());
+        return MemberCalls.status(CallKind.READ, "the status").map(status -> status.leaderId());
     }
 
     @Override

@@ -38,11 +38,7 @@ public record BlockingAuth(Calls calls) implements Auth {
     private static ApiCall<Optional<Boolean>> status() {
         ApiCall<Boolean> status = GrpcCalls.of(
                 V3Names.AUTH_STATUS, texts(), CallKind.READ, "the status of authentication", AuthMessages::isEnabled);
-        return new ApiCall<>(
-                status.request(),
-                (request, response) -> GrpcCalls.isRefusal(response, "unknown method")
-                        ? Optional.empty()
-                        : Optional.of(status.reader().read(request, response)));
+        return GrpcCalls.orIfRefused(status.map(Optional::of), "unknown method", Optional.empty());
     }
 
     /** Returns false if no user can log in, because authentication is off. Otherwise, it is refused. */
@@ -53,10 +49,7 @@ public record BlockingAuth(Calls calls) implements Auth {
                 CallKind.READ,
                 "a login that shows whether authentication is on",
                 AuthMessages::token);
-        return new ApiCall<>(
-                login.request(),
-                (request, response) -> !GrpcCalls.isRefusal(response, "authentication is not enabled")
-                        && !login.reader().read(request, response).isEmpty());
+        return GrpcCalls.orIfRefused(login.map(token -> true), "authentication is not enabled", false);
     }
 
     @Override

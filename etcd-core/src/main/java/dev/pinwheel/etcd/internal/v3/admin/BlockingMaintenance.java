@@ -2,7 +2,6 @@ package dev.pinwheel.etcd.internal.v3.admin;
 
 import static dev.pinwheel.etcd.internal.v3.admin.AdminCalls.read;
 
-import dev.pinwheel.etcd.MemberAddress;
 import dev.pinwheel.etcd.RefusedException;
 import dev.pinwheel.etcd.RefusedException.Reason;
 import dev.pinwheel.etcd.internal.cluster.Cluster;
@@ -11,11 +10,13 @@ import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.failover.CallKind;
 import dev.pinwheel.etcd.internal.failover.Endpoints;
 import dev.pinwheel.etcd.internal.v3.GrpcCalls;
+import dev.pinwheel.etcd.internal.v3.MemberCalls;
 import dev.pinwheel.etcd.internal.v3.V3Names;
+import dev.pinwheel.etcd.internal.v3.wire.HeaderMessages;
 import dev.pinwheel.etcd.internal.v3.wire.KvRequests;
-import dev.pinwheel.etcd.internal.v3.wire.KvResponses;
 import dev.pinwheel.etcd.internal.v3.wire.MaintenanceMessages;
 import dev.pinwheel.etcd.v3.admin.Maintenance;
+import dev.pinwheel.etcd.v3.admin.Members.Member;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
@@ -26,12 +27,7 @@ public record BlockingMaintenance(Calls calls, Cluster cluster) implements Maint
 
     @Override
     public Status status(URI endpoint) {
-        ApiCall<Status> status = GrpcCalls.of(
-                V3Names.MAINTENANCE_STATUS,
-                MaintenanceMessages.empty(),
-                CallKind.LOCAL_READ,
-                "the status of " + endpoint,
-                MaintenanceMessages::status);
+        ApiCall<Status> status = MemberCalls.status(CallKind.LOCAL_READ, "the status of " + endpoint);
         return callAt(endpoint, calls, V3Names.MAINTENANCE_STATUS, status);
     }
 
@@ -83,7 +79,7 @@ public record BlockingMaintenance(Calls calls, Cluster cluster) implements Maint
                 KvRequests.compact(revision, true),
                 CallKind.REPEATABLE_WRITE,
                 "compact up to revision " + revision,
-                message -> KvResponses.compact(message).revision() > 0);
+                message -> HeaderMessages.of(message).revision() > 0);
         ApiCall<Boolean> repeatable = new ApiCall<>(compact.request(), (request, response) -> {
             try {
                 return compact.reader().read(request, response);
@@ -142,9 +138,8 @@ public record BlockingMaintenance(Calls calls, Cluster cluster) implements Maint
 
     private boolean isMember(URI endpoint, Calls together) {
         // One member's own list needs no leader.
-        List<MemberAddress> members = together.await(BlockingMembers.listing(CallKind.LOCAL_READ)).stream()
-                .map(member -> new MemberAddress(member.id(), member.name(), member.clientUrls()))
-                .toList();
-        return cluster.endpointsOf(members).contains(endpoint);
+        List<Member> members = together.await(MemberCalls.list(CallKind.LOCAL_READ, "list members"));
+        return cluster.endpointsOf(members.stream().map(MemberCalls::address).toList())
+                .contains(endpoint);
     }
 }

@@ -4,21 +4,18 @@ import static dev.pinwheel.etcd.internal.v3.admin.AdminCalls.change;
 
 import dev.pinwheel.etcd.ClusterException;
 import dev.pinwheel.etcd.EndpointFailure;
-import dev.pinwheel.etcd.MemberAddress;
 import dev.pinwheel.etcd.NoLeaderException;
 import dev.pinwheel.etcd.internal.cluster.Cluster;
 import dev.pinwheel.etcd.internal.engine.ApiCall;
 import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.failover.CallKind;
 import dev.pinwheel.etcd.internal.v3.GrpcCalls;
+import dev.pinwheel.etcd.internal.v3.MemberCalls;
 import dev.pinwheel.etcd.internal.v3.V3Names;
-import dev.pinwheel.etcd.internal.v3.wire.ClusterMember;
 import dev.pinwheel.etcd.internal.v3.wire.ClusterMessages;
-import dev.pinwheel.etcd.internal.v3.wire.MaintenanceMessages;
 import dev.pinwheel.etcd.v3.admin.Members;
 import java.net.URI;
 import java.util.List;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** The blocking API for members. */
@@ -26,18 +23,11 @@ public record BlockingMembers(Calls calls, Cluster cluster) implements Members {
 
     @Override
     public List<Member> list() {
-        return GrpcCalls.observe(calls, listing(CallKind.READ));
+        return GrpcCalls.observe(calls, listing());
     }
 
-    static ApiCall<List<Member>> listing(CallKind kind) {
-        return GrpcCalls.of(
-                V3Names.CLUSTER_MEMBER_LIST,
-                ClusterMessages.memberList(!kind.isLocal()),
-                kind,
-                "list members",
-                message -> ClusterMessages.members(message).stream()
-                        .map(BlockingMembers::member)
-                        .collect(Collectors.toUnmodifiableList()));
+    private static ApiCall<List<Member>> listing() {
+        return MemberCalls.list(CallKind.READ, "list members");
     }
 
     @Override
@@ -46,15 +36,10 @@ public record BlockingMembers(Calls calls, Cluster cluster) implements Members {
     }
 
     private static Member leader(Calls together) {
-        ApiCall<String> leaderId = GrpcCalls.of(
-                V3Names.MAINTENANCE_STATUS,
-                MaintenanceMessages.empty(),
-                CallKind.READ,
-                "find the leader",
-                message -> MaintenanceMessages.status(message).leaderId());
         try {
-            String id = together.await(leaderId);
-            return together.await(listing(CallKind.READ)).stream()
+            String id = together.await(MemberCalls.status(CallKind.READ, "find the leader"))
+                    .leaderId();
+            return together.await(listing()).stream()
                     .filter(member -> member.id().equals(id))
                     .findFirst()
                     .orElseThrow(() -> noLeader(null));
@@ -80,7 +65,7 @@ public record BlockingMembers(Calls calls, Cluster cluster) implements Members {
                 ClusterMessages.add(urls, isLearner),
                 CallKind.WRITE,
                 (isLearner ? "add learner " : "add member ") + urls,
-                message -> member(ClusterMessages.added(message)));
+                ClusterMessages::added);
         return GrpcCalls.observe(calls, add);
     }
 
@@ -128,16 +113,7 @@ public record BlockingMembers(Calls calls, Cluster cluster) implements Members {
     }
 
     private List<URI> endpointsOf(Member member) {
-        return cluster.endpointsOf(List.of(new MemberAddress(member.id(), member.name(), member.clientUrls())));
-    }
-
-    private static Member member(ClusterMember member) {
-        return Member.of(
-                member.id(), member.name(), uris(member.peerUrls()), uris(member.clientUrls()), member.isLearner());
-    }
-
-    private static List<URI> uris(List<String> urls) {
-        return urls.stream().map(URI::create).toList();
+        return cluster.endpointsOf(List.of(MemberCalls.address(member)));
     }
 
     private static boolean isUnprocessed(ClusterException failed) {

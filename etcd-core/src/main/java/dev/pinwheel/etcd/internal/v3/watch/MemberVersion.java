@@ -8,8 +8,7 @@ import dev.pinwheel.etcd.internal.protocol.CallResult;
 import dev.pinwheel.etcd.internal.protocol.Response;
 import dev.pinwheel.etcd.internal.protocol.UnreadableResponseException;
 import dev.pinwheel.etcd.internal.v3.GrpcCalls;
-import dev.pinwheel.etcd.internal.v3.V3Names;
-import dev.pinwheel.etcd.internal.v3.wire.MaintenanceMessages;
+import dev.pinwheel.etcd.internal.v3.MemberCalls;
 import java.net.URI;
 import java.util.Arrays;
 import java.util.Optional;
@@ -29,12 +28,8 @@ record MemberVersion(boolean losesDeletions, boolean defersReports) {
     static final MemberVersion RECENT = new MemberVersion(false, false);
 
     private static final Pattern NUMBERS = Pattern.compile("([0-9]{1,9})\\.([0-9]{1,9})\\.([0-9]{1,9})");
-    private static final ApiCall<MemberVersion> STATUS = GrpcCalls.of(
-            V3Names.MAINTENANCE_STATUS,
-            MaintenanceMessages.empty(),
-            CallKind.LOCAL_READ,
-            "the status",
-            message -> of(MaintenanceMessages.status(message).version()));
+    private static final ApiCall<MemberVersion> STATUS =
+            MemberCalls.status(CallKind.LOCAL_READ, "the status").map(status -> of(status.version()));
 
     /** Reads a version such as "3.5.17". */
     static MemberVersion of(String text) {

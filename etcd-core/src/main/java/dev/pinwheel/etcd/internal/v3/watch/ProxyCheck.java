@@ -58,8 +58,7 @@ final class ProxyCheck {
         WatchedRange range = one.watch().range();
         Get get = Get.range(KeyRange.key(range.keys().start())).countOnly().atRevision(one.start());
         byte[] message = new KvRequests(range.namespace()).get(get);
-        Request read = GrpcCalls.of(V3Names.KV_RANGE, message, CallKind.READ, get, found -> found)
-                .request();
+        Request read = GrpcCalls.request(V3Names.KV_RANGE, message, CallKind.READ, get);
         new DirectCalls(options)
                 .ask(
                         endpoint,

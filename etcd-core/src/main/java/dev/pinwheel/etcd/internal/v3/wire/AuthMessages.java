@@ -5,7 +5,6 @@ import dev.pinwheel.etcd.Credentials;
 import dev.pinwheel.etcd.auth.PermissionType;
 import dev.pinwheel.etcd.v3.admin.Auth.Permission;
 import dev.pinwheel.etcd.v3.kv.KeyRange;
-import java.util.ArrayList;
 import java.util.List;
 
 /** The messages of etcd's service {@code Auth}. Requests have gRPC's prefix. */
@@ -64,12 +63,7 @@ public final class AuthMessages {
 
     /** Reads the names in the response of {@code UserList}, {@code UserGet} or {@code RoleList}. */
     public static List<String> names(byte[] message) throws MalformedMessageException {
-        ProtoReader reader = new ProtoReader(message);
-        List<String> names = new ArrayList<>();
-        while (reader.next(2)) {
-            names.add(reader.text());
-        }
-        return names;
+        return ProtoReader.repeated(message, 2, ProtoReader::text);
     }
 
     /** Reads the response of {@code AuthStatus}: whether authentication is on. */
@@ -84,12 +78,7 @@ public final class AuthMessages {
 
     /** Reads the response of {@code RoleGet}. */
     public static List<Permission> permissions(byte[] message) throws MalformedMessageException {
-        ProtoReader reader = new ProtoReader(message);
-        List<Permission> permissions = new ArrayList<>();
-        while (reader.next(2)) {
-            permissions.add(permission(reader.message()));
-        }
-        return permissions;
+        return ProtoReader.repeated(message, 2, field -> permission(field.message()));
     }
 
     private static Permission permission(ProtoReader reader) throws MalformedMessageException {

@@ -1,5 +1,6 @@
 package dev.pinwheel.etcd.internal.v3.wire;
 
+import dev.pinwheel.etcd.v3.admin.Members.Member;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.ArrayList;
@@ -34,8 +35,8 @@ public final class ClusterMessages {
     }
 
     /** Reads the member that was added in the response of {@code MemberAdd}. */
-    public static ClusterMember added(byte[] message) throws MalformedMessageException {
-        List<ClusterMember> members = members(message); // The new member has the field that other responses use.
+    public static Member added(byte[] message) throws MalformedMessageException {
+        List<Member> members = members(message); // The new member has the field that other responses use.
         if (members.isEmpty()) {
             throw new MalformedMessageException("the response has no member");
         }
@@ -43,20 +44,15 @@ public final class ClusterMessages {
     }
 
     /** Reads the response of {@code MemberList}. */
-    public static List<ClusterMember> members(byte[] message) throws MalformedMessageException {
-        ProtoReader reader = new ProtoReader(message);
-        List<ClusterMember> members = new ArrayList<>();
-        while (reader.next(2)) {
-            members.add(member(reader.message()));
-        }
-        return members;
+    public static List<Member> members(byte[] message) throws MalformedMessageException {
+        return List.copyOf(ProtoReader.repeated(message, 2, field -> member(field.message())));
     }
 
-    private static ClusterMember member(ProtoReader reader) throws MalformedMessageException {
+    private static Member member(ProtoReader reader) throws MalformedMessageException {
         String id = "0";
         String name = "";
-        List<String> peerUrls = new ArrayList<>();
-        List<String> clientUrls = new ArrayList<>();
+        List<URI> peerUrls = new ArrayList<>();
+        List<URI> clientUrls = new ArrayList<>();
         boolean isLearner = false;
         while (reader.next()) {
             switch (reader.field()) {
@@ -68,13 +64,12 @@ public final class ClusterMessages {
                 default -> reader.skip();
             }
         }
-        return new ClusterMember(id, name, peerUrls, clientUrls, isLearner);
+        return Member.of(id, name, peerUrls, clientUrls, isLearner);
     }
 
-    private static String url(ProtoReader reader) throws MalformedMessageException {
-        String text = reader.text();
+    private static URI url(ProtoReader reader) throws MalformedMessageException {
         try {
-            return new URI(text).toString();
+            return new URI(reader.text());
         } catch (URISyntaxException notOne) {
             throw new MalformedMessageException("a member has a URL that is none: " + notOne.getMessage());
         }

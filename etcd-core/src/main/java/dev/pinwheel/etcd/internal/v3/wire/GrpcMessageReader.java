@@ -87,17 +87,6 @@ public final class GrpcMessageReader {
         return messages;
     }
 
-    /**
-     * Checks that the response does not end inside of a message.
-     *
-     * @throws MalformedMessageException if a part of a message is missing
-     */
-    public void end() throws MalformedMessageException {
-        if (prefixBytes > 0 || toDrop > 0) {
-            throw new MalformedMessageException("the response ends inside of a message");
-        }
-    }
-
     private void endMessage() {
         message = NONE; // A stream can stay open for hours.
         prefixBytes = 0;

@@ -4,8 +4,18 @@ import dev.pinwheel.etcd.v3.kv.Header;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the header that every response has. */
-final class HeaderMessages {
+public final class HeaderMessages {
     private HeaderMessages() {}
+
+    /** Reads the header of a response, and skips the other fields. */
+    public static Header of(byte[] message) throws MalformedMessageException {
+        ProtoReader reader = new ProtoReader(message);
+        Header header = null;
+        while (reader.next(1)) {
+            header = read(reader.message());
+        }
+        return require(header);
+    }
 
     static Header read(ProtoReader reader) throws MalformedMessageException {
         long clusterId = 0;

@@ -47,16 +47,6 @@ public record KvResponses(Namespace namespace) {
         return commit(request, new ProtoReader(message), null);
     }
 
-    /** Reads the response of {@code Compact}. */
-    public static Header compact(byte[] message) throws MalformedMessageException {
-        ProtoReader reader = new ProtoReader(message);
-        Header header = null;
-        while (reader.next(1)) {
-            header = HeaderMessages.read(reader.message());
-        }
-        return HeaderMessages.require(header);
-    }
-
     // In a transaction, the results have empty headers, so they get that of the transaction.
 
     private Get.Result get(Get request, ProtoReader reader, @Nullable Header outer) throws MalformedMessageException {

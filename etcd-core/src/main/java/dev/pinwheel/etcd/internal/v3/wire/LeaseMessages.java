@@ -107,18 +107,8 @@ public final class LeaseMessages {
 
     /** Reads the response of {@code LeaseLeases}. */
     public static List<Long> ids(byte[] message) throws MalformedMessageException {
-        ProtoReader reader = new ProtoReader(message);
-        Header header = null;
-        List<Long> ids = new ArrayList<>();
-        while (reader.next()) {
-            switch (reader.field()) {
-                case 1 -> header = HeaderMessages.read(reader.message());
-                case 2 -> ids.add(id(reader.message()));
-                default -> reader.skip();
-            }
-        }
-        HeaderMessages.require(header);
-        return ids;
+        HeaderMessages.of(message); // Only checks it.
+        return ProtoReader.repeated(message, 2, field -> id(field.message()));
     }
 
     private static long id(ProtoReader lease) throws MalformedMessageException {

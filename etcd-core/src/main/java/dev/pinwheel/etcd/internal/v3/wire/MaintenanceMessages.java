@@ -30,12 +30,7 @@ public final class MaintenanceMessages {
 
     /** Reads the response of {@code Alarm}. */
     public static List<Alarm> alarms(byte[] message) throws MalformedMessageException {
-        ProtoReader reader = new ProtoReader(message);
-        List<Alarm> alarms = new ArrayList<>();
-        while (reader.next(2)) {
-            alarms.add(alarm(reader.message()));
-        }
-        return alarms;
+        return ProtoReader.repeated(message, 2, field -> alarm(field.message()));
     }
 
     private static Alarm alarm(ProtoReader reader) throws MalformedMessageException {
@@ -81,12 +76,11 @@ public final class MaintenanceMessages {
     /** Reads the response of {@code Status}. */
     public static Status status(byte[] message) throws MalformedMessageException {
         ProtoReader reader = new ProtoReader(message);
-        Header header = null;
-        Status.Builder status = Status.builder();
+        Header header = HeaderMessages.of(message);
+        Status.Builder status = Status.builder().memberId(header.memberId()).revision(header.revision());
         List<String> errors = new ArrayList<>();
         while (reader.next()) {
             switch (reader.field()) {
-                case 1 -> header = HeaderMessages.read(reader.message());
                 case 2 -> status.version(reader.text());
                 case 3 -> status.dbSize(reader.number());
                 case 4 -> status.leaderId(Long.toHexString(reader.number()));
@@ -100,11 +94,7 @@ public final class MaintenanceMessages {
                 default -> reader.skip();
             }
         }
-        Header found = HeaderMessages.require(header);
-        return status.memberId(found.memberId())
-                .revision(found.revision())
-                .errors(errors)
-                .build();
+        return status.errors(errors).build();
     }
 
     /** The request of {@code HashKV}. */
@@ -119,20 +109,18 @@ public final class MaintenanceMessages {
      */
     public static KvHash hashKv(long asked, byte[] message) throws MalformedMessageException {
         ProtoReader reader = new ProtoReader(message);
-        Header header = null;
         long hash = 0;
         long compactRevision = 0;
         long revision = asked;
         while (reader.next()) {
             switch (reader.field()) {
-                case 1 -> header = HeaderMessages.read(reader.message());
                 case 2 -> hash = reader.number();
                 case 3 -> compactRevision = reader.number();
                 case 4 -> revision = reader.number();
                 default -> reader.skip();
             }
         }
-        long latest = HeaderMessages.require(header).revision();
+        long latest = HeaderMessages.of(message).revision();
         return new KvHash(hash, revision == 0 ? latest : revision, compactRevision);
     }
 }

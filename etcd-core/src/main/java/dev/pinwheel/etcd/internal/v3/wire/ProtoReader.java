@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.pinwheel.etcd.Bytes;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
 
 /**
  * Reads a protobuf message field by field:
@@ -39,6 +41,21 @@ final class ProtoReader {
         this.data = data;
         this.position = start;
         this.end = end;
+    }
+
+    /** Reads the value of the current field. */
+    interface FieldReader<T> {
+        T read(ProtoReader field) throws MalformedMessageException;
+    }
+
+    /** Reads all values of a repeated field, and skips the other fields. */
+    static <T> List<T> repeated(byte[] message, int field, FieldReader<T> each) throws MalformedMessageException {
+        ProtoReader reader = new ProtoReader(message);
+        List<T> values = new ArrayList<>();
+        while (reader.next(field)) {
+            values.add(each.read(reader));
+        }
+        return values;
     }
 
     /** Returns the number of bytes that are left. */

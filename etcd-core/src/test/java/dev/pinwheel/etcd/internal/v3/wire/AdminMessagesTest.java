@@ -13,7 +13,9 @@ import dev.pinwheel.etcd.Credentials;
 import dev.pinwheel.etcd.auth.PermissionType;
 import dev.pinwheel.etcd.v3.admin.Auth.Permission;
 import dev.pinwheel.etcd.v3.admin.Maintenance.Alarm;
+import dev.pinwheel.etcd.v3.admin.Members.Member;
 import dev.pinwheel.etcd.v3.kv.KeyRange;
+import java.net.URI;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
@@ -115,7 +117,7 @@ class AdminMessagesTest {
                         "MemberAddResponse",
                         "member { ID: 10 peerURLs: 'http://a:1' } members { ID: 11 }",
                         ClusterMessages::added,
-                        new ClusterMember("a", "", List.of("http://a:1"), List.of(), false)),
+                        Member.of("a", "", List.of(URI.create("http://a:1")), List.of(), false)),
                 response(
                         "AlarmResponse",
                         "alarms { memberID: 10 alarm: NOSPACE } alarms { alarm: CORRUPT }",

@@ -6,6 +6,7 @@ import com.google.protobuf.DynamicMessage;
 import dev.pinwheel.etcd.Bytes;
 import dev.pinwheel.etcd.v3.admin.Maintenance.KvHash;
 import dev.pinwheel.etcd.v3.admin.Maintenance.Status;
+import dev.pinwheel.etcd.v3.admin.Members.Member;
 import dev.pinwheel.etcd.v3.kv.Delete;
 import dev.pinwheel.etcd.v3.kv.Get;
 import dev.pinwheel.etcd.v3.kv.Header;
@@ -15,6 +16,7 @@ import dev.pinwheel.etcd.v3.kv.OperationResult;
 import dev.pinwheel.etcd.v3.kv.Put;
 import dev.pinwheel.etcd.v3.kv.Txn;
 import dev.pinwheel.etcd.v3.lease.Leases.TimeToLive;
+import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -112,13 +114,13 @@ record Expected(DynamicMessage message) {
                 number("compact_revision"));
     }
 
-    List<ClusterMember> members() {
+    List<Member> members() {
         return list("members").stream()
-                .map(member -> new ClusterMember(
+                .map(member -> Member.of(
                         Long.toHexString(member.number("ID")),
                         member.text("name"),
-                        member.texts("peerURLs"),
-                        member.texts("clientURLs"),
+                        member.texts("peerURLs").stream().map(URI::create).toList(),
+                        member.texts("clientURLs").stream().map(URI::create).toList(),
                         member.flag("isLearner")))
                 .toList();
     }

@@ -1,6 +1,5 @@
 package dev.pinwheel.etcd.internal.v3.wire;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
@@ -69,7 +68,6 @@ class GrpcFramingFuzzTest {
         }
         int chunk = 1 + (input[0] & 0xff);
         byte[] stream = Arrays.copyOfRange(input, 1, input.length);
-        assertThat(GrpcStatusText.decode(new String(stream, ISO_8859_1))).hasSizeLessThanOrEqualTo(stream.length);
 
         Read expected = cut(stream, LIMIT);
         Read read = read(new GrpcMessageReader(LIMIT), stream, chunk);
@@ -109,7 +107,7 @@ class GrpcFramingFuzzTest {
                 reader.read(ByteBuffer.wrap(stream, start, Math.min(chunk, stream.length - start)))
                         .forEach(message -> messages.add(ByteBuffer.wrap(message)));
             }
-            reader.end();
+            GrpcMessageReaderTest.requireEnd(reader);
             return new Read(messages, true);
         } catch (MalformedMessageException refused) {
             return new Read(messages, false);

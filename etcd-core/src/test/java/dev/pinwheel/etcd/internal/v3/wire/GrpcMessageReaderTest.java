@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
@@ -28,7 +29,7 @@ class GrpcMessageReaderTest {
                 List<byte[]> read = new ArrayList<>(reader.read(ByteBuffer.wrap(stream, 0, first)));
                 read.addAll(reader.read(ByteBuffer.wrap(stream, first, second - first)));
                 read.addAll(reader.read(ByteBuffer.wrap(stream, second, stream.length - second)));
-                reader.end();
+                requireEnd(reader);
                 assertThat(read).as("cut at %d and %d", first, second).containsExactlyElementsOf(messages);
             }
         }
@@ -50,15 +51,15 @@ class GrpcMessageReaderTest {
     }
 
     @Test
-    void end_insideOfMessage_fails() throws MalformedMessageException {
+    void read_cutMessage_waitsForTheRest() throws MalformedMessageException {
         byte[] stream = stream(List.of(message(2)));
         for (int length = 0; length <= stream.length; length++) {
             GrpcMessageReader reader = new GrpcMessageReader(LIMIT);
             reader.read(ByteBuffer.wrap(stream, 0, length));
             if (length == 0 || length == stream.length) {
-                assertThatCode(reader::end).doesNotThrowAnyException();
+                assertThatCode(() -> requireEnd(reader)).doesNotThrowAnyException();
             } else {
-                assertThatThrownBy(reader::end).hasMessageContaining("ends inside of a message");
+                assertThatThrownBy(() -> requireEnd(reader)).isInstanceOf(MalformedMessageException.class);
             }
         }
     }
@@ -73,16 +74,13 @@ class GrpcMessageReaderTest {
                 .hasMessageContaining(reason);
     }
 
-    @ParameterizedTest
-    @CsvSource({
-        "etcdserver: no leader, etcdserver: no leader",
-        "100%25 of caf%C3%a9, 100% of café",
-        "% %4 %zz %, % %4 %zz %",
-        "é%20%F0%9F%99%82, é 🙂",
-        "%25%32%30, %20"
-    })
-    void grpcStatusText_isDecoded(String header, String text) {
-        assertThat(GrpcStatusText.decode(header)).isEqualTo(text);
+    /** Fails if the reader is inside of a message: it then does not read the next one as it was sent. */
+    static void requireEnd(GrpcMessageReader reader) throws MalformedMessageException {
+        byte[] next = message(16);
+        List<byte[]> read = reader.read(ByteBuffer.wrap(stream(List.of(next))));
+        if (read.size() != 1 || !Arrays.equals(read.get(0), next)) {
+            throw new MalformedMessageException("the response ends inside of a message");
+        }
     }
 
     private static byte[] message(int length) {

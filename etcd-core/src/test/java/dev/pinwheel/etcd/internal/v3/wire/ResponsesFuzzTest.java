@@ -47,7 +47,7 @@ class ResponsesFuzzTest {
             new Kind("PutResponse", KV::put, e -> e.put(e.header())),
             new Kind("DeleteRangeResponse", KV::delete, e -> e.delete(e.header())),
             new Kind("TxnResponse", message -> KV.commit(TXN, message), e -> e.commit(TXN, e.header())),
-            new Kind("CompactionResponse", KvResponses::compact, Expected::header),
+            new Kind("CompactionResponse", HeaderMessages::of, Expected::header),
             new Kind("WatchResponse", ResponsesFuzzTest::watch, Expected::watch),
             new Kind("AuthenticateResponse", AuthMessages::token, e -> e.text("token")),
             new Kind("AuthUserListResponse", AuthMessages::names, e -> e.texts("users")),

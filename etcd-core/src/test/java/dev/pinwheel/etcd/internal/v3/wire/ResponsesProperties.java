@@ -70,7 +70,7 @@ class ResponsesProperties {
 
     @Property(tries = TRIES)
     void compact_readsWhatProtobufReads(@ForAll Random random) {
-        check(RandomMessages.of("CompactionResponse", random).build(), KvResponses::compact, Expected::header);
+        check(RandomMessages.of("CompactionResponse", random).build(), HeaderMessages::of, Expected::header);
     }
 
     @Property(tries = TRIES)

@@ -66,7 +66,7 @@ class WatchPartProperties {
                 parts.add(WatchResponse.read(part));
             }
         }
-        reader.end();
+        GrpcMessageReaderTest.requireEnd(reader);
 
         List<Long> revisions = new ArrayList<>();
         for (int i = 0; i < parts.size(); i++) {
