@@ -66,7 +66,7 @@ final class PutAll {
     /** The puts may come from a scan, whose failure knows nothing of the batches before. */
     private List<Operation> nextBatch() {
         try {
-            return batches.hasNext() ? batches.next().thenBranch() : List.of();
+            return batches.next();
         } catch (EtcdException failure) {
             throw ofWholeCall(failure, false);
         }

@@ -21,16 +21,12 @@ record WriteState(WriteTask task, long guard, boolean isOpen, Cause cause) {
 
     /** A write that begins with a guard, or has to make one if {@code guard} is 0. */
     static WriteState begin(long guard) {
-        return writeWith(guard);
+        return new WriteState(guard == 0 ? Request.MAKE_GUARD : Request.WRITE, guard, false, Cause.NONE);
     }
 
     /** A write that begins with a guard whose last write was refused or not sent. */
     static WriteState beginAfterRefusal(long guard) {
         return new WriteState(Request.RESET_GUARD, guard, false, Cause.NONE);
-    }
-
-    private static WriteState writeWith(long guard) {
-        return new WriteState(guard == 0 ? Request.MAKE_GUARD : Request.WRITE, guard, false, Cause.NONE);
     }
 
     /** Returns the state after an answer to the request that {@link #task} asks for. */
@@ -64,7 +60,7 @@ record WriteState(WriteTask task, long guard, boolean isOpen, Cause cause) {
 
     private WriteState changed(Changed changed) {
         if (task == Request.MAKE_GUARD || task == Request.RESET_GUARD) {
-            return writeWith(changed.revision());
+            return begin(changed.revision());
         }
         long next = changed.mark() == GuardMark.MISSING ? 0 : changed.revision();
         return settled(changed.revision(), changed.mark(), next);
@@ -73,10 +69,10 @@ record WriteState(WriteTask task, long guard, boolean isOpen, Cause cause) {
     private WriteState found(Found found) {
         long revision = found.revision();
         if (task == Request.MAKE_GUARD && found.mark() == GuardMark.MADE) {
-            return writeWith(revision); // By an earlier copy of the same request.
+            return begin(revision); // By an earlier copy of the same request.
         } else if (revision > guard && found.mark() != GuardMark.MADE) {
             // Even the first attempt of a write can find its own mark, because a proxy may have repeated it.
-            return task == Request.RESET_GUARD ? writeWith(revision) : settled(revision, found.mark(), revision);
+            return task == Request.RESET_GUARD ? begin(revision) : settled(revision, found.mark(), revision);
         } else if (revision == guard && task == Request.READ_HISTORY) {
             return new WriteState(Request.FENCE, guard, true, cause); // A restore has brought the guard back.
         } else if (revision == guard) {
@@ -118,7 +114,7 @@ record WriteState(WriteTask task, long guard, boolean isOpen, Cause cause) {
 
     /** No copy was applied, and none can be any more. If the caller still waits, the write begins again. */
     private WriteState notApplied(long next) {
-        return cause == Cause.NONE ? writeWith(next) : end(new NotApplied(cause, false), next);
+        return cause == Cause.NONE ? begin(next) : end(new NotApplied(cause, false), next);
     }
 
     private WriteState end(WriteTask end, long next) {
