@@ -10,7 +10,6 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,8 +32,7 @@ public final class ThreadPool implements Executor, AutoCloseable {
 
     private final AtomicBoolean hasWarned = new AtomicBoolean();
 
-    // The lock guards the fields below. No task runs while it is held.
-    private final ReentrantLock lock = new ReentrantLock();
+    // The monitor guards the fields below. No task runs while it is held.
     private final Deque<Worker> idle = new ArrayDeque<>();
     private int count;
     private volatile boolean isClosed;
@@ -91,38 +89,41 @@ public final class ThreadPool implements Executor, AutoCloseable {
         }
     }
 
-    private boolean hasNoThread() {
-        lock.lock();
-        try {
-            return count == 0;
-        } finally {
-            lock.unlock();
-        }
+    private synchronized boolean hasNoThread() {
+        return count == 0;
     }
 
-    private boolean isAnyIdle() {
-        lock.lock();
-        try {
-            return !idle.isEmpty();
-        } finally {
-            lock.unlock();
-        }
+    private synchronized boolean isAnyIdle() {
+        return !idle.isEmpty();
     }
 
-    private @Nullable Worker nextWorker() {
-        lock.lock();
-        try {
-            Worker next = idle.pollLast();
-            if (next != null) {
-                next.isIdle = false;
-            } else if (count < max) {
-                next = new Worker();
-                count++;
-            }
-            return next;
-        } finally {
-            lock.unlock();
+    private synchronized @Nullable Worker nextWorker() {
+        Worker next = idle.pollLast();
+        if (next != null) {
+            next.isIdle = false;
+        } else if (count < max) {
+            next = new Worker();
+            count++;
         }
+        return next;
+    }
+
+    private synchronized void addIdle(Worker worker) {
+        worker.isIdle = true;
+        idle.addLast(worker);
+    }
+
+    /** Lets an idle thread end. Returns false if it was woken in the meantime. */
+    private synchronized boolean removeIdle(Worker worker) {
+        boolean wasIdle = idle.remove(worker);
+        if (wasIdle) {
+            removeThread();
+        }
+        return wasIdle;
+    }
+
+    private synchronized void removeThread() {
+        count--;
     }
 
     private void run(Runnable task) {
@@ -136,20 +137,15 @@ public final class ThreadPool implements Executor, AutoCloseable {
 
     /** Ends the idle threads now, and the others after their tasks. */
     @Override
-    public void close() {
+    public synchronized void close() {
         isClosed = true;
-        lock.lock();
-        try {
-            idle.forEach(worker -> runtime.unpark(worker.thread));
-        } finally {
-            lock.unlock();
-        }
+        idle.forEach(worker -> runtime.unpark(worker.thread));
     }
 
     /** One thread. */
     private final class Worker implements Runnable {
         private final Thread thread = factory.newThread(this);
-        private volatile boolean isIdle; // Written under the lock.
+        private volatile boolean isIdle; // Written under the pool's monitor.
 
         void wake() {
             if (thread.getState() != Thread.State.NEW) {
@@ -159,7 +155,7 @@ public final class ThreadPool implements Executor, AutoCloseable {
             try {
                 thread.start();
             } catch (OutOfMemoryError tooManyThreads) {
-                leave();
+                removeThread();
                 notStarted(tooManyThreads);
             }
         }
@@ -179,7 +175,7 @@ public final class ThreadPool implements Executor, AutoCloseable {
         }
 
         private boolean isWokenAgain() {
-            becomeIdle();
+            addIdle(this);
             if (!tasks.isEmpty()) {
                 wakeNext(); // The task came when no thread was idle.
             }
@@ -190,44 +186,11 @@ public final class ThreadPool implements Executor, AutoCloseable {
                 long left = isClosed ? 0 : MAX_IDLE.toNanos() - (runtime.nanoTime() - since);
                 if (left > 0) {
                     runtime.park(left);
-                } else if (stopsWaiting()) {
+                } else if (removeIdle(this)) {
                     return false;
                 }
             }
             return true;
-        }
-
-        private void becomeIdle() {
-            lock.lock();
-            try {
-                isIdle = true;
-                idle.addLast(this);
-            } finally {
-                lock.unlock();
-            }
-        }
-
-        /** Returns false if the thread was woken in the meantime. */
-        private boolean stopsWaiting() {
-            lock.lock();
-            try {
-                boolean wasIdle = idle.remove(this);
-                if (wasIdle) {
-                    leave();
-                }
-                return wasIdle;
-            } finally {
-                lock.unlock();
-            }
-        }
-
-        private void leave() {
-            lock.lock();
-            try {
-                count--;
-            } finally {
-                lock.unlock();
-            }
         }
     }
 }

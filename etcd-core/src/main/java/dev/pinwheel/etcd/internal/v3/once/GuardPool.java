@@ -7,7 +7,6 @@ import java.util.Deque;
 import java.util.LinkedHashSet;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 
 /**
@@ -21,8 +20,7 @@ final class GuardPool {
     /** A write whose time is up releases its guard at once. With thousands of them, direct calls overflow the stack. */
     private final Mailbox handovers = new Mailbox(Futures::log);
 
-    // The lock guards the fields below. Nothing else is called while it is held.
-    private final ReentrantLock lock = new ReentrantLock();
+    // The monitor guards the fields below. Nothing else is called while it is held.
     private final Deque<GuardKey> free = new ArrayDeque<>();
     private final Set<Consumer<Optional<GuardKey>>> waiting = new LinkedHashSet<>();
     private int used;
@@ -30,36 +28,27 @@ final class GuardPool {
     /** Passes a guard to a write as soon as there is one. If it gets none, the write has to make one. */
     void take(Consumer<Optional<GuardKey>> write) {
         Optional<GuardKey> guard;
-        lock.lock();
-        try {
+        synchronized (this) {
             if (used == MAX_WRITES) {
                 waiting.add(write);
                 return;
             }
             used++;
             guard = pollAlive();
-        } finally {
-            lock.unlock();
         }
         write.accept(guard);
     }
 
     /** Forgets a write that has ended while it waited. It may still get a guard, which it has to release. */
-    void leave(Consumer<Optional<GuardKey>> write) {
-        lock.lock();
-        try {
-            waiting.remove(write);
-        } finally {
-            lock.unlock();
-        }
+    synchronized void leave(Consumer<Optional<GuardKey>> write) {
+        waiting.remove(write);
     }
 
     /** Ends a write, and returns its guard unless that was lost. */
     void release(Optional<GuardKey> guard) {
         Consumer<Optional<GuardKey>> next;
         Optional<GuardKey> its;
-        lock.lock();
-        try {
+        synchronized (this) {
             guard.ifPresent(free::push);
             if (waiting.isEmpty()) {
                 used--;
@@ -68,8 +57,6 @@ final class GuardPool {
             next = waiting.iterator().next();
             waiting.remove(next);
             its = pollAlive();
-        } finally {
-            lock.unlock();
         }
         handovers.execute(() -> next.accept(its));
     }
