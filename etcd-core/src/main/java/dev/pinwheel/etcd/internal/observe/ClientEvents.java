@@ -10,7 +10,6 @@ import dev.pinwheel.etcd.internal.failover.RingChange;
 import dev.pinwheel.etcd.internal.failover.Targets;
 import dev.pinwheel.etcd.internal.observe.ReportedSuspects.Suspicion;
 import dev.pinwheel.etcd.internal.runtime.ClientRuntime;
-import dev.pinwheel.etcd.internal.runtime.SystemRuntime;
 import dev.pinwheel.etcd.spi.ServerText;
 import dev.pinwheel.etcd.spi.TransportException;
 import java.lang.System.Logger.Level;
@@ -50,11 +49,6 @@ public final class ClientEvents {
 
     /** A reported outage. It began at a reading of the runtime's clock. */
     record Outage(long began, String reason) {}
-
-    /** Calls the listeners on the executor. */
-    public ClientEvents(List<ClientListener> listeners, Executor executor) {
-        this(listeners, executor, List::of, new SystemRuntime());
-    }
 
     /** Calls the listeners on the executor, and tells them about whole endpoints, not about single targets. */
     public ClientEvents(

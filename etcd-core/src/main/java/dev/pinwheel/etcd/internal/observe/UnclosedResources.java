@@ -88,14 +88,14 @@ public final class UnclosedResources {
 
     private Tracking add(Tracked one) {
         tracked.add(one);
-        if (isChecking.compareAndSet(false, true)) {
-            checkLater();
-        }
+        checkLater();
         return one;
     }
 
     private void checkLater() {
-        timer.after(INTERVAL, this::check);
+        if (!tracked.isEmpty() && isChecking.compareAndSet(false, true)) {
+            timer.after(INTERVAL, this::check);
+        }
     }
 
     private void check() {
@@ -106,13 +106,7 @@ public final class UnclosedResources {
                 forgotten.close.ifPresent(callbacks::execute);
             }
         }
-        if (!tracked.isEmpty()) {
-            checkLater();
-            return;
-        }
         isChecking.set(false);
-        if (!tracked.isEmpty() && isChecking.compareAndSet(false, true)) {
-            checkLater();
-        }
+        checkLater();
     }
 }

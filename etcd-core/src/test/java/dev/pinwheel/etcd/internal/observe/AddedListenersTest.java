@@ -3,6 +3,7 @@ package dev.pinwheel.etcd.internal.observe;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pinwheel.etcd.ClientListener;
+import dev.pinwheel.etcd.internal.runtime.SystemRuntime;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -13,7 +14,7 @@ import org.junit.jupiter.api.Test;
 /** Listeners that come and go while events wait for the executor (O3.2). */
 class AddedListenersTest {
     private final Queue<Runnable> tasks = new ArrayDeque<>();
-    private final ClientEvents events = new ClientEvents(List.of(), tasks::add);
+    private final ClientEvents events = new ClientEvents(List.of(), tasks::add, List::of, new SystemRuntime());
     private final List<String> heard = new ArrayList<>();
     private final ClientListener listener = new ClientListener() {
         @Override

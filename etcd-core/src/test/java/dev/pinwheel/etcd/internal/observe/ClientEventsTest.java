@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pinwheel.etcd.ClientListener;
 import dev.pinwheel.etcd.internal.protocol.Request;
+import dev.pinwheel.etcd.internal.runtime.SystemRuntime;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -17,7 +18,7 @@ class ClientEventsTest {
 
     @Test
     void repeatedSuspicionInAnOutage_isLoggedOnce() {
-        ClientEvents events = new ClientEvents(List.of(), Runnable::run);
+        ClientEvents events = new ClientEvents(List.of(), Runnable::run, List::of, new SystemRuntime());
         List<String> lines = new CopyOnWriteArrayList<>();
         Logger log = Logger.getLogger("dev.pinwheel.etcd");
         log.setFilter(line -> lines.add(line.getMessage()));
@@ -49,7 +50,7 @@ class ClientEventsTest {
                 lost.add(name);
             }
         };
-        ClientEvents events = new ClientEvents(List.of(listener), later::add);
+        ClientEvents events = new ClientEvents(List.of(listener), later::add, List::of, new SystemRuntime());
 
         for (int i = 0; i < 200_000; i++) {
             events.attemptFailed(Request.read("/"), ENDPOINT, Duration.ZERO, "refused");

@@ -7,6 +7,7 @@ import static dev.pinwheel.etcd.internal.client.VirtualTime.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pinwheel.etcd.ClientListener;
+import dev.pinwheel.etcd.internal.runtime.SystemRuntime;
 import dev.pinwheel.etcd.internal.runtime.Timer;
 import java.lang.ref.Reference;
 import java.util.List;
@@ -21,7 +22,9 @@ class UnclosedResourcesTest {
     void unreachableResource_isClosedAndReported() {
         try (Timer timer = new Timer(runtime())) {
             UnclosedResources unclosed = new UnclosedResources(
-                    timer, Runnable::run, new ClientEvents(List.of(new Listener()), Runnable::run));
+                    timer,
+                    Runnable::run,
+                    new ClientEvents(List.of(new Listener()), Runnable::run, List::of, new SystemRuntime()));
             Object kept = new Object();
             try {
                 unclosed.track(kept, "the kept one", () -> reports.add("closed the kept one"));

@@ -3,10 +3,7 @@ package dev.pinwheel.etcd.internal.v2.watch;
 import dev.pinwheel.etcd.internal.v2.nodes.KeySpace;
 import dev.pinwheel.etcd.v2.keys.Node;
 import dev.pinwheel.etcd.v2.keys.WatchEvent;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
-import java.util.Iterator;
 import java.util.List;
 
 /**
@@ -14,14 +11,6 @@ import java.util.List;
  * namespace, because all keys below are gone.
  */
 record EventsInNamespace(KeySpace space) {
-
-    /** A node whose children are being shown. */
-    private record Open(Node node, Iterator<Node> children, List<Node> shown) {
-        static Open of(Node node) {
-            return new Open(
-                    node, node.nodes().iterator(), new ArrayList<>(node.nodes().size()));
-        }
-    }
 
     WatchEvent show(WatchEvent event) {
         if (event instanceof WatchEvent.Change change) {
@@ -51,29 +40,27 @@ record EventsInNamespace(KeySpace space) {
 
     /** Works without recursion, because a tree can be deeper than the thread's stack. */
     private Node show(Node root) {
-        Deque<Open> open = new ArrayDeque<>();
-        open.push(Open.of(root));
-        while (true) {
-            Open last = open.element();
-            if (last.children().hasNext()) {
-                open.push(Open.of(last.children().next()));
-                continue;
-            }
-            Node shown = shown(open.pop());
-            if (open.isEmpty()) {
-                return shown;
-            }
-            open.element().shown().add(shown);
+        List<Node> all = new ArrayList<>(List.of(root));
+        for (int i = 0; i < all.size(); i++) {
+            all.addAll(all.get(i).nodes());
         }
+        // From the end, each node finds its children already shown, just before those of the next node.
+        int end = all.size();
+        for (int i = all.size() - 1; i >= 0; i--) {
+            Node node = all.get(i);
+            int start = end - node.nodes().size();
+            all.set(i, show(node, all.subList(start, end)));
+            end = start;
+        }
+        return all.get(0);
     }
 
-    private Node shown(Open done) {
-        Node node = done.node();
+    private Node show(Node node, List<Node> children) {
         return new Node(
                 show(node.key()),
                 node.value(),
                 node.dir(),
-                done.shown(),
+                children,
                 node.createdIndex(),
                 node.modifiedIndex(),
                 node.expiration(),

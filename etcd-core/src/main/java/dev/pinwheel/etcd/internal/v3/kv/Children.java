@@ -18,7 +18,6 @@ import java.util.stream.IntStream;
  * @param prefix empty, or ends with a slash
  */
 record Children(KvView view, String prefix) {
-    private static final int ATTEMPTS = 3;
     private static final int MAX_READS = 128; // As many as etcd accepts in a transaction by default.
 
     private record Found(List<Get.Result> results, long revision, String cluster) {}
@@ -30,17 +29,9 @@ record Children(KvView view, String prefix) {
 
     /** Each request has the deadline of the calls. */
     Steps<List<String>> steps(Calls calls) {
-        return attempt(calls, ATTEMPTS);
-    }
-
-    /** If the cluster has compacted the revision of the first request, begins again. */
-    private Steps<List<String>> attempt(Calls calls, int attemptsLeft) {
-        ChildSearch search = new ChildSearch(Bytes.utf8(prefix), ranges());
-        return readOn(calls, search, 0, SameClusterCheck.UNKNOWN, MAX_READS).then(Steps::done, failure -> {
-            if (attemptsLeft > 1 && Refusals.is(failure, Reason.COMPACTED)) {
-                return attempt(calls, attemptsLeft - 1);
-            }
-            throw failure;
+        return LongReads.againIfCompacted(() -> {
+            ChildSearch search = new ChildSearch(Bytes.utf8(prefix), ranges());
+            return readOn(calls, search, 0, LongReads.UNKNOWN_CLUSTER, MAX_READS);
         });
     }
 
@@ -67,7 +58,7 @@ record Children(KvView view, String prefix) {
         Steps<Found> request = options -> request(reads).start(options.until(calls.newDeadline()));
         return request.then(
                 found -> {
-                    String source = SameClusterCheck.require(cluster, found.cluster());
+                    String source = LongReads.requireCluster(cluster, found.cluster());
                     found.results().forEach(search::found);
                     return readOn(calls, search, revision == 0 ? found.revision() : revision, source, maxReads);
                 },

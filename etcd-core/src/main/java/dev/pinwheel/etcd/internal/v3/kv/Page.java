@@ -50,7 +50,7 @@ record Page(List<KeyValue> entries, WatchPosition position, Optional<Request> ne
                 throw new IllegalArgumentException("a scan reads entries in key order; leave out countOnly() and"
                         + " sortBy(), or use get, which returns everything in one response");
             }
-            return new Request(get, FIRST_SIZE, 0, PageWidth.UNKNOWN, hidden, SameClusterCheck.UNKNOWN);
+            return new Request(get, FIRST_SIZE, 0, PageWidth.UNKNOWN, hidden, LongReads.UNKNOWN_CLUSTER);
         }
 
         /** Returns how to read the page. If the response is too large, it asks for fewer entries. */
@@ -100,7 +100,7 @@ record Page(List<KeyValue> entries, WatchPosition position, Optional<Request> ne
 
         /** Returns the page of a read that has reached to {@code end}, or without one to the end of the scan. */
         private Page page(Get.Result result, Optional<Bytes> end) {
-            String source = SameClusterCheck.require(cluster, result.header().clusterId());
+            String source = LongReads.requireCluster(cluster, result.header().clusterId());
             List<KeyValue> all = result.entries();
             List<KeyValue> entries = hidden.isEmpty()
                     ? all

@@ -1,10 +1,8 @@
 package dev.pinwheel.etcd.internal.v3.kv;
 
-import dev.pinwheel.etcd.RefusedException.Reason;
 import dev.pinwheel.etcd.internal.engine.ApiCall;
 import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.engine.Steps;
-import dev.pinwheel.etcd.internal.v3.Refusals;
 import dev.pinwheel.etcd.internal.v3.watch.RangeRead;
 import dev.pinwheel.etcd.internal.v3.watch.RangeReader;
 import dev.pinwheel.etcd.internal.v3.watch.WatchedRange;
@@ -23,7 +21,6 @@ import java.util.concurrent.CompletableFuture;
  */
 record RangeReads(Calls calls, KvOperations operations, KeyRange range, Optional<KeyRange> hidden)
         implements RangeReader {
-    private static final int ATTEMPTS = 3;
 
     /** Returns what a watch of the range needs. */
     static WatchedRange of(KeyRange range, Calls calls, KvOperations operations, Optional<KeyRange> hidden) {
@@ -33,7 +30,7 @@ record RangeReads(Calls calls, KvOperations operations, KeyRange range, Optional
 
     @Override
     public Steps<RangeRead> read(boolean withEntries) {
-        return withEntries ? entries(ATTEMPTS) : revision();
+        return withEntries ? entries() : revision();
     }
 
     @Override
@@ -68,15 +65,8 @@ record RangeReads(Calls calls, KvOperations operations, KeyRange range, Optional
                 .map(result -> new RangeRead(List.of(), result.position()));
     }
 
-    /** Reads all pages. If the cluster has compacted the revision of the first one, begins again. */
-    private Steps<RangeRead> entries(int attemptsLeft) {
-        return pages(Page.Request.first(Get.range(range), hidden), new ArrayList<>())
-                .then(Steps::done, failure -> {
-                    if (attemptsLeft > 1 && Refusals.is(failure, Reason.COMPACTED)) {
-                        return entries(attemptsLeft - 1);
-                    }
-                    throw failure;
-                });
+    private Steps<RangeRead> entries() {
+        return LongReads.againIfCompacted(() -> pages(Page.Request.first(Get.range(range), hidden), new ArrayList<>()));
     }
 
     private Steps<RangeRead> pages(Page.Request next, List<KeyValue> entries) {

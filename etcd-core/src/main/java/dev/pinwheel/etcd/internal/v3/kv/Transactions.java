@@ -107,13 +107,11 @@ final class Transactions {
         return answer.result();
     }
 
-    private static DeadlineExceededException explained(DeadlineExceededException late, int conflicts) {
+    private static EtcdException explained(DeadlineExceededException late, int conflicts) {
         String text = "the transaction was repeated " + conflicts + " times, because other clients changed keys that it"
                 + " had read; " + late.getMessage();
-        DeadlineExceededException explained = late.outcome() == Outcome.UNKNOWN
-                ? new DeadlineExceededException(text, late.wasApplied())
-                : new DeadlineExceededException(text, late.outcome());
-        explained.addSuppressed(late);
-        return explained;
+        return late.outcome() == Outcome.UNKNOWN
+                ? RestatedFailures.of(late, text, late.wasApplied())
+                : RestatedFailures.of(late, text, late.outcome());
     }
 }

@@ -1,7 +1,6 @@
 package dev.pinwheel.etcd.internal.v3.wire;
 
 import dev.pinwheel.etcd.internal.v3.wire.KvResponses.TxnParts;
-import dev.pinwheel.etcd.v3.kv.Header;
 import dev.pinwheel.etcd.v3.kv.Operation;
 import dev.pinwheel.etcd.v3.kv.OperationResult;
 import dev.pinwheel.etcd.v3.kv.Txn;
@@ -52,18 +51,13 @@ public record MergedTxn(Txn own, Optional<Txn> inner, Txn callers) {
             return new Result(split(Namespace.NONE, own, parts, Txn.when()).own(), nothing);
         }
         Txn.Result reached = new Txn.Result(parts.header(), true, List.of());
-        return new Result(
-                reached,
-                split(namespace, inner.get(), nested(parts, parts.header())).callers());
+        return new Result(reached, split(namespace, inner.get(), nested(parts)).callers());
     }
 
-    private static TxnParts nested(TxnParts outer, Header header) throws MalformedMessageException {
+    private static TxnParts nested(TxnParts outer) throws MalformedMessageException {
         for (ProtoReader result : outer.results()) {
-            while (result.next()) {
-                if (result.field() == NESTED_TXN) {
-                    return TxnParts.read(result.message(), header);
-                }
-                result.skip();
+            if (result.next(NESTED_TXN)) {
+                return TxnParts.read(result.message(), outer.header());
             }
         }
         throw new MalformedMessageException("the response has no result for the inner transaction");

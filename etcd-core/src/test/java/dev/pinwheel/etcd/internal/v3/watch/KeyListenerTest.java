@@ -72,7 +72,7 @@ class KeyListenerTest {
                 failures.add(failure);
             }
         };
-        ClientEvents events = new ClientEvents(List.of(reports), Runnable::run);
+        ClientEvents events = new ClientEvents(List.of(reports), Runnable::run, List::of, new SystemRuntime());
         return new KeyListener(copy, listener, callbacks::add, new SystemRuntime(), events).start();
     }
 

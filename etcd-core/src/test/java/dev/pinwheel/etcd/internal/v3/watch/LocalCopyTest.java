@@ -9,6 +9,7 @@ import dev.pinwheel.etcd.ClientListener;
 import dev.pinwheel.etcd.WatchPosition;
 import dev.pinwheel.etcd.WatchPosition.ApiVersion;
 import dev.pinwheel.etcd.internal.observe.ClientEvents;
+import dev.pinwheel.etcd.internal.runtime.SystemRuntime;
 import dev.pinwheel.etcd.v3.kv.KeyValue;
 import dev.pinwheel.etcd.v3.watch.WatchEvent;
 import java.lang.management.ManagementFactory;
@@ -104,7 +105,8 @@ class LocalCopyTest {
                 failures.add(failure);
             }
         };
-        return new ChangeListeners(copy, executor, new ClientEvents(List.of(reports), Runnable::run));
+        return new ChangeListeners(
+                copy, executor, new ClientEvents(List.of(reports), Runnable::run, List::of, new SystemRuntime()));
     }
 
     private void see(List<KeyValue> entries) {
