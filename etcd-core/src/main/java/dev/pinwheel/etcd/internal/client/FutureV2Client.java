@@ -24,14 +24,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /** The asynchronous client for the v2 API, or a view of it. Thread-safe. */
-final class FutureV2Client implements AsyncEtcdV2Client {
-    private final V2Parts parts;
-    private final Calls calls;
-
-    FutureV2Client(V2Parts parts, Calls calls) {
-        this.parts = parts;
-        this.calls = calls;
-    }
+record FutureV2Client(V2Parts parts, Calls calls) implements AsyncEtcdV2Client {
 
     @Override
     public AsyncKeysApi keys() {

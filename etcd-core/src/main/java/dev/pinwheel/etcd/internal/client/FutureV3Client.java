@@ -3,6 +3,7 @@ package dev.pinwheel.etcd.internal.client;
 import dev.pinwheel.etcd.Outcome;
 import dev.pinwheel.etcd.internal.engine.BackgroundWork;
 import dev.pinwheel.etcd.internal.engine.Calls;
+import dev.pinwheel.etcd.internal.runtime.SeparateThread;
 import dev.pinwheel.etcd.internal.v3.kv.FutureKv;
 import dev.pinwheel.etcd.internal.v3.kv.KvView;
 import dev.pinwheel.etcd.internal.v3.lock.FutureElections;
@@ -12,22 +13,12 @@ import dev.pinwheel.etcd.v3.AsyncEtcdClient;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import dev.pinwheel.etcd.v3.kv.AsyncKv;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadFactory;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** The v3 client with futures, or a view of it. Thread-safe. */
-final class FutureV3Client implements AsyncEtcdClient {
-    private final EtcdClient blocking;
-    private final V3Parts parts;
-    private final Calls calls;
-    private final String namespace;
-
-    FutureV3Client(EtcdClient blocking, V3Parts parts, Calls calls, String namespace) {
-        this.blocking = blocking;
-        this.parts = parts;
-        this.calls = calls;
-        this.namespace = namespace;
-    }
+record FutureV3Client(EtcdClient blocking, V3Parts parts, Calls calls, String namespace) implements AsyncEtcdClient {
 
     @Override
     public AsyncKv kv() {
@@ -69,7 +60,7 @@ final class FutureV3Client implements AsyncEtcdClient {
     }
 
     private <T> CompletableFuture<T> onSeparateThread(Supplier<T> work) {
-        return calls.start(
-                BackgroundWork.of("the call", () -> SeparateThread.run(calls.runtime(), work), Outcome.UNKNOWN));
+        ThreadFactory threads = calls.runtime().threads("etcd-call");
+        return calls.start(BackgroundWork.of("the call", () -> SeparateThread.run(threads, work), Outcome.UNKNOWN));
     }
 }

@@ -3,16 +3,14 @@ package dev.pinwheel.etcd.internal.client;
 import dev.pinwheel.etcd.spi.HttpRequest;
 import dev.pinwheel.etcd.spi.ResponseListener;
 import dev.pinwheel.etcd.spi.Transport;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Creates a transport for the first request, because an unused one would have threads, too. Thread-safe. */
 final class LazyTransport implements Transport {
     private final Supplier<Transport> factory;
-    private final ReentrantLock lock = new ReentrantLock();
     private volatile @Nullable Transport created;
-    private boolean isClosed; // Guarded by the lock.
+    private boolean isClosed; // Guarded by this object.
 
     LazyTransport(Supplier<Transport> factory) {
         this.factory = factory;
@@ -20,34 +18,23 @@ final class LazyTransport implements Transport {
 
     @Override
     public void execute(HttpRequest request, ResponseListener listener) {
-        transport().execute(request, listener);
+        Transport known = created;
+        (known == null ? create() : known).execute(request, listener);
     }
 
-    private Transport transport() {
-        Transport known = created;
-        if (known != null) {
-            return known;
+    private synchronized Transport create() {
+        Transport first = created == null ? factory.get() : created;
+        created = first;
+        if (isClosed) {
+            first.close(); // It refuses requests from now on.
         }
-        lock.lock();
-        try {
-            Transport first = created == null ? factory.get() : created;
-            created = first;
-            if (isClosed) {
-                first.close(); // It refuses requests from now on.
-            }
-            return first;
-        } finally {
-            lock.unlock();
-        }
+        return first;
     }
 
     @Override
     public void close() {
-        lock.lock();
-        try {
+        synchronized (this) {
             isClosed = true;
-        } finally {
-            lock.unlock();
         }
         Transport known = created;
         if (known != null) {

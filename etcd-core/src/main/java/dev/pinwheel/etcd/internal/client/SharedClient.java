@@ -10,6 +10,7 @@ import dev.pinwheel.etcd.EndpointHealth;
 import dev.pinwheel.etcd.internal.cluster.Cluster;
 import dev.pinwheel.etcd.internal.cluster.QuorumWait;
 import dev.pinwheel.etcd.internal.engine.Calls;
+import dev.pinwheel.etcd.internal.runtime.Durations;
 import java.net.URI;
 import java.time.Duration;
 import java.util.Arrays;
@@ -29,10 +30,7 @@ abstract class SharedClient implements ClusterClient {
 
     /** Returns calls with a deadline for each. */
     static Calls within(Calls calls, Duration deadline) {
-        if (deadline.isNegative() || deadline.isZero()) {
-            throw new IllegalArgumentException("deadline is " + deadline
-                    + "; give a time above zero, or use the client itself for calls without one");
-        }
+        Durations.requirePositive("deadline", deadline, "or use the client itself for calls without one");
         return calls.withinChosen(deadline, false);
     }
 

@@ -22,6 +22,7 @@ import dev.pinwheel.etcd.internal.failover.Endpoints;
 import dev.pinwheel.etcd.internal.failover.ProbeSettings;
 import dev.pinwheel.etcd.internal.failover.Rings;
 import dev.pinwheel.etcd.internal.runtime.ClientRuntime;
+import dev.pinwheel.etcd.internal.runtime.Durations;
 import dev.pinwheel.etcd.spi.Capability;
 import dev.pinwheel.etcd.spi.TlsConfig;
 import dev.pinwheel.etcd.spi.TransportConfig;
@@ -177,11 +178,7 @@ abstract class SharedClientBuilder<B extends ClientBuilder<B, C>, C extends Clus
 
     @Override
     public B deadline(Duration longest) {
-        if (longest.isNegative() || longest.isZero()) {
-            throw new IllegalArgumentException(
-                    "deadline is " + longest + "; give a time above zero, or none for the default");
-        }
-        deadline = Optional.of(longest);
+        deadline = Optional.of(Durations.requirePositive("deadline", longest, "or none for the default"));
         return self();
     }
 
@@ -192,33 +189,31 @@ abstract class SharedClientBuilder<B extends ClientBuilder<B, C>, C extends Clus
 
     @Override
     public B responseTimeout(Duration timeout) {
-        if (timeout.isNegative()) {
-            throw new IllegalArgumentException(
-                    "responseTimeout is " + timeout + "; give a positive time, or zero to wait without limit");
-        }
-        responseTimeout = timeout;
+        responseTimeout = zeroOrMore("responseTimeout", timeout, "to wait without limit");
         isResponseTimeoutGiven = true;
         return self();
     }
 
     @Override
     public B livenessProbeAfter(Duration wait) {
-        if (wait.isNegative()) {
-            throw new IllegalArgumentException(
-                    "livenessProbeAfter is " + wait + "; give a positive time, or zero for no such probes");
-        }
+        zeroOrMore("livenessProbeAfter", wait, "for no such probes");
         probes = new ProbeSettings(wait, probes.quorumInterval());
         return self();
     }
 
     @Override
     public B quorumProbeInterval(Duration interval) {
-        if (interval.isNegative()) {
-            throw new IllegalArgumentException(
-                    "quorumProbeInterval is " + interval + "; give a positive time, or zero for no such probes");
-        }
+        zeroOrMore("quorumProbeInterval", interval, "for no such probes");
         probes = new ProbeSettings(probes.livenessAfter(), interval);
         return self();
+    }
+
+    private static Duration zeroOrMore(String option, Duration time, String meaningOfZero) {
+        if (time.isNegative()) {
+            throw new IllegalArgumentException(
+                    option + " is " + time + "; give a positive time, or zero " + meaningOfZero);
+        }
+        return time;
     }
 
     @Override

@@ -4,10 +4,11 @@ import static java.util.Objects.requireNonNull;
 
 import dev.pinwheel.etcd.Credentials;
 import dev.pinwheel.etcd.internal.engine.CredentialsSource;
+import dev.pinwheel.etcd.internal.runtime.ClientClosed;
 import dev.pinwheel.etcd.internal.runtime.ClientRuntime;
-import dev.pinwheel.etcd.internal.runtime.Futures;
+import dev.pinwheel.etcd.internal.runtime.Durations;
 import dev.pinwheel.etcd.internal.runtime.Pauses;
-import dev.pinwheel.etcd.internal.runtime.Timer;
+import dev.pinwheel.etcd.internal.runtime.SeparateThread;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
@@ -33,33 +34,24 @@ final class SuppliedCredentials implements CredentialsSource {
 
     @Override
     public CompletableFuture<Credentials> ask(Pauses pauses) {
-        CompletableFuture<Credentials> result = new CompletableFuture<>();
-        Thread thread = threads.newThread(() -> Futures.guard(() -> supply(result), result::completeExceptionally));
-        Timer.Task limit = pauses.after(TIMEOUT, () -> {
-            String message = "the supplier has not returned within " + TIMEOUT.toSeconds() + " s";
-            if (result.completeExceptionally(new TimeoutException(message))) {
-                thread.interrupt();
-            }
-        });
-        Futures.whenDone(result, (credentials, failure) -> limit.cancel());
-        Futures.guard(thread::start, result::completeExceptionally);
+        if (pauses.isClosed()) {
+            return CompletableFuture.failedFuture(ClientClosed.exception());
+        }
+        CompletableFuture<Credentials> result = SeparateThread.run(threads, this::supply);
+        String late = "the supplier has not returned within " + Durations.text(TIMEOUT);
+        pauses.after(TIMEOUT, () -> result.completeExceptionally(new TimeoutException(late)))
+                .cancelWhenDone(result);
         return result;
     }
 
-    private void supply(CompletableFuture<Credentials> result) {
-        if (result.isDone()) {
-            return; // The client is closed.
-        }
+    private Credentials supply() {
         if (!permits.tryAcquire()) {
             throw new IllegalStateException(MAX_THREADS + " earlier calls of the supplier have not returned");
         }
-        Credentials credentials;
         try {
-            credentials = supplier.get();
+            return requireNonNull(supplier.get(), "the supplier has returned null");
         } finally {
             permits.release();
-            Thread.interrupted(); // This thread goes on with the calls that wait.
         }
-        result.complete(requireNonNull(credentials, "the supplier has returned null"));
     }
 }

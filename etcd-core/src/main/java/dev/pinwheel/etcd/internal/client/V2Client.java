@@ -18,23 +18,16 @@ import dev.pinwheel.etcd.v2.keys.KeysApi;
 import dev.pinwheel.etcd.v2.members.MembersApi;
 import dev.pinwheel.etcd.v2.stats.StatsApi;
 import java.time.Duration;
-import java.util.Optional;
 
 /** The blocking client for the v2 API, or a view of it. Thread-safe. */
 final class V2Client extends SharedClient implements EtcdV2Client {
     private final V2Parts parts;
     private final BlockingKeys keys;
 
-    private V2Client(V2Parts parts, Calls calls, Runnable close) {
+    V2Client(V2Parts parts, Calls calls, Runnable close) {
         super(parts.cluster(), calls, close);
         this.parts = parts;
         this.keys = new BlockingKeys(calls, parts.keys(), parts.watches());
-    }
-
-    /** Returns the client that closes its parts. */
-    static V2Client owning(V2Parts parts, Optional<Duration> deadline) {
-        Calls calls = deadline.map(parts.calls()::within).orElse(parts.calls());
-        return new V2Client(parts, calls, parts::close);
     }
 
     @Override

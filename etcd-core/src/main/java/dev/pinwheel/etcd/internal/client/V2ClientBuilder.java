@@ -74,6 +74,6 @@ final class V2ClientBuilder extends SharedClientBuilder<EtcdV2Client.Builder, Et
     public EtcdV2Client build() {
         ClientConfig config = config(UnaryOperator.identity());
         V2Parts parts = V2Parts.create(config, curl.apply(config.newTransport()), redirectPolicy, unconditionalSets);
-        return V2Client.owning(parts, deadline());
+        return new V2Client(parts, deadline().map(parts.calls()::within).orElse(parts.calls()), parts::close);
     }
 }

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import dev.pinwheel.etcd.ClientStats;
 import dev.pinwheel.etcd.internal.engine.Calls;
+import dev.pinwheel.etcd.internal.runtime.Durations;
 import dev.pinwheel.etcd.internal.v3.admin.BlockingAuth;
 import dev.pinwheel.etcd.internal.v3.admin.BlockingMaintenance;
 import dev.pinwheel.etcd.internal.v3.admin.BlockingMembers;
@@ -28,15 +29,10 @@ final class V3Client extends SharedClient implements EtcdClient {
     private final V3Parts parts;
     private final String namespace;
 
-    private V3Client(V3Parts parts, Calls calls, String namespace, Runnable close) {
+    V3Client(V3Parts parts, Calls calls, String namespace, Runnable close) {
         super(parts.cluster(), calls, close);
         this.parts = parts;
         this.namespace = namespace;
-    }
-
-    /** Returns the client that closes its parts. The calls have its default deadline. */
-    static V3Client owning(V3Parts parts, Calls calls) {
-        return new V3Client(parts, calls, "", () -> parts.close(calls));
     }
 
     V3Parts parts() {
@@ -85,10 +81,8 @@ final class V3Client extends SharedClient implements EtcdClient {
 
     @Override
     public EtcdClient withDeadline(Duration deadline) {
-        if (deadline.isNegative() || deadline.isZero()) {
-            throw new IllegalArgumentException("deadline is " + deadline
-                    + "; give a time above zero, or use the client itself, which has the deadline of its builder");
-        }
+        Durations.requirePositive(
+                "deadline", deadline, "or use the client itself, which has the deadline of its builder");
         // Connections and threads belong to the client that was built, so closing a view does nothing.
         return new V3Client(parts, within(parts.calls(), deadline), namespace, () -> {});
     }

@@ -44,6 +44,6 @@ final class V3ClientBuilder extends SharedClientBuilder<EtcdClient.Builder, Etcd
         Calls calls = deadline()
                 .map(chosen -> parts.calls().withinChosen(chosen, true))
                 .orElseGet(() -> parts.calls().withinByDefault(DEFAULT_DEADLINE, DEFAULT_FIRST_DEADLINE));
-        return V3Client.owning(parts, calls);
+        return new V3Client(parts, calls, "", () -> parts.close(calls));
     }
 }

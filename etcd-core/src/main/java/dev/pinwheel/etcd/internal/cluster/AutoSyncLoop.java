@@ -2,6 +2,7 @@ package dev.pinwheel.etcd.internal.cluster;
 
 import dev.pinwheel.etcd.AutoSync;
 import dev.pinwheel.etcd.internal.engine.Environment;
+import dev.pinwheel.etcd.internal.runtime.Durations;
 import dev.pinwheel.etcd.internal.runtime.Futures;
 import dev.pinwheel.etcd.internal.runtime.Timer;
 import java.time.Duration;
@@ -17,27 +18,14 @@ public final class AutoSyncLoop implements AutoSync {
     private volatile boolean closed;
     private volatile Timer.Task next = Timer.Task.NEVER;
 
-    private AutoSyncLoop(ClusterSync sync, Environment environment, Duration interval) {
+    AutoSyncLoop(ClusterSync sync, Environment environment, Duration interval) {
         this.sync = sync;
         this.environment = environment;
-        this.interval = interval;
+        this.interval = Durations.requirePositive("interval", interval, "such as 1 min");
     }
 
-    /**
-     * Begins with a sync at once.
-     *
-     * @throws IllegalArgumentException if the interval is not above zero
-     */
-    static AutoSyncLoop start(ClusterSync sync, Environment environment, Duration interval) {
-        if (interval.isNegative() || interval.isZero()) {
-            throw new IllegalArgumentException("interval is " + interval + "; give a time above zero, such as 1 min");
-        }
-        AutoSyncLoop loop = new AutoSyncLoop(sync, environment, interval);
-        loop.round();
-        return loop;
-    }
-
-    private void round() {
+    /** Syncs, and then waits for the next round. Throws if the client is closed, which ends the loop. */
+    void round() {
         Futures.whenDone(
                 sync.run(),
                 (endpoints, failure) -> {
@@ -60,11 +48,7 @@ public final class AutoSyncLoop implements AutoSync {
 
     private void roundUnlessClosed() {
         if (!closed) {
-            try {
-                round();
-            } catch (IllegalStateException clientIsClosed) {
-                close();
-            }
+            round();
         }
     }
 

@@ -38,10 +38,10 @@ public final class Cluster {
         Probes probes = new Probes(engine);
         this.engine = engine;
         this.calls = new Calls(engine).onEngine();
-        this.sync = new ClusterSync(calls, protocol, probes, engine.lookups(), settings);
+        this.sync = new ClusterSync(calls, protocol, probes, engine.shared().lookups(), settings);
         this.health = new HealthCheck(calls, protocol, probes, engine::prepare);
         this.settings = settings;
-        engine.lookups().discoverWith(settings.discovery().map(search -> () -> rediscover(search)));
+        engine.shared().lookups().discoverWith(settings.discovery().map(search -> () -> rediscover(search)));
     }
 
     /** The endpoints in the order in which calls try them. */
@@ -54,7 +54,7 @@ public final class Cluster {
         engine.requireOpen();
         EndpointRing next = EndpointRing.shuffled(Endpoints.parse(endpoints, settings.usesTls()), calls.random());
         hasGivenEndpoints = true;
-        engine.lookups().discoverWith(Optional.empty());
+        engine.shared().lookups().discoverWith(Optional.empty());
         boolean isNew = engine.rings().replace(next);
         engine.forgetCluster();
         if (isNew) {
@@ -88,9 +88,11 @@ public final class Cluster {
         return BackgroundWork.bounded("sync", sync::run);
     }
 
-    /** Syncs until closed. */
+    /** Syncs at once, and then at intervals until closed. */
     public AutoSync autoSync(Duration interval) {
-        return AutoSyncLoop.start(sync, engine.environment(), interval);
+        AutoSyncLoop loop = new AutoSyncLoop(sync, engine.environment(), interval);
+        loop.round();
+        return loop;
     }
 
     /** Checks the health of every endpoint, all at the same time. Ends before the deadline passes. */

@@ -23,9 +23,4 @@ public record ClusterSettings(
         List<URI> bootstrap,
         Optional<Supplier<List<URI>>> discovery,
         boolean usesTls,
-        boolean isHttpAllowed) {
-
-    public ClusterSettings {
-        bootstrap = List.copyOf(bootstrap);
-    }
-}
+        boolean isHttpAllowed) {}

@@ -14,16 +14,15 @@ import dev.pinwheel.etcd.internal.failover.Probe;
 import dev.pinwheel.etcd.internal.failover.Rings;
 import dev.pinwheel.etcd.internal.failover.Targets;
 import dev.pinwheel.etcd.internal.health.Probes;
-import dev.pinwheel.etcd.internal.runtime.Futures;
+import dev.pinwheel.etcd.internal.runtime.SharedWork;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -35,7 +34,7 @@ public final class ClusterSync {
     private final Lookups lookups;
     private final Rings rings;
     private final ClusterSettings settings;
-    private final AtomicReference<@Nullable CompletableFuture<List<URI>>> running = new AtomicReference<>();
+    private final SharedWork<List<URI>> syncs = new SharedWork<>();
     private volatile List<URI> bootstrap;
 
     ClusterSync(Calls calls, ClusterProtocol protocol, Probes probes, Lookups lookups, ClusterSettings settings) {
@@ -66,24 +65,8 @@ public final class ClusterSync {
      */
     public CompletableFuture<List<URI>> run() {
         calls.options().requireOpen();
-        CompletableFuture<List<URI>> mine = new CompletableFuture<>();
-        CompletableFuture<List<URI>> first = running.compareAndExchange(null, mine);
-        if (first != null) {
-            return first.copy();
-        }
-        Futures.whenDone(start(), (endpoints, failure) -> {
-            running.set(null);
-            Futures.complete(mine, endpoints, failure);
-        });
-        return mine.copy();
-    }
-
-    private CompletableFuture<List<URI>> start() {
-        try {
-            return calls.startInBackground(protocol.members().then(this::use));
-        } catch (Throwable thrown) { // Otherwise all later syncs would join this one.
-            return CompletableFuture.failedFuture(thrown);
-        }
+        return syncs.startOrJoin(
+                () -> calls.startInBackground(protocol.members().then(this::use)));
     }
 
     private Steps<List<URI>> use(List<MemberAddress> members) {
@@ -107,15 +90,13 @@ public final class ClusterSync {
     /** Probes new endpoints before the client uses them. Those that do not respond become suspect (C5). */
     private Steps<List<URI>> probe(List<MemberAddress> members, SyncPlan plan) {
         long askedAt = calls.runtime().nanoTime();
-        Steps<Set<URI>> responding = options -> probes.responding(plan.endpoints());
-        return responding.then(reached -> {
-            if (reached.isEmpty()) {
+        Steps<Set<URI>> probed = options -> probes.silentOnes(plan.endpoints());
+        return probed.then(silent -> {
+            if (silent.containsAll(plan.endpoints())) {
                 throw useless("members of which none answers at the URLs that it advertises, " + plan.endpoints()
                         + "; map them in the builder with memberEndpoints(…)");
             }
             return findLeader(members).map(leader -> {
-                Set<URI> silent = new HashSet<>(plan.endpoints());
-                silent.removeAll(reached);
                 EndpointRing found = EndpointRing.shuffled(plan.endpoints(), calls.random())
                         .suspecting(silent)
                         .fallingBackTo(bootstrap);
@@ -161,7 +142,13 @@ public final class ClusterSync {
     SyncPlan plan(List<MemberAddress> members) {
         List<URI> known = new ArrayList<>(bootstrap);
         known.addAll(Targets.endpointsOf(rings.current().all()));
-        return SyncPlan.of(members, settings.mapping(), new HttpPermission(settings.isHttpAllowed(), known));
+        // A client with https endpoints must not send its password in clear text because a member advertises that (C9).
+        Predicate<URI> isHttps = endpoint -> endpoint.getScheme().equals("https");
+        boolean takesHttp = settings.isHttpAllowed() || known.stream().noneMatch(isHttps);
+        return SyncPlan.of(
+                members,
+                settings.mapping(),
+                endpoint -> takesHttp || isHttps.test(endpoint) || known.contains(endpoint));
     }
 
     private static String lines(List<SyncPlan.Skipped> skipped) {

@@ -7,6 +7,7 @@ import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.health.Probes;
 import dev.pinwheel.etcd.internal.runtime.Deadline;
 import dev.pinwheel.etcd.internal.runtime.Futures;
+import dev.pinwheel.etcd.internal.runtime.Pauses;
 import dev.pinwheel.etcd.spi.ServerText;
 import java.net.URI;
 import java.util.Collections;
@@ -23,53 +24,44 @@ import java.util.function.Supplier;
  * @param calls have no deadline
  * @param prepare finds the addresses of the endpoints, and perhaps their cluster
  */
-record HealthCheck(Calls calls, ClusterProtocol protocol, Probes probes, Supplier<CompletableFuture<?>> prepare) {
+record HealthCheck(Calls calls, ClusterProtocol protocol, Probes probes, Supplier<CompletableFuture<Boolean>> prepare) {
 
     /** Checks endpoints at the same time. */
     CompletableFuture<List<EndpointHealth>> check(List<URI> endpoints, Optional<Deadline> deadline) {
         Optional<Deadline> until = deadline.map(Deadline::withReserve);
-        return prepared(until)
-                .thenCompose(ready -> Futures.allOf(endpoints.stream()
-                        .map(endpoint -> check(endpoint, until))
-                        .toList()));
+        return prepared(until).thenCompose(ready -> Futures.forAll(endpoints, endpoint -> check(endpoint, until)));
     }
 
     /** Waits for the addresses and the identity of the cluster, but leaves most of the time to the checks. */
-    private CompletableFuture<?> prepared(Optional<Deadline> until) {
-        CompletableFuture<?> ready = prepare.get();
-        if (!ready.isDone() && until.isPresent()) {
-            calls.timer()
-                    .after(until.get().left().dividedBy(4), () -> ready.complete(null))
-                    .cancelWhenDone(ready);
-        }
-        return ready;
+    private CompletableFuture<Boolean> prepared(Optional<Deadline> until) {
+        CompletableFuture<Boolean> ready = prepare.get();
+        Pauses pauses = calls.options().environment().pauses();
+        return until.isEmpty() ? ready : pauses.completeAfter(until.get().left().dividedBy(4), ready, true);
     }
 
     /** Checks an endpoint, which is healthy as soon as one of its addresses is. Otherwise one that responds counts. */
     private CompletableFuture<EndpointHealth> check(URI endpoint, Optional<Deadline> until) {
-        List<CompletableFuture<EndpointHealth>> asked = calls.options().rings().current().targetsOf(endpoint).stream()
-                .map(target -> checkTarget(target, until))
-                .toList();
+        List<URI> targets = calls.options().rings().current().targetsOf(endpoint);
         CompletableFuture<EndpointHealth> best = new CompletableFuture<>();
-        asked.forEach(one -> Futures.onSuccess(one, health -> {
-            if (health.isHealthy()) {
-                best.complete(health);
-            }
-        }));
+        CompletableFuture<List<EndpointHealth>> asked = Futures.forAll(
+                targets,
+                target -> checkTarget(target, until).thenApply(health -> {
+                    if (health.isHealthy()) {
+                        best.complete(health);
+                    }
+                    return health;
+                }));
         Futures.forward(
-                Futures.allOf(asked)
-                        .thenApply(all -> Collections.min(all, Comparator.comparing(EndpointHealth::status))),
-                best);
+                asked.thenApply(all -> Collections.min(all, Comparator.comparing(EndpointHealth::status))), best);
         return best;
     }
 
     /** Checks a target. If it does not respond, that is the result, shortly before the deadline passes. */
     private CompletableFuture<EndpointHealth> checkTarget(URI target, Optional<Deadline> until) {
+        Optional<ApiCall<List<String>>> alarms = protocol.alarms();
         return probes.health(target, until)
-                .thenCompose(health -> health.isHealthy()
-                        ? protocol.alarms()
-                                .map(alarms -> withAlarms(target, health, alarms, until))
-                                .orElseGet(() -> CompletableFuture.completedFuture(health))
+                .thenCompose(health -> health.isHealthy() && alarms.isPresent()
+                        ? withAlarms(target, health, alarms.get(), until)
                         : CompletableFuture.completedFuture(health));
     }
 

@@ -13,6 +13,7 @@ import dev.pinwheel.etcd.internal.engine.Steps;
 import dev.pinwheel.etcd.internal.failover.Probe;
 import dev.pinwheel.etcd.internal.protocol.Protocol;
 import dev.pinwheel.etcd.internal.runtime.Deadline;
+import dev.pinwheel.etcd.internal.runtime.Durations;
 import dev.pinwheel.etcd.internal.runtime.Pauses;
 import java.time.Duration;
 import java.util.Optional;
@@ -32,18 +33,15 @@ public final class QuorumWait {
 
     /** A wait whose time begins now. */
     public QuorumWait(Calls calls, Duration atMost) {
-        if (atMost.isNegative() || atMost.isZero()) {
-            throw new IllegalArgumentException(
-                    "atMost is " + atMost + "; give a time above zero, or use health() to ask once");
-        }
+        Durations.requirePositive("atMost", atMost, "or use health() to ask once");
         this.calls = calls;
         this.deadline = Deadline.in(calls.runtime(), atMost);
     }
 
     /** Returns when a quorum has answered. */
     public void await() {
-        for (Duration pause = FIRST_PAUSE; !isAnswered(); pause = shorter(pause.multipliedBy(2), MAX_PAUSE)) {
-            calls.await(pause(shorter(pause, deadline.left())));
+        for (Duration pause = FIRST_PAUSE; !isAnswered(); pause = Durations.min(pause.multipliedBy(2), MAX_PAUSE)) {
+            calls.await(pause(Durations.min(pause, deadline.left())));
             if (deadline.left().isZero()) {
                 throw new DeadlineExceededException(
                         "etcd was not available within " + deadline.allowed().toMillis() + " ms: " + reason,
@@ -80,15 +78,7 @@ public final class QuorumWait {
         Pauses pauses = calls.options().environment().pauses();
         return BackgroundWork.of(
                 "the wait for the cluster",
-                () -> {
-                    CompletableFuture<Boolean> end = new CompletableFuture<>();
-                    pauses.after(time, () -> end.complete(true)).cancelWhenDone(end);
-                    return end;
-                },
+                () -> pauses.completeAfter(time, new CompletableFuture<>(), true),
                 Outcome.NOT_APPLIED);
-    }
-
-    private static Duration shorter(Duration one, Duration other) {
-        return one.compareTo(other) < 0 ? one : other;
     }
 }

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * Which endpoints follow from a list of members (C1, C5, C9).
@@ -26,12 +27,7 @@ record SyncPlan(List<URI> endpoints, List<Skipped> skipped) {
         }
     }
 
-    SyncPlan {
-        endpoints = List.copyOf(endpoints);
-        skipped = List.copyOf(skipped);
-    }
-
-    static SyncPlan of(List<MemberAddress> members, MemberEndpoints mapping, HttpPermission http) {
+    static SyncPlan of(List<MemberAddress> members, MemberEndpoints mapping, Predicate<URI> isSafe) {
         Set<URI> endpoints = new LinkedHashSet<>();
         List<Skipped> skipped = new ArrayList<>();
         for (MemberAddress member : members) {
@@ -45,18 +41,18 @@ record SyncPlan(List<URI> endpoints, List<Skipped> skipped) {
             }
             for (URI url : mapped) {
                 try {
-                    endpoints.add(usable(url, http));
+                    endpoints.add(usable(url, isSafe));
                 } catch (IllegalArgumentException unusable) {
                     skipped.add(new Skipped(member, String.valueOf(unusable.getMessage())));
                 }
             }
         }
-        return new SyncPlan(List.copyOf(endpoints), skipped);
+        return new SyncPlan(List.copyOf(endpoints), List.copyOf(skipped));
     }
 
-    private static URI usable(URI url, HttpPermission http) {
+    private static URI usable(URI url, Predicate<URI> isSafe) {
         URI endpoint = Endpoints.parse(url);
-        if (!http.permits(endpoint)) {
+        if (!isSafe.test(endpoint)) {
             throw new IllegalArgumentException(
                     ServerText.printable(endpoint.toString()) + " is not https, as the endpoints of this client are;"
                             + " start the member with an https URL in --advertise-client-urls, map it with memberEndpoints(…),"

@@ -79,7 +79,8 @@ abstract class Attempt implements ResponseListener {
         this.token = options.authorization().map(Authorization::value).orElse("");
         this.timeout = new AttemptTimeout(options, connection, request, mayMove, alternatives, this::abort);
         boolean isMarked = options.isCheck() || options.purpose() == CallOptions.Purpose.IDENTITY;
-        this.sent = connection.carry(request, token, options.deadline(), isMarked);
+        this.sent =
+                connection.carry(engine.protocol().httpRequest(endpoint, request, token, options.deadline()), isMarked);
         int bodyLimit = engine.settings().bodyLimit();
         this.body = new BodyBuffer(request.cutOffAt() == 0 ? bodyLimit : Math.min(bodyLimit, request.cutOffAt()));
     }
@@ -187,7 +188,7 @@ abstract class Attempt implements ResponseListener {
             engine.shared().first().answeredByEtcd();
             if (options.isForCluster()) {
                 connection.evidence().answered(request.kind(), timeout.progressedAt() - timeout.startedAt());
-                engine.monitor().answered(connection, request.kind(), timeout.progressedAt());
+                engine.health().monitor().answered(connection, request.kind(), timeout.progressedAt());
             }
         } else if (verdict instanceof RefusedToken) {
             engine.shared().first().answeredByEtcd();
@@ -214,7 +215,7 @@ abstract class Attempt implements ResponseListener {
     Optional<FailedAttempt> checkCluster(Origin origin) {
         boolean isChecked = options.needsOwnCluster() || options.purpose() == CallOptions.Purpose.LOGIN;
         Optional<String> exclusionReason =
-                isChecked ? engine.membership().check(connection.target(), origin) : Optional.empty();
+                isChecked ? engine.health().membership().check(connection.target(), origin) : Optional.empty();
         return exclusionReason.isPresent() && options.needsOwnCluster()
                 ? Optional.of(failures().foreign(exclusionReason.get()))
                 : Optional.empty();
@@ -251,7 +252,7 @@ abstract class Attempt implements ResponseListener {
         Throwable cause = failure.getCause();
         if (why != null) {
             if (head == null && !options.isCheck()) {
-                engine.monitor().unanswered(connection);
+                engine.health().monitor().unanswered(connection);
             }
             end(failures().aborted(why, failure, timeout.waited(), head != null));
         } else if (cause != null && (failure.kind() == Kind.LISTENER || cause instanceof VirtualMachineError)) {

@@ -7,6 +7,7 @@ import dev.pinwheel.etcd.internal.protocol.AttemptResult;
 import dev.pinwheel.etcd.internal.protocol.FailedAttempt;
 import dev.pinwheel.etcd.internal.protocol.InvalidResponse;
 import dev.pinwheel.etcd.internal.protocol.Request;
+import dev.pinwheel.etcd.internal.runtime.Durations;
 import dev.pinwheel.etcd.spi.TransportException;
 import dev.pinwheel.etcd.spi.TransportException.Kind;
 import dev.pinwheel.etcd.spi.support.StreamEndedException;
@@ -38,7 +39,7 @@ record AttemptFailures(CallOptions options, Connection connection, Request reque
     /** Returns the result of an exchange that the client has ended. */
     FailedAttempt aborted(Abort why, TransportException error, Duration waited, boolean hasHead) {
         String description = switch (why) {
-            case RESPONSE_TIMEOUT -> timedOut(error, DurationText.of(waited)) + optionOf(waited);
+            case RESPONSE_TIMEOUT -> timedOut(error, Durations.text(waited)) + optionOf(waited);
             case SUSPECT ->
                 hasHead
                         ? "the endpoint has become suspect"
@@ -46,7 +47,7 @@ record AttemptFailures(CallOptions options, Connection connection, Request reque
             case DEAD_CONNECTION -> "the connection fell silent, and a new one works";
             case NEW_TERM ->
                 "no response, and the cluster has had an election since; the request may have been received";
-            case BODY_STALLED -> "the body of the response paused for " + DurationText.of(waited) + optionOf(waited);
+            case BODY_STALLED -> "the body of the response paused for " + Durations.text(waited) + optionOf(waited);
             case BODY_TOO_LONG ->
                 "the response is longer than the body limit of "
                         + options.settings().bodyLimit()

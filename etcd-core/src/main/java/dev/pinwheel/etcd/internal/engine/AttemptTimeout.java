@@ -1,5 +1,8 @@
 package dev.pinwheel.etcd.internal.engine;
 
+import static dev.pinwheel.etcd.internal.runtime.Durations.max;
+import static dev.pinwheel.etcd.internal.runtime.Durations.min;
+
 import dev.pinwheel.etcd.internal.engine.CallOptions.Purpose;
 import dev.pinwheel.etcd.internal.engine.Health.Finding;
 import dev.pinwheel.etcd.internal.engine.Health.Waiting;
@@ -82,12 +85,12 @@ final class AttemptTimeout {
             Consumer<Abort> abort) {
         Optional<Deadline> deadline = options.deadline();
         this.options = options;
-        this.first = options.firstResponse();
+        this.first = options.shared().first();
         this.connection = connection;
         this.kind = request.kind();
         this.mayMove = mayMove;
         this.waitsForUploads = !mayMove || request.callBytes() > LARGE_REQUEST;
-        this.termBefore = options.membership().term();
+        this.termBefore = options.shared().identity().term();
         this.configured = options.responseTimeout();
         this.share = alternatives > 0 && deadline.isPresent() ? deadline.get().share(alternatives + 1) : Duration.ZERO;
         boolean isHurried = !share.isZero() && share.compareTo(HURRIED_SHARE) < 0 && isCompared();
@@ -177,7 +180,7 @@ final class AttemptTimeout {
         long since = isInBody ? progressedAt : startedAt;
         reportWait(since, now);
         if (waitsForUploads) {
-            uploadTime = longer(uploadTime, connection.evidence().uploadTime());
+            uploadTime = max(uploadTime, connection.evidence().uploadTime());
         }
         if (isWatchedWrite() && hasNewTerm(now)) {
             abort.accept(Abort.NEW_TERM);
@@ -193,8 +196,7 @@ final class AttemptTimeout {
     }
 
     private boolean isHeadOverdue(Moment now) {
-        Duration least =
-                isCompared() && !share.isZero() ? longer(share, MIN_SHARE).plus(uploadTime) : share;
+        Duration least = isCompared() && !share.isZero() ? max(share, MIN_SHARE).plus(uploadTime) : share;
         Duration allowed = first.allowed(flexible(configured), least, startedAt);
         Duration before = isHandedOver ? handOver : elapsed();
         return !allowed.isZero()
@@ -213,7 +215,7 @@ final class AttemptTimeout {
     }
 
     private Duration flexible(Duration limit) {
-        return isFlexible() ? longer(limit, connection.evidence().timeForCall()).plus(uploadTime) : limit;
+        return isFlexible() ? max(limit, connection.evidence().timeForCall()).plus(uploadTime) : limit;
     }
 
     /** A login costs the member much work, which goes on if the client gives up. */
@@ -258,7 +260,7 @@ final class AttemptTimeout {
             case LOGIN -> Waiting.LOGIN;
             case MEMBERS, ANY_SERVER, PROBE, IDENTITY, CHECK, CHECK_AS_USER -> Waiting.OTHER;
         };
-        waiting = options.endpointMonitor().waits(connection, what, step, this::found);
+        waiting = options.health().monitor().waits(connection, what, step, this::found);
         if (isStopped) {
             waiting.end();
         }
@@ -303,15 +305,7 @@ final class AttemptTimeout {
 
     /** Returns the shorter of two limits, of which zero stands for none. */
     private static Duration shorter(Duration one, Duration other) {
-        return one.isZero() || other.isZero() ? longer(one, other) : min(one, other);
-    }
-
-    private static Duration min(Duration one, Duration other) {
-        return one.compareTo(other) < 0 ? one : other;
-    }
-
-    private static Duration longer(Duration one, Duration other) {
-        return one.compareTo(other) < 0 ? other : one;
+        return one.isZero() || other.isZero() ? max(one, other) : min(one, other);
     }
 
     private void checkAfter(Duration delay, long now) {

@@ -1,8 +1,9 @@
 package dev.pinwheel.etcd.internal.engine;
 
 import dev.pinwheel.etcd.Credentials;
-import dev.pinwheel.etcd.EtcdException;
 import dev.pinwheel.etcd.Outcome;
+import dev.pinwheel.etcd.RefusedException;
+import dev.pinwheel.etcd.internal.failover.BackOff;
 import dev.pinwheel.etcd.internal.failover.Targets;
 import dev.pinwheel.etcd.internal.protocol.CallResult;
 import dev.pinwheel.etcd.internal.protocol.InternalFailure;
@@ -15,31 +16,39 @@ import dev.pinwheel.etcd.internal.protocol.RefusedLogin;
 import dev.pinwheel.etcd.internal.protocol.Request;
 import dev.pinwheel.etcd.internal.protocol.Response;
 import dev.pinwheel.etcd.internal.protocol.UnreadableResponseException;
+import dev.pinwheel.etcd.internal.runtime.Deadline;
+import dev.pinwheel.etcd.internal.runtime.Durations;
 import dev.pinwheel.etcd.internal.runtime.Futures;
+import dev.pinwheel.etcd.internal.runtime.SharedWork;
 import java.lang.System.Logger.Level;
 import java.net.URI;
+import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.BiConsumer;
-import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
+import java.util.function.Function;
 
 /**
  * The value of the Authorization header. When a server refuses it, one renewal replaces it for all calls: it asks for
  * the current credentials, and logs in if the API has logins (K4). Thread-safe.
  */
 public final class Authorization {
+    private static final Duration MAX_BACK_OFF = Duration.ofSeconds(5);
+
+    /** Refused logins in a row. Each costs etcd a password hash, so the next one waits for the back-off (K4.5). */
+    private record Refusal(Credentials credentials, RefusedLogin last, int count, Deadline backOff) {}
+
     private final Protocol protocol;
     private final Optional<CredentialsSource> source;
     private final Environment environment;
-    private final AtomicReference<@Nullable CompletableFuture<Optional<CallResult>>> running = new AtomicReference<>();
+    private final SharedWork<Optional<CallResult>> renewal = new SharedWork<>();
     private volatile String value;
     private volatile boolean isPassword;
 
     // Only the running renewal uses the fields below.
-    private final RefusedLogins refusals;
+    private final Map<URI, Refusal> refusals = new HashMap<>(); // A target of another cluster has other passwords.
     private boolean isSourceFailing;
 
     Authorization(Protocol protocol, Settings settings, Environment environment, List<URI> endpoints) {
@@ -48,7 +57,6 @@ public final class Authorization {
         this.protocol = protocol;
         this.source = settings.credentials();
         this.environment = environment;
-        this.refusals = new RefusedLogins(environment);
         this.value = source.isPresent() ? protocol.firstAuthorization(usesTls) : "";
     }
 
@@ -58,7 +66,7 @@ public final class Authorization {
     }
 
     public boolean isLoggingIn() {
-        return running.get() != null;
+        return renewal.isRunning();
     }
 
     /** Whether the header still has this password. Unlike a token, it cannot become valid through a renewal. */
@@ -72,91 +80,76 @@ public final class Authorization {
      * @param target where a login begins
      */
     CompletableFuture<Optional<CallResult>> renew(
-            String refused, URI target, BiConsumer<Request, Consumer<CallResult>> send) {
+            String refused, URI target, Function<Request, CompletableFuture<CallResult>> send) {
         if (!value.equals(refused)) {
-            return CompletableFuture.completedFuture(Optional.empty());
+            return ended(Optional.empty());
         }
-        Renewal mine = new Renewal(target, send);
-        CompletableFuture<Optional<CallResult>> first = running.compareAndExchange(null, mine.result);
-        if (first != null) {
-            return first;
-        }
-        Futures.guard(mine::start, mine::onInternalError);
-        return mine.result;
+        return renewal.startOrJoin(() -> askAndUse(target, send))
+                .exceptionally(
+                        thrown -> Optional.of(new InternalFailure(Futures.unwrapped(thrown), Outcome.NOT_APPLIED)));
     }
 
-    /** The steps of one renewal, in their order. */
-    private final class Renewal {
-        private final CompletableFuture<Optional<CallResult>> result = new CompletableFuture<>();
-        private final URI target;
-        private final BiConsumer<Request, Consumer<CallResult>> send;
+    private CompletableFuture<Optional<CallResult>> askAndUse(
+            URI target, Function<Request, CompletableFuture<CallResult>> send) {
+        CompletableFuture<Credentials> asked = source.orElseThrow().ask(environment.pauses());
+        return asked.handle((credentials, failure) -> Optional.ofNullable(failure))
+                .thenCompose(failure -> failure.isEmpty()
+                        ? use(asked.join(), target, send)
+                        : ended(sourceFailed(target, failure.get())));
+    }
 
-        Renewal(URI target, BiConsumer<Request, Consumer<CallResult>> send) {
-            this.target = target;
-            this.send = send;
+    private Optional<CallResult> sourceFailed(URI target, Throwable failure) {
+        if (environment.pauses().isClosed()) {
+            return Optional.empty(); // The next attempt finds the transport closed.
         }
+        // Watches and waiting locks go on, so that perhaps no caller sees the failure.
+        Level level = isSourceFailing ? Level.DEBUG : Level.WARNING;
+        isSourceFailing = true;
+        System.getLogger("dev.pinwheel.etcd").log(level, "the supplier of credentialsFrom has failed", failure);
+        return Optional.of(new NoCredentials(Targets.endpointOf(target), failure));
+    }
 
-        void start() {
-            Futures.whenDone(source.orElseThrow().ask(environment.pauses()), this::asked, this::onInternalError);
+    private CompletableFuture<Optional<CallResult>> use(
+            Credentials credentials, URI target, Function<Request, CompletableFuture<CallResult>> send) {
+        isSourceFailing = false;
+        Proof proof = protocol.proof(credentials);
+        if (proof instanceof Login login) {
+            Optional<Refusal> recent = refusal(credentials, target)
+                    .filter(refusal -> !refusal.backOff().left().isZero());
+            return recent.isPresent()
+                    ? ended(recent.map(Refusal::last))
+                    : send.apply(login.request()).thenApply(result -> loggedIn(credentials, target, login, result));
         }
+        isPassword = true;
+        value = ((Proof.Header) proof).value();
+        return ended(Optional.empty());
+    }
 
-        private void asked(Credentials credentials, @Nullable Throwable failure) {
-            if (failure == null) {
-                isSourceFailing = false;
-                use(credentials);
-            } else if (environment.pauses().isClosed()) {
-                end(Optional.empty()); // The next attempt finds the transport closed.
-            } else {
-                // Watches and waiting locks go on, so that perhaps no caller sees the failure.
-                Level level = isSourceFailing ? Level.DEBUG : Level.WARNING;
-                isSourceFailing = true;
-                System.getLogger("dev.pinwheel.etcd").log(level, "the supplier of credentialsFrom has failed", failure);
-                end(Optional.of(new NoCredentials(Targets.endpointOf(target), failure)));
-            }
+    private Optional<CallResult> loggedIn(Credentials credentials, URI target, Login login, CallResult result) {
+        if (!(result instanceof Response response)) {
+            return Optional.of(result);
         }
+        try {
+            value = login.reader().read(login.request(), response);
+            refusals.clear();
+            return Optional.empty();
+        } catch (UnreadableResponseException unreadable) {
+            return Optional.of(InvalidResponse.of(response, unreadable.fault(), unreadable.getCause()));
+        } catch (RefusedException refused) {
+            RefusedLogin last = new RefusedLogin(refused.reason(), String.valueOf(refused.getMessage()));
+            int count = refusal(credentials, target).map(Refusal::count).orElse(0) + 1;
+            Duration time = Durations.min(BackOff.before(count, environment.random()), MAX_BACK_OFF);
+            refusals.put(target, new Refusal(credentials, last, count, Deadline.in(environment.runtime(), time)));
+            return Optional.of(last);
+        }
+    }
 
-        private void use(Credentials credentials) {
-            Proof proof = protocol.proof(credentials);
-            if (proof instanceof Proof.Header header) {
-                isPassword = true;
-                value = header.value();
-                end(Optional.empty());
-            } else if (proof instanceof Login login) {
-                refusals.recent(target, credentials)
-                        .ifPresentOrElse(refusal -> end(Optional.of(refusal)), () -> logIn(credentials, login));
-            }
-        }
+    private Optional<Refusal> refusal(Credentials credentials, URI target) {
+        return Optional.ofNullable(refusals.get(target))
+                .filter(known -> known.credentials().equals(credentials));
+    }
 
-        private void logIn(Credentials credentials, Login login) {
-            send.accept(
-                    login.request(),
-                    ended -> Futures.guard(() -> end(loggedIn(credentials, login, ended)), this::onInternalError));
-        }
-
-        private Optional<CallResult> loggedIn(Credentials credentials, Login login, CallResult ended) {
-            if (!(ended instanceof Response response)) {
-                return Optional.of(ended);
-            }
-            try {
-                value = login.reader().read(login.request(), response);
-                refusals.clear();
-                return Optional.empty();
-            } catch (UnreadableResponseException unreadable) {
-                return Optional.of(InvalidResponse.of(response, unreadable.fault(), unreadable.getCause()));
-            } catch (EtcdException refused) {
-                RefusedLogin refusal = new RefusedLogin(login, response);
-                refusals.add(target, credentials, refusal);
-                return Optional.of(refusal);
-            }
-        }
-
-        void onInternalError(Throwable thrown) {
-            end(Optional.of(new InternalFailure(thrown, Outcome.NOT_APPLIED)));
-        }
-
-        private void end(Optional<CallResult> failure) {
-            running.compareAndSet(result, null);
-            result.complete(failure);
-        }
+    private static CompletableFuture<Optional<CallResult>> ended(Optional<CallResult> failure) {
+        return CompletableFuture.completedFuture(failure);
     }
 }

@@ -2,6 +2,7 @@ package dev.pinwheel.etcd.internal.engine;
 
 import dev.pinwheel.etcd.EndpointFailure;
 import dev.pinwheel.etcd.Outcome;
+import dev.pinwheel.etcd.internal.engine.CallOptions.Purpose;
 import dev.pinwheel.etcd.internal.engine.Recovery.Next;
 import dev.pinwheel.etcd.internal.failover.EndpointRing;
 import dev.pinwheel.etcd.internal.failover.FailoverCall;
@@ -20,6 +21,7 @@ import dev.pinwheel.etcd.internal.protocol.Request;
 import dev.pinwheel.etcd.internal.protocol.Response;
 import dev.pinwheel.etcd.internal.runtime.Caller;
 import dev.pinwheel.etcd.internal.runtime.Deadline;
+import dev.pinwheel.etcd.internal.runtime.Durations;
 import dev.pinwheel.etcd.internal.runtime.Futures;
 import dev.pinwheel.etcd.internal.runtime.Timer;
 import dev.pinwheel.etcd.spi.TransportException.Kind;
@@ -41,16 +43,8 @@ import org.jspecify.annotations.Nullable;
 public final class Call {
     private static final Duration LOGIN_TIMEOUT = Duration.ofMinutes(1);
 
-    /**
-     * Why a call has to end early (F12).
-     *
-     * @param waitedFor what kept it from beginning; empty if it had begun
-     */
-    private record EarlyEnd(Reason reason, String description, String waitedFor) {
-        boolean wasWaiting() {
-            return !waitedFor.isEmpty();
-        }
-    }
+    /** Why a call has to end early (F12). */
+    private record EarlyEnd(Reason reason, String description) {}
 
     private final Engine engine;
     private final CallOptions options;
@@ -58,8 +52,7 @@ public final class Call {
     private final Optional<Connection> only;
     private final CallLimit.Permit permit;
     private final AtomicReference<@Nullable EarlyEnd> earlyEnd = new AtomicReference<>();
-    private final AtomicReference<Next.@Nullable Pause> pause = new AtomicReference<>();
-    private final AtomicReference<@Nullable Gate> closedGate = new AtomicReference<>();
+    private final AtomicReference<@Nullable Consumer<EarlyEnd>> leaveWait = new AtomicReference<>();
     private volatile @Nullable Attempt running;
     private volatile Timer.Task deadlineTask = Timer.Task.NEVER;
 
@@ -68,6 +61,7 @@ public final class Call {
     private EndpointRing startedFrom;
     private long startedAt;
     private @Nullable Recovery recovery;
+    private String waitedFor = ""; // What kept the call from beginning, if it has ended early because of that.
     private boolean mayBeApplied;
     private boolean hasEnded;
 
@@ -82,9 +76,9 @@ public final class Call {
         this.engine = options.engine();
         this.options = options;
         this.request = request;
-        this.permit = options.isInternal()
-                ? CallLimit.Permit.UNLIMITED
-                : engine.shared().limit().permit();
+        // Probes and logins do not count, so each has a limit of its own.
+        this.permit =
+                (options.isInternal() ? new CallLimit(1) : options.shared().limit()).permit();
         this.startedFrom = options.rings().current();
     }
 
@@ -92,7 +86,7 @@ public final class Call {
     public void start(Consumer<CallResult> consumer) {
         whenEnded = consumer;
         options.deadline().ifPresent(until -> deadlineTask = options.timer().after(until.left(), () -> expire(until)));
-        Gate reads = engine.writes().current();
+        Gate reads = engine.shared().writes().current();
         if (request.kind().isWrite() && !reads.isOpen()) {
             waitAt(reads, () -> acquire(this::beginAfterWait)); // Without a permit, which those reads may need.
         } else {
@@ -100,23 +94,35 @@ public final class Call {
         }
     }
 
+    /** Starts in the same way. The future never fails, and its stages must not block. */
+    CompletableFuture<CallResult> start() {
+        CompletableFuture<CallResult> result = new CompletableFuture<>();
+        start(result::complete);
+        return result;
+    }
+
     private void waitAt(Gate gate, Runnable next) {
-        closedGate.set(gate);
-        gate.pass(() -> {
-            if (closedGate.compareAndSet(gate, null)) {
+        waitFor(gate::pass, next, why -> beginInVain(gate.reason()));
+    }
+
+    /**
+     * Waits at a gate or in a pause. Then runs {@code next}, or instead {@code ifEnded} if the call ends early.
+     *
+     * @param whenOver runs its argument at the end of the wait
+     */
+    private void waitFor(Consumer<Runnable> whenOver, Runnable next, Consumer<EarlyEnd> ifEnded) {
+        leaveWait.set(ifEnded);
+        stopWaitingIfEnded();
+        whenOver.accept(() -> {
+            if (leaveWait.compareAndSet(ifEnded, null)) {
                 next.run();
             }
         });
-        if (earlyEnd.get() != null) {
-            stopWaiting();
-        }
     }
 
     private void acquire(Runnable atOnce) {
         permit.acquire(atOnce, this::beginAfterWait);
-        if (earlyEnd.get() != null) {
-            stopWaiting(); // The deadline may have passed before the call joined the queue.
-        }
+        stopWaitingIfEnded(); // The deadline may have passed before the call joined the queue.
     }
 
     /** Runs on the thread that has opened a gate or released the permit. */
@@ -144,7 +150,7 @@ public final class Call {
     private void attempt(FailoverCall failover) {
         URI target = failover.endpoint();
         Optional<String> exclusionReason =
-                options.needsOwnCluster() ? engine.membership().exclusionReason(target) : Optional.empty();
+                options.needsOwnCluster() ? engine.health().membership().exclusionReason(target) : Optional.empty();
         if (exclusionReason.isPresent()) {
             skip(failover, exclusionReason.get());
             return;
@@ -188,7 +194,8 @@ public final class Call {
         AttemptResult checked = highest.check(request, response, seenBefore);
         if (checked instanceof FailedAttempt) {
             DirectCalls direct = new DirectCalls(engine);
-            highest.probe(request, (read, then) -> direct.askAsUser(target, read, HighestRevision.PROBE_TIMEOUT, then));
+            highest.probe(
+                    request, read -> direct.askWithin(Purpose.IDENTITY, target, read, HighestRevision.PROBE_TIMEOUT));
         }
         return checked;
     }
@@ -221,7 +228,7 @@ public final class Call {
             cancel("the client was closed");
         }
         EarlyEnd why = earlyEnd.get();
-        if (why == null || (why.reason() == Reason.DEADLINE && !why.wasWaiting())) {
+        if (why == null || (why.reason() == Reason.DEADLINE && waitedFor.isEmpty())) {
             report(attempt, how.failure());
         }
         if (why == null) {
@@ -240,20 +247,13 @@ public final class Call {
         if (next instanceof Next.Retry retry) {
             attempt(retry.failover());
         } else if (next instanceof Next.Pause begun) {
-            pause.set(begun);
-            endPause(); // The call may have ended since its last attempt.
-            Futures.whenDone(
-                    begun.then(),
-                    (then, failure) -> {
-                        if (pause.compareAndSet(begun, null)) {
-                            if (failure == null) {
-                                goOn(then.get());
-                            } else {
-                                onInternalError(failure);
-                            }
-                        }
-                    },
-                    this::onInternalError);
+            waitFor(
+                    over -> Futures.whenDone(
+                            begun.then(),
+                            (then, failure) -> over.run(),
+                            thrown -> onInternalError(Futures.unwrapped(thrown))),
+                    () -> goOn(begun.then().join().get()),
+                    why -> finishEarly(begun.failed(), why));
         } else if (next instanceof Next.Respond last) {
             responded(last.failover(), last.response());
         } else if (next instanceof Next.End end) {
@@ -296,43 +296,42 @@ public final class Call {
     }
 
     private void expire(Deadline passed) {
-        endEarly(Reason.DEADLINE, "did not end within its deadline of " + DurationText.of(passed.allowed()));
+        endEarly(Reason.DEADLINE, "did not end within its deadline of " + Durations.text(passed.allowed()));
     }
 
     /** Ends whatever the call waits for. Only the first reason counts, and a complete response still wins. */
     private void endEarly(Reason reason, String description) {
-        if (earlyEnd.compareAndSet(null, new EarlyEnd(reason, description, ""))) {
+        if (earlyEnd.compareAndSet(null, new EarlyEnd(reason, description))) {
             Attempt current = running;
-            if (current == null) {
-                stopWaiting();
-            } else {
+            if (current != null) {
                 current.abort(Abort.CALL_ENDED);
             }
-            endPause();
+            stopWaitingIfEnded();
         }
     }
 
-    /** The call then begins without a permit, and ends before it sends anything. */
-    private void stopWaiting() {
-        Gate gate = closedGate.getAndSet(null);
-        if (gate != null || permit.stopWaiting()) {
-            String what = gate != null ? gate.reason() : "behind other calls of this client (see maxConcurrentCalls)";
-            earlyEnd.updateAndGet(why -> why == null ? null : new EarlyEnd(why.reason(), why.description(), what));
-            beginAfterWait();
-        }
-    }
-
-    private void endPause() {
+    private void stopWaitingIfEnded() {
         EarlyEnd why = earlyEnd.get();
-        Next.Pause ended = why == null ? null : pause.getAndSet(null);
-        if (why != null && ended != null) {
-            finishEarly(ended.failed(), why);
+        if (why == null) {
+            return;
         }
+        Consumer<EarlyEnd> leave = leaveWait.getAndSet(null);
+        if (leave != null) {
+            leave.accept(why);
+        } else if (permit.stopWaiting()) {
+            beginInVain("behind other calls of this client (see maxConcurrentCalls)");
+        }
+    }
+
+    /** The call begins without what it has waited for, and ends before it sends anything. */
+    private void beginInVain(String what) {
+        waitedFor = what;
+        beginAfterWait();
     }
 
     private void finishEarly(FailoverCall failed, EarlyEnd why) {
-        CallFailure failure = new CallFailure(failed, why.reason(), why.description(), why.waitedFor());
-        finish(failure, failed, why.wasWaiting() ? UnaryOperator.identity() : failed.changeAfter(why.reason()));
+        CallFailure failure = new CallFailure(failed, why.reason(), why.description(), waitedFor);
+        finish(failure, failed, waitedFor.isEmpty() ? failed.changeAfter(why.reason()) : UnaryOperator.identity());
     }
 
     private Recovery recovery() {
@@ -354,17 +353,16 @@ public final class Call {
      */
     static CompletableFuture<Optional<CallResult>> renewToken(String refused, CallOptions options) {
         Rings all = options.engine().rings();
-        Rings endpoints = options.purpose() == CallOptions.Purpose.CLUSTER
+        Rings endpoints = options.isForCluster()
                 ? all
                 : new Rings(all.current().pinnedTo(options.rings().current().first()));
-        return options.engine()
+        return options.shared()
                 .authorization()
-                .renew(refused, endpoints.current().first(), (login, then) -> {
-                    CallOptions forAll = options.to(CallOptions.Purpose.LOGIN, endpoints)
-                            .within(LOGIN_TIMEOUT)
-                            .withResponseTimeout(options.settings().responseTimeout())
+                .renew(refused, endpoints.current().first(), login -> {
+                    CallOptions forAll = options.to(Purpose.LOGIN, endpoints)
+                            .within(LOGIN_TIMEOUT, options.settings().responseTimeout())
                             .on(Runnable::run, Optional.empty()); // Other callers wait for it, too.
-                    new Call(forAll, login).start(then);
+                    return new Call(forAll, login).start();
                 });
     }
 }

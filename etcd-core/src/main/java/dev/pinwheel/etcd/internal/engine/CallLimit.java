@@ -6,7 +6,6 @@ import dev.pinwheel.etcd.internal.runtime.Futures;
 import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,9 +17,8 @@ import org.jspecify.annotations.Nullable;
 public final class CallLimit {
     private final AtomicInteger free;
 
-    // The lock guards the queue. No call starts while it is held.
-    private final ReentrantLock lock = new ReentrantLock();
-    private final Set<QueuedPermit> queue = new LinkedHashSet<>();
+    // Guarded by this object. No call starts while its lock is held.
+    private final Set<Permit> queue = new LinkedHashSet<>();
     private volatile int waiting;
 
     /** Allows this many calls at a time, at least 1. */
@@ -28,37 +26,9 @@ public final class CallLimit {
         this.free = new AtomicInteger(max);
     }
 
-    /** The permit of one call. */
-    interface Permit {
-        /** For calls that do not count. */
-        Permit UNLIMITED = new Permit() {
-            @Override
-            public void acquire(Runnable now, Runnable later) {
-                now.run();
-            }
-
-            @Override
-            public boolean stopWaiting() {
-                return false;
-            }
-
-            @Override
-            public void release() {}
-        };
-
-        /** Runs {@code now} if a permit is free. Otherwise, the thread that releases one runs {@code later}. */
-        void acquire(Runnable now, Runnable later);
-
-        /** Stops waiting. Returns false if the call is not waiting for a permit. */
-        boolean stopWaiting();
-
-        /** Releases the permit, if the call has one. May be called more than once. */
-        void release();
-    }
-
     /** Returns the permit of a new call, which has yet to acquire it. */
     Permit permit() {
-        return new QueuedPermit();
+        return new Permit();
     }
 
     int free() {
@@ -70,63 +40,50 @@ public final class CallLimit {
     }
 
     private boolean takeFree() {
-        int left = free.get();
-        while (left > 0 && !free.compareAndSet(left, left - 1)) {
-            left = free.get();
-        }
-        return left > 0;
+        return free.getAndUpdate(left -> Math.max(0, left - 1)) > 0;
     }
 
     private void startWaiting() {
-        for (QueuedPermit next = nextInQueue(); next != null; next = nextInQueue()) {
+        for (Permit next = nextInQueue(); next != null; next = nextInQueue()) {
             next.acquired();
         }
     }
 
-    private @Nullable QueuedPermit nextInQueue() {
-        lock.lock();
-        try {
-            if (queue.isEmpty() || !takeFree()) {
-                return null;
-            }
-            QueuedPermit next = queue.iterator().next();
-            remove(next);
-            return next;
-        } finally {
-            lock.unlock();
+    private synchronized @Nullable Permit nextInQueue() {
+        if (queue.isEmpty() || !takeFree()) {
+            return null;
         }
+        Permit next = queue.iterator().next();
+        remove(next);
+        return next;
     }
 
-    private boolean remove(QueuedPermit permit) {
+    private synchronized void add(Permit permit) {
+        queue.add(permit);
+        waiting = queue.size();
+    }
+
+    private synchronized boolean remove(Permit permit) {
         boolean wasWaiting = queue.remove(permit);
         waiting = queue.size();
         return wasWaiting;
     }
 
-    private final class QueuedPermit implements Permit {
+    /** The permit of one call. */
+    final class Permit {
         private volatile boolean isHeld;
         private volatile boolean isStarting;
         private @Nullable Runnable later; // Written before the call joins the queue, and read after it has left.
 
-        @Override
-        public void acquire(Runnable now, Runnable whenAcquired) {
+        /** Runs {@code now} if a permit is free. Otherwise, the thread that releases one runs {@code whenAcquired}. */
+        void acquire(Runnable now, Runnable whenAcquired) {
             if (waiting == 0 && takeFree()) {
                 isHeld = true;
                 start(now);
             } else {
                 later = whenAcquired;
-                join();
+                add(this);
                 startWaiting(); // A call that ended in the meantime did not see this one.
-            }
-        }
-
-        private void join() {
-            lock.lock();
-            try {
-                queue.add(this);
-                waiting = queue.size();
-            } finally {
-                lock.unlock();
             }
         }
 
@@ -148,21 +105,13 @@ public final class CallLimit {
             }
         }
 
-        @Override
-        public boolean stopWaiting() {
-            if (waiting == 0) {
-                return false;
-            }
-            lock.lock();
-            try {
-                return remove(this);
-            } finally {
-                lock.unlock();
-            }
+        /** Stops waiting. Returns false if the call is not waiting for a permit. */
+        boolean stopWaiting() {
+            return waiting > 0 && remove(this);
         }
 
-        @Override
-        public void release() {
+        /** Releases the permit, if the call has one. May be called more than once. */
+        void release() {
             if (isHeld) {
                 isHeld = false;
                 free.incrementAndGet();

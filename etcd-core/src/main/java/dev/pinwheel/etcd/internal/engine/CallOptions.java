@@ -86,8 +86,9 @@ public record CallOptions(
         return new CallOptions(engine, purpose, rings, responseTimeout, other, callbacks, caller, observed);
     }
 
-    CallOptions within(Duration allowed) {
-        return until(Optional.of(Deadline.in(runtime(), allowed)));
+    /** Returns a copy with a deadline that begins now, and another response timeout. */
+    CallOptions within(Duration allowed, Duration forEachResponse) {
+        return until(Optional.of(Deadline.in(runtime(), allowed))).withResponseTimeout(forEachResponse);
     }
 
     CallOptions withResponseTimeout(Duration other) {
@@ -133,7 +134,7 @@ public record CallOptions(
 
     /** Whether the client has received any response. Until then, it may still be loading classes (F11). */
     public boolean hasResponse() {
-        return engine.shared().first().isReceived();
+        return shared().first().isReceived();
     }
 
     /** Checks that the client is not closed. */
@@ -168,21 +169,16 @@ public record CallOptions(
                 || purpose == Purpose.IDENTITY
                 || purpose == Purpose.CHECK_AS_USER;
         return isTrusted && settings().credentials().isPresent()
-                ? Optional.of(engine.authorization())
+                ? Optional.of(shared().authorization())
                 : Optional.empty();
     }
 
-    Health.Monitor endpointMonitor() {
-        return engine.monitor();
+    Engine.Checks health() {
+        return engine.health();
     }
 
-    /** Returns how long the reported outage has lasted; zero if there is none. */
-    Duration outage() {
-        return engine.outages().current().orElse(Duration.ZERO);
-    }
-
-    FirstResponse firstResponse() {
-        return engine.shared().first();
+    Engine.Shared shared() {
+        return engine.shared();
     }
 
     /** Whether the call is for the client's endpoints, and may go to any of them. */
@@ -195,10 +191,6 @@ public record CallOptions(
         return settings().isTimeoutFlexible()
                 && !responseTimeout.isZero()
                 && protocol().livenessNeedsQuorum();
-    }
-
-    Health.Membership membership() {
-        return engine.membership();
     }
 
     /** Whether the engine makes the call for itself. */
@@ -225,7 +217,7 @@ public record CallOptions(
             events().attemptFailed(request, Targets.endpointOf(target), took, reason);
         }
         if (purpose == Purpose.CLUSTER || purpose == Purpose.LOGIN) {
-            engine.outages().failed(target, reason);
+            health().outages().failed(target, reason);
         }
     }
 
@@ -233,7 +225,7 @@ public record CallOptions(
     void reportResponse(Request request, URI endpoint) {
         observeResponse(endpoint);
         if (purpose == Purpose.CLUSTER) {
-            engine.outages().answered(request);
+            health().outages().answered(request);
         }
     }
 

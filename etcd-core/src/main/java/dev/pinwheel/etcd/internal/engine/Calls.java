@@ -71,7 +71,7 @@ public record Calls(CallOptions options, Supplier<Optional<Deadline>> deadlines,
      * @param work makes its requests with the view that it gets
      */
     public <T> T observe(String name, Object subject, Function<Calls, T> work) {
-        Observers observers = options.engine().shared().observers();
+        Observers observers = options.shared().observers();
         if (observers.isEmpty()) {
             return work.apply(this);
         }
@@ -97,7 +97,7 @@ public record Calls(CallOptions options, Supplier<Optional<Deadline>> deadlines,
     /** Starts a call of the application as one observation, which ends before the future does. */
     public <T> CompletableFuture<T> observeFuture(
             String name, Object subject, Function<Calls, CompletableFuture<T>> work) {
-        Observers observers = options.engine().shared().observers();
+        Observers observers = options.shared().observers();
         if (observers.isEmpty()) {
             return work.apply(this);
         }
@@ -209,7 +209,7 @@ public record Calls(CallOptions options, Supplier<Optional<Deadline>> deadlines,
         boolean isUnanswered = failure instanceof ClusterException
                 || failure instanceof DeadlineExceededException
                 || failure instanceof InvalidResponseException; // Of a proxy that reaches no member.
-        return isUnanswered && options.engine().shared().first().isAnsweredByEtcd();
+        return isUnanswered && options.shared().first().isAnsweredByEtcd();
     }
 
     public ClientRuntime runtime() {

@@ -2,9 +2,6 @@ package dev.pinwheel.etcd.internal.engine;
 
 import dev.pinwheel.etcd.internal.failover.Evidence;
 import dev.pinwheel.etcd.internal.failover.Targets;
-import dev.pinwheel.etcd.internal.protocol.Protocol;
-import dev.pinwheel.etcd.internal.protocol.Request;
-import dev.pinwheel.etcd.internal.runtime.Deadline;
 import dev.pinwheel.etcd.spi.HttpRequest;
 import dev.pinwheel.etcd.spi.Route;
 import java.net.InetAddress;
@@ -15,24 +12,16 @@ import java.util.Optional;
 /**
  * The requests that share a {@link Route} to one target, and so usually one connection. The transport has the socket,
  * and opens another one by itself if that is closed. Thread-safe.
+ *
+ * @param evidence belongs to this connection alone, so that no two connections are equal
  */
-public final class Connection {
-    private final Connections connections;
-    private final Protocol protocol;
-    private final URI target;
-    private final URI endpoint;
-    private final Route route;
-    private final boolean hasDefaultRoute;
-    private final Evidence evidence;
+public record Connection(Connections owner, URI target, URI endpoint, Route route, Evidence evidence) {
+    Connection(Connections owner, URI target, long generation, Evidence evidence) {
+        this(owner, target, Targets.endpointOf(target), routeTo(target, generation), evidence);
+    }
 
-    Connection(Connections connections, Protocol protocol, URI target, long generation, Evidence evidence) {
-        this.connections = connections;
-        this.protocol = protocol;
-        this.target = target;
-        this.endpoint = Targets.endpointOf(target);
-        this.route = new Route(Targets.addressOf(target).flatMap(Connection::parse), generation);
-        this.hasDefaultRoute = route.equals(Route.DEFAULT);
-        this.evidence = evidence;
+    private static Route routeTo(URI target, long generation) {
+        return new Route(Targets.addressOf(target).flatMap(Connection::parse), generation);
     }
 
     /** Asks no name server, because the text is an IP address. */
@@ -50,9 +39,8 @@ public final class Connection {
      *
      * @param isMarked whether it says that it is a probe, so that the embedded cluster's counted faults spare it
      */
-    HttpRequest carry(Request request, String authorization, Optional<Deadline> deadline, boolean isMarked) {
-        HttpRequest http = protocol.httpRequest(endpoint, request, authorization, deadline);
-        if (hasDefaultRoute && !isMarked) {
+    HttpRequest carry(HttpRequest http, boolean isMarked) {
+        if (route.equals(Route.DEFAULT) && !isMarked) {
             return http;
         }
         return http.toBuilder()
@@ -63,18 +51,6 @@ public final class Connection {
 
     /** Whether new requests for the target take this connection. */
     public boolean isCurrent() {
-        return connections.isCurrent(this);
-    }
-
-    public URI target() {
-        return target;
-    }
-
-    public URI endpoint() {
-        return endpoint;
-    }
-
-    public Evidence evidence() {
-        return evidence;
+        return owner.isCurrent(this);
     }
 }

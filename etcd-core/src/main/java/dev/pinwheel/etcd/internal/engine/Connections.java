@@ -2,7 +2,6 @@ package dev.pinwheel.etcd.internal.engine;
 
 import dev.pinwheel.etcd.internal.failover.Evidence;
 import dev.pinwheel.etcd.internal.failover.Rings;
-import dev.pinwheel.etcd.internal.protocol.Protocol;
 import dev.pinwheel.etcd.internal.runtime.Caller;
 import dev.pinwheel.etcd.internal.runtime.ClientRuntime;
 import dev.pinwheel.etcd.internal.runtime.Futures;
@@ -22,16 +21,14 @@ public final class Connections {
     private static final int MAX_UNUSED = 100;
 
     private final Transport transport;
-    private final Protocol protocol;
     private final Settings settings;
     private final Rings rings;
     private final ClientRuntime runtime;
     private final Map<URI, Connection> current = new ConcurrentHashMap<>();
     private final AtomicLong generations = new AtomicLong();
 
-    Connections(Transport transport, Protocol protocol, Settings settings, Rings rings) {
+    Connections(Transport transport, Settings settings, Rings rings) {
         this.transport = transport;
-        this.protocol = protocol;
         this.settings = settings;
         this.rings = rings;
         this.runtime = settings.runtime();
@@ -48,8 +45,7 @@ public final class Connections {
             current.keySet().retainAll(used);
         }
         return current.computeIfAbsent(
-                target,
-                absent -> new Connection(this, protocol, target, generations.get(), new Evidence(runtime.nanoTime())));
+                target, absent -> new Connection(this, target, generations.get(), new Evidence(runtime.nanoTime())));
     }
 
     /**
@@ -80,7 +76,7 @@ public final class Connections {
         if (settings.hasRoutes() && isCurrent(old)) {
             Evidence next = old.evidence().next(runtime.nanoTime());
             long generation = generations.incrementAndGet();
-            current.replace(old.target(), old, new Connection(this, protocol, old.target(), generation, next));
+            current.replace(old.target(), old, new Connection(this, old.target(), generation, next));
         }
     }
 

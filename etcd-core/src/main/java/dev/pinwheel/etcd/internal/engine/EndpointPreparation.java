@@ -2,7 +2,6 @@ package dev.pinwheel.etcd.internal.engine;
 
 import dev.pinwheel.etcd.internal.runtime.Futures;
 import dev.pinwheel.etcd.internal.runtime.Pauses;
-import dev.pinwheel.etcd.internal.runtime.Timer;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
@@ -39,7 +38,12 @@ final class EndpointPreparation {
         if (!gate.compareAndSet(null, closed)) {
             return begin();
         }
-        Futures.guard(() -> lookUp(mine), thrown -> skip(mine, thrown));
+        Futures.whenDone(Futures.start(this::prepare), (yes, failure) -> {
+            if (failure != null) {
+                Futures.log(failure);
+            }
+            mine.complete(true);
+        });
         return closed;
     }
 
@@ -48,21 +52,7 @@ final class EndpointPreparation {
         gate.set(null);
     }
 
-    private void lookUp(CompletableFuture<Boolean> mine) {
-        CompletableFuture<Boolean> found = lookups.lookUp();
-        Timer.Task limit =
-                found.isDone() ? Timer.Task.NEVER : pauses.after(MAX_LOOKUP_TIME, () -> found.complete(true));
-        Futures.whenDone(
-                found,
-                (yes, never) -> {
-                    limit.cancel();
-                    Futures.forward(askTargets.get(), mine);
-                },
-                thrown -> skip(mine, thrown));
-    }
-
-    private static void skip(CompletableFuture<Boolean> mine, Throwable thrown) {
-        Futures.log(thrown);
-        mine.complete(true);
+    private CompletableFuture<Boolean> prepare() {
+        return pauses.completeAfter(MAX_LOOKUP_TIME, lookups.lookUp(), true).thenCompose(found -> askTargets.get());
     }
 }

@@ -38,8 +38,9 @@ public final class Engine implements AutoCloseable {
     private final Connections connections;
 
     /** The state that a client has once, also if it has two engines. */
-    record Shared(
+    public record Shared(
             Authorization authorization,
+            ClusterIdentity identity,
             HighestRevision highest,
             CallLimit limit,
             WriteGate writes,
@@ -85,6 +86,7 @@ public final class Engine implements AutoCloseable {
         this.shared = new Shared(
                 new Authorization(
                         protocol, settings, environment, rings.current().all()),
+                new ClusterIdentity(environment),
                 new HighestRevision(protocol, settings),
                 new CallLimit(settings.maxCalls()),
                 new WriteGate(),
@@ -92,9 +94,11 @@ public final class Engine implements AutoCloseable {
                 new Observers(settings.observers()),
                 lookups,
                 new EndpointPreparation(
-                        lookups, environment.pauses(), () -> membership().askTargets()),
+                        lookups,
+                        environment.pauses(),
+                        () -> health().membership().askTargets()),
                 new AtomicBoolean());
-        this.connections = new Connections(transport, protocol, settings, rings);
+        this.connections = new Connections(transport, settings, rings);
         this.health = checks.apply(this);
         rings.whenChanged(events::targetsChanged);
     }
@@ -107,7 +111,7 @@ public final class Engine implements AutoCloseable {
         this.environment = ofCalls.environment;
         this.shared = ofCalls.shared;
         this.streamTargets = new StreamTargets(rings);
-        this.connections = new Connections(transport, protocol, settings, rings);
+        this.connections = new Connections(transport, settings, rings);
         this.health = ofCalls.health.over(this);
     }
 
@@ -141,47 +145,27 @@ public final class Engine implements AutoCloseable {
         return streamTargets;
     }
 
-    public Health.Membership membership() {
-        return health.membership();
+    public Checks health() {
+        return health;
     }
 
-    public Lookups lookups() {
-        return shared.lookups();
-    }
-
-    public Authorization authorization() {
-        return shared.authorization();
-    }
-
-    public WriteGate writes() {
-        return shared.writes();
+    public Shared shared() {
+        return shared;
     }
 
     /** Lets the client belong to the cluster that its endpoints name next, because the user has set them. */
     public void forgetCluster() {
-        membership().reset();
+        shared.identity().reset();
         shared.preparation().reset();
     }
 
     /** Returns a future that ends when the client knows the addresses of its endpoints, and perhaps their cluster. */
-    public CompletableFuture<?> prepare() {
-        return shared.preparation().begin().end().copy();
+    public CompletableFuture<Boolean> prepare() {
+        return shared.preparation().begin().end().thenApply(ended -> true);
     }
 
     public Connections connections() {
         return connections;
-    }
-
-    Health.Outages outages() {
-        return health.outages();
-    }
-
-    Health.Monitor monitor() {
-        return health.monitor();
-    }
-
-    Shared shared() {
-        return shared;
     }
 
     /** Adds the engine's numbers to those of an API. {@code lags} has the nanoseconds of each open watch. */

@@ -1,6 +1,7 @@
 package dev.pinwheel.etcd.internal.engine;
 
 import dev.pinwheel.etcd.internal.runtime.ClientRuntime;
+import dev.pinwheel.etcd.internal.runtime.Durations;
 import java.time.Duration;
 
 /**
@@ -28,7 +29,8 @@ public final class FirstResponse {
         }
     }
 
-    boolean isReceived() {
+    /** Whether the client has received any response. Until then, it may still be loading classes (F11). */
+    public boolean isReceived() {
         return received;
     }
 
@@ -67,16 +69,12 @@ public final class FirstResponse {
         if (!received) {
             return MIN_TIMEOUT;
         }
-        long waitedBefore = receivedAt - startedAt;
-        if (waitedBefore <= 0) {
-            return configured;
-        }
-        Duration inAll = configured.plusNanos(waitedBefore);
-        return inAll.compareTo(MIN_TIMEOUT) < 0 ? inAll : MIN_TIMEOUT;
+        long waitedBefore = Math.max(0, receivedAt - startedAt);
+        return Durations.min(configured.plusNanos(waitedBefore), MIN_TIMEOUT);
     }
 
     /** Returns how long the transport may take to connect: never less than an attempt may wait. */
     public static Duration connectTimeout(Duration configured) {
-        return configured.isZero() || configured.compareTo(MIN_TIMEOUT) > 0 ? configured : MIN_TIMEOUT;
+        return configured.isZero() ? configured : Durations.max(configured, MIN_TIMEOUT);
     }
 }

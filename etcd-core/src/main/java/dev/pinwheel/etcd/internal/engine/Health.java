@@ -83,7 +83,7 @@ public interface Health {
         Optional<Duration> current();
     }
 
-    /** Knows which cluster the client belongs to, and which targets belong to another one (C10). */
+    /** Knows which targets belong to another cluster than that of the {@link ClusterIdentity} (C10). */
     interface Membership {
         /** Asks the targets for their cluster. The future ends when calls may begin. */
         CompletableFuture<Boolean> askTargets();
@@ -96,14 +96,5 @@ public interface Health {
 
         /** Whether the target has to belong to the client's cluster. */
         boolean isChecked(URI target);
-
-        /** Returns the raft term of the last response; 0 if there was none. */
-        long term();
-
-        /** Adds an action that runs before the client uses another cluster. */
-        void onNewCluster(Runnable action);
-
-        /** Lets the next response name the cluster. */
-        void reset();
     }
 }

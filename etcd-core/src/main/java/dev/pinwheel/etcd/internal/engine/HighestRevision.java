@@ -9,11 +9,12 @@ import dev.pinwheel.etcd.internal.protocol.FailedAttempt;
 import dev.pinwheel.etcd.internal.protocol.Protocol;
 import dev.pinwheel.etcd.internal.protocol.Request;
 import dev.pinwheel.etcd.internal.protocol.Response;
+import dev.pinwheel.etcd.internal.runtime.Futures;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.BiConsumer;
-import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * The highest index that a client has seen of its cluster, so that a read never returns an older state than an earlier
@@ -108,9 +109,9 @@ final class HighestRevision {
     }
 
     /** Lets a client that only reads without a quorum notice a restore, too. */
-    void probe(Request lagging, BiConsumer<Request, Consumer<CallResult>> send) {
+    void probe(Request lagging, Function<Request, CompletableFuture<CallResult>> send) {
         if (!settings.probes().isOff() && isProbing.compareAndSet(false, true)) {
-            send.accept(protocol.quorumRead(lagging), result -> {
+            Futures.onSuccess(send.apply(protocol.quorumRead(lagging)), result -> {
                 isProbing.set(false);
                 if (result instanceof Response response) {
                     lowerTo(response);

@@ -4,6 +4,8 @@ import dev.pinwheel.etcd.internal.failover.Addresses;
 import dev.pinwheel.etcd.internal.failover.Rings;
 import dev.pinwheel.etcd.internal.failover.Targets;
 import dev.pinwheel.etcd.internal.runtime.Futures;
+import dev.pinwheel.etcd.internal.runtime.SeparateThread;
+import dev.pinwheel.etcd.internal.runtime.SharedWork;
 import dev.pinwheel.etcd.internal.runtime.Timer;
 import dev.pinwheel.etcd.spi.support.HttpUris;
 import java.net.UnknownHostException;
@@ -11,16 +13,11 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /**
  * Keeps the addresses of the endpoints' names current (F18), and repeats the discovery of endpoints when all of them
@@ -41,15 +38,14 @@ public final class Lookups {
     private final Rings rings;
     private final Timer timer;
     private final ThreadFactory threads;
-    private final Queue<CompletableFuture<Boolean>> waiting = new ConcurrentLinkedQueue<>();
-    private final AtomicInteger wanted = new AtomicInteger();
+    private final SharedWork<Boolean> lookups = new SharedWork<>();
     private final AtomicBoolean isOld = new AtomicBoolean();
     private final AtomicBoolean mayRepeat = new AtomicBoolean(true);
     private final AtomicBoolean mayDiscover = new AtomicBoolean(true);
     private final AtomicBoolean isDiscoveryDue = new AtomicBoolean();
     private volatile Optional<Runnable> discovery = Optional.empty();
     private volatile Timer.Task ageing = Timer.Task.NEVER;
-    private volatile Optional<Thread> running = Optional.empty();
+    private volatile CompletableFuture<Boolean> running = CompletableFuture.completedFuture(true);
     private volatile boolean isClosed;
 
     Lookups(Settings settings, Rings rings, Timer timer) {
@@ -69,16 +65,13 @@ public final class Lookups {
         if (isClosed || (names().isEmpty() && !isDiscoveryDue.get())) {
             return CompletableFuture.completedFuture(true);
         }
-        CompletableFuture<Boolean> done = new CompletableFuture<>();
-        waiting.add(done);
-        if (wanted.getAndIncrement() == 0) {
-            Futures.guard(this::startThread, thrown -> {
-                wanted.set(0);
-                Futures.log(thrown);
-                done.complete(true);
-            });
-        }
-        return done;
+        // One that is running may have begun before the names or their addresses changed.
+        return lookups.startAfterRunning(this::startThread).exceptionally(failure -> {
+            if (!isClosed) {
+                Futures.log(Futures.unwrapped(failure));
+            }
+            return true;
+        });
     }
 
     /** The client sends a request. An idle client looks nothing up. */
@@ -124,22 +117,15 @@ public final class Lookups {
                 : List.of();
     }
 
-    private void startThread() {
-        Thread thread = threads.newThread(this::runAll);
-        running = Optional.of(thread);
-        thread.start();
-    }
-
-    private void runAll() {
-        for (int served = wanted.get(); served > 0; served = wanted.addAndGet(-served)) {
-            List<CompletableFuture<Boolean>> these =
-                    Stream.generate(waiting::poll).takeWhile(Objects::nonNull).toList();
+    private CompletableFuture<Boolean> startThread() {
+        running = SeparateThread.run(threads, () -> {
             if (!isClosed && isDiscoveryDue.getAndSet(false)) {
                 discovery.ifPresent(search -> Futures.guard(search, Futures::log));
             }
-            Futures.guard(this::resolve, Futures::log);
-            these.forEach(done -> done.complete(true));
-        }
+            resolve();
+            return true;
+        });
+        return running;
     }
 
     private void resolve() {
@@ -160,6 +146,6 @@ public final class Lookups {
     /** Ends the lookup as soon as the name service lets it. */
     void close() {
         isClosed = true;
-        running.ifPresent(Thread::interrupt);
+        running.cancel(true);
     }
 }

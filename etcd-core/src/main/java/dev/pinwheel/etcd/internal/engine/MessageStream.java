@@ -149,7 +149,7 @@ public final class MessageStream {
 
     /** Returns whether another stream would send the same password as this one. */
     public boolean hasCurrentPassword() {
-        return engine.authorization().isSamePassword(attempt.token());
+        return engine.shared().authorization().isSamePassword(attempt.token());
     }
 
     /** Returns the exception for a stream that has ended without a valid response. */
@@ -192,7 +192,7 @@ public final class MessageStream {
             timeout().stop(); // The body may pause for hours.
             options.reportResponse(request, target);
             Waiting what = head.protocol().startsWith("HTTP/2") ? Waiting.STREAM : Waiting.POLL;
-            monitored = engine.monitor().waits(connection(), what, Duration.ZERO, finding -> {
+            monitored = engine.health().monitor().waits(connection(), what, Duration.ZERO, finding -> {
                 if (finding == Finding.OTHER_IS_HEALTHY) {
                     abort(Abort.SUSPECT);
                 } else if (finding == Finding.DEAD_CONNECTION && what == Waiting.STREAM) {

@@ -14,9 +14,8 @@ import dev.pinwheel.etcd.internal.protocol.InvalidResponse;
 import dev.pinwheel.etcd.internal.protocol.RefusedToken;
 import dev.pinwheel.etcd.internal.protocol.Request;
 import dev.pinwheel.etcd.internal.protocol.Response;
+import dev.pinwheel.etcd.internal.runtime.Durations;
 import java.time.Duration;
-import java.util.Collections;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -122,11 +121,12 @@ final class Recovery {
     /** Grows after the usual time of an election, because more requests only burden a cluster without a quorum. */
     private Duration electionPause() {
         Duration waited = Duration.ofNanos(options.runtime().nanoTime() - startedAt);
-        Duration trouble = Collections.max(List.of(waited, options.outage()));
+        Duration trouble =
+                Durations.max(waited, options.health().outages().current().orElse(Duration.ZERO));
         Duration pause = trouble.compareTo(MAX_ELECTION_TIME) < 0 ? ELECTION_PAUSE : trouble.dividedBy(10);
         Duration most =
                 options.deadline().map(until -> until.left().dividedBy(2)).orElse(MAX_ELECTION_TIME);
-        return Collections.max(List.of(ELECTION_PAUSE, Collections.min(List.of(pause, most, MAX_ELECTION_TIME))));
+        return Durations.max(ELECTION_PAUSE, Durations.min(pause, Durations.min(most, MAX_ELECTION_TIME)));
     }
 
     /** Reads try the next endpoint. Only if no endpoint responds as etcd, an invalid response is the result (F8). */
@@ -200,9 +200,8 @@ final class Recovery {
     }
 
     private Next pause(FailoverCall failed, Duration time, Supplier<Next> next) {
-        CompletableFuture<Supplier<Next>> then = new CompletableFuture<>();
-        options.environment().pauses().after(time, () -> then.complete(next));
-        return new Next.Pause(failed, then);
+        return new Next.Pause(
+                failed, options.environment().pauses().completeAfter(time, new CompletableFuture<>(), next));
     }
 
     private static Next giveUp(FailoverCall failed, Reason reason) {

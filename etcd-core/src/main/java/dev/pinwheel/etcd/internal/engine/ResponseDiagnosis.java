@@ -4,15 +4,12 @@ import dev.pinwheel.etcd.internal.explain.OtherServers;
 import dev.pinwheel.etcd.internal.protocol.CallResult;
 import dev.pinwheel.etcd.internal.protocol.InvalidResponse;
 import dev.pinwheel.etcd.internal.protocol.Protocol;
-import dev.pinwheel.etcd.internal.protocol.Request;
 import dev.pinwheel.etcd.internal.protocol.Response;
 import dev.pinwheel.etcd.internal.protocol.UnreadableResponseException;
 import dev.pinwheel.etcd.internal.runtime.Deadline;
 import dev.pinwheel.etcd.internal.runtime.Futures;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
@@ -26,23 +23,20 @@ final class ResponseDiagnosis {
     /** Describes the response, after further questions to its server if it looks as if it lacked the API. */
     static CompletableFuture<InvalidResponse> of(
             Response response, UnreadableResponseException unreadable, CallOptions options) {
-        Protocol protocol = options.protocol();
-        List<Request> requests = protocol.diagnosticRequests(response);
-        if (requests.isEmpty()) {
+        Protocol.Diagnosis diagnosis = options.protocol().diagnosis(response).orElse(null);
+        if (diagnosis == null) {
             String hint = OtherServers.hint(response.endpoint(), response.headers(), response.bodyStart());
             return CompletableFuture.completedFuture(
                     InvalidResponse.of(response, unreadable.fault() + hint, unreadable.getCause()));
         }
         Optional<Deadline> deadline = options.deadline().or(() -> Optional.of(Deadline.in(options.runtime(), TIMEOUT)));
-        List<CompletableFuture<String>> answers = new ArrayList<>();
-        for (Request request : requests) {
-            CompletableFuture<String> answer = new CompletableFuture<>();
-            answers.add(answer);
-            new DirectCalls(options)
-                    .ask(response.endpoint(), request, deadline, result -> answer.complete(text(result)));
-        }
-        return Futures.allOf(answers)
-                .thenApply(all -> InvalidResponse.refusal(response, protocol.explain(response, all)));
+        DirectCalls direct = new DirectCalls(options);
+        return Futures.forAll(
+                        diagnosis.requests(),
+                        request -> direct.ask(response.endpoint(), request, deadline)
+                                .thenApply(ResponseDiagnosis::text))
+                .thenApply(all -> InvalidResponse.refusal(
+                        response, diagnosis.explanation().apply(all)));
     }
 
     private static String text(CallResult result) {

@@ -1,13 +1,11 @@
 package dev.pinwheel.etcd.internal.engine;
 
-import dev.pinwheel.etcd.internal.failover.EndpointRing;
 import dev.pinwheel.etcd.internal.failover.Rings;
 import java.net.URI;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.Stream;
 
 /**
  * Chooses where streams begin. A call goes through all targets by itself, but a stream has only one attempt, so the
@@ -23,8 +21,8 @@ public final class StreamTargets {
 
     /** Returns all targets, the best one first. */
     public List<URI> inOrder() {
-        EndpointRing ring = rings.current();
-        return Stream.concat(ring.fromPin().stream(), ring.bootstrap().stream())
+        return rings.current()
+                .inOrder()
                 .sorted(Comparator.comparing(failed::contains))
                 .toList();
     }

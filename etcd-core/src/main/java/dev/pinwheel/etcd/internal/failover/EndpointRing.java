@@ -94,7 +94,7 @@ public record EndpointRing(List<URI> endpoints, int pin, Set<URI> suspects, List
 
     /** The targets of an endpoint in the order in which calls try them; the endpoint itself if it has none here. */
     public List<URI> targetsOf(URI endpoint) {
-        List<URI> found = Stream.concat(fromPin().stream(), bootstrap.stream())
+        List<URI> found = inOrder()
                 .filter(target -> Targets.endpointOf(target).equals(endpoint))
                 .toList();
         return found.isEmpty() ? List.of(endpoint) : found;
@@ -142,6 +142,11 @@ public record EndpointRing(List<URI> endpoints, int pin, Set<URI> suspects, List
         }
         trusted.addAll(doubtful);
         return List.copyOf(trusted);
+    }
+
+    /** All endpoints that a call may try, in the order in which it does. */
+    public Stream<URI> inOrder() {
+        return Stream.concat(fromPin().stream(), bootstrap.stream());
     }
 
     /** All endpoints that a call may try, in no particular order. */

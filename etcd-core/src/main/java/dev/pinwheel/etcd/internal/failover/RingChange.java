@@ -1,8 +1,8 @@
 package dev.pinwheel.etcd.internal.failover;
 
 import java.net.URI;
-import java.util.HashSet;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /** A change of a client's ring. */
 public record RingChange(EndpointRing before, EndpointRing after) {
@@ -23,8 +23,6 @@ public record RingChange(EndpointRing before, EndpointRing after) {
     }
 
     private static Set<URI> difference(Set<URI> all, Set<URI> others) {
-        Set<URI> rest = new HashSet<>(all);
-        rest.removeAll(others);
-        return rest;
+        return all.stream().filter(one -> !others.contains(one)).collect(Collectors.toSet());
     }
 }

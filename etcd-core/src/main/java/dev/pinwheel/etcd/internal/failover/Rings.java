@@ -10,13 +10,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.UnaryOperator;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Holds the current ring of a client. Thread-safe. */
 public final class Rings {
     private final AtomicReference<EndpointRing> current;
-    private final AtomicReference<List<Rings>> followers = new AtomicReference<>(List.of());
+    private volatile Optional<Rings> follower = Optional.empty();
 
     private volatile Map<String, Addresses> addresses = Map.of();
     private volatile Runnable whenChanged = () -> {};
@@ -31,14 +30,12 @@ public final class Rings {
     }
 
     /**
-     * Returns a holder that always has the same endpoints, but a pin and suspects of its own. For other connections:
-     * one may work while another to the same endpoint is dead.
+     * Returns the one holder that always has the same endpoints, but a pin and suspects of its own. For other
+     * connections: one may work while another to the same endpoint is dead.
      */
     public Rings newFollower() {
-        Rings follower = new Rings(current());
-        followers.updateAndGet(
-                all -> Stream.concat(all.stream(), Stream.of(follower)).toList());
-        return follower;
+        follower = Optional.of(new Rings(current()));
+        return follower.get();
     }
 
     /** Sets what runs after the targets have changed. */
@@ -65,14 +62,14 @@ public final class Rings {
         changeAll(before -> Map.copyOf(byName), now -> now);
     }
 
-    /** Changes this ring and those of the followers. Returns whether the targets have changed. */
+    /** Changes this ring and that of the follower. Returns whether the targets have changed. */
     private boolean changeAll(UnaryOperator<Map<String, Addresses>> ofAddresses, UnaryOperator<EndpointRing> ofRing) {
         UnaryOperator<EndpointRing> news = now -> ofRing.apply(now).withTargets(this::targetsOf);
         boolean hasChanged;
         synchronized (this) {
             addresses = ofAddresses.apply(addresses);
             hasChanged = change(null, news).isPresent();
-            requireNonNull(followers.get()).forEach(follower -> follower.change(null, news));
+            follower.ifPresent(other -> other.change(null, news));
         }
         if (hasChanged) {
             whenChanged.run();
@@ -89,16 +86,12 @@ public final class Rings {
         return change(null, now -> now.pinnedTo(now.targetsOf(endpoint).get(0)));
     }
 
-    /** Whether each target of an endpoint is suspect, here or for a follower. */
+    /** Whether each target of an endpoint is suspect, here or for the follower. */
     public boolean isSuspectAnywhere(URI endpoint) {
-        List<EndpointRing> all = withFollowers().map(Rings::current).toList();
+        Set<URI> here = current().suspects();
+        Set<URI> there = follower.orElse(this).current().suspects();
         return current().targetsOf(endpoint).stream()
-                .allMatch(
-                        target -> all.stream().anyMatch(ring -> ring.suspects().contains(target)));
-    }
-
-    private Stream<Rings> withFollowers() {
-        return Stream.concat(Stream.of(this), requireNonNull(followers.get()).stream());
+                .allMatch(target -> here.contains(target) || there.contains(target));
     }
 
     /** Tries an endpoint last from now on, if it is in the ring (F13, F14). Returns the change, if there is one. */

@@ -7,6 +7,7 @@ import dev.pinwheel.etcd.internal.failover.Probe;
 import dev.pinwheel.etcd.internal.failover.Rings;
 import dev.pinwheel.etcd.internal.failover.Targets;
 import dev.pinwheel.etcd.internal.protocol.Request;
+import dev.pinwheel.etcd.internal.runtime.Futures;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
@@ -48,7 +49,10 @@ record Availability(
     public void answered(Request request) {
         Outage current = outage.get();
         if (current != null) {
-            current.answered(request);
+            current.isAnsweredSince = true;
+            if (probes.protocol().needsQuorum(request)) {
+                current.end();
+            }
         }
     }
 
@@ -78,13 +82,6 @@ record Availability(
             }
         }
 
-        void answered(Request request) {
-            isAnsweredSince = true;
-            if (probes.protocol().needsQuorum(request)) {
-                end();
-            }
-        }
-
         void probe() {
             boolean isTried = !isAnsweredSince && length().minus(lastFailure).compareTo(INTERVAL) < 0;
             if (outage.get() == this && isReported && isTried) {
@@ -92,8 +89,9 @@ record Availability(
             } else if (outage.get() == this) {
                 List<URI> endpoints = rings.current().all();
                 reasons.keySet().retainAll(endpoints);
-                probes.checkCluster(
-                        endpoints, result -> environment.timer().after(Duration.ZERO, () -> decide(endpoints, result)));
+                Futures.onSuccess(
+                        probes.checkCluster(endpoints),
+                        result -> environment.timer().after(Duration.ZERO, () -> decide(endpoints, result)));
             }
         }
 

@@ -4,11 +4,12 @@ import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.mapping;
 import static java.util.stream.Collectors.toSet;
 
+import dev.pinwheel.etcd.internal.engine.ClusterIdentity;
+import dev.pinwheel.etcd.internal.engine.ClusterIdentity.Known;
 import dev.pinwheel.etcd.internal.engine.Environment;
 import dev.pinwheel.etcd.internal.failover.ClusterReplacement;
 import dev.pinwheel.etcd.internal.failover.Rings;
 import dev.pinwheel.etcd.internal.failover.Targets;
-import dev.pinwheel.etcd.internal.health.ClusterIdentity.Known;
 import dev.pinwheel.etcd.internal.protocol.Origin;
 import dev.pinwheel.etcd.internal.runtime.Futures;
 import dev.pinwheel.etcd.internal.runtime.Timer;
@@ -34,6 +35,7 @@ final class ClusterProbes {
     private final Environment environment;
     private final Rings rings;
     private final Probes probes;
+    private final ClusterIdentity identity;
     private final ForeignMembers foreign;
     private volatile Probes ofSibling;
 
@@ -45,11 +47,13 @@ final class ClusterProbes {
     private boolean isInRound;
     private Timer.Task nextRound = Timer.Task.NEVER;
 
-    ClusterProbes(Environment environment, Rings rings, Probes probes, ForeignMembers foreign) {
+    ClusterProbes(
+            Environment environment, Rings rings, Probes probes, ClusterIdentity identity, ForeignMembers foreign) {
         this.environment = environment;
         this.rings = rings;
         this.probes = probes;
         this.ofSibling = probes;
+        this.identity = identity;
         this.foreign = foreign;
     }
 
@@ -82,15 +86,15 @@ final class ClusterProbes {
     /** Each new connection lets a balancer choose a member again. */
     private void round() {
         List<URI> targets = rings.current().all();
-        if (!foreign.hasAnyOf(targets) && !identity().isUnconfirmed(targets)) {
+        if (!foreign.hasAnyOf(targets) && !identity.isUnconfirmed(targets)) {
             replacement = ClusterReplacement.NONE;
             return;
         }
-        Known known = identity().known();
+        Known known = identity.known();
         if (replacement.rounds() == 0 || !doubted.equals(Optional.of(known))) {
             replacement = ClusterReplacement.NONE;
             doubted = Optional.of(known);
-            listeningSince = identity().listen();
+            listeningSince = identity.listen();
         }
         isInRound = true;
         targets.stream()
@@ -107,7 +111,7 @@ final class ClusterProbes {
                     seen.add(idShownBy(target, origin));
                 },
                 () -> {
-                    if (identity().isUnconfirmed(targets)) {
+                    if (identity.isUnconfirmed(targets)) {
                         followMajority(known, answers.values(), Targets.serverCount(targets));
                     }
                     decide(known, seen, answers.size() < targets.size());
@@ -120,8 +124,8 @@ final class ClusterProbes {
                 .filter(origin -> origin.cluster() != 0 && origin.cluster() != known.id())
                 .collect(groupingBy(Origin::cluster, mapping(Origin::member, toSet())));
         members.forEach((cluster, voters) -> {
-            if (2 * voters.size() > servers) {
-                identity().follow(known, cluster, "most endpoints belong to it");
+            if (2L * voters.size() > servers) {
+                identity.follow(known, cluster, "most endpoints belong to it");
             }
         });
     }
@@ -133,7 +137,7 @@ final class ClusterProbes {
     private long idShownBy(URI target, Origin origin) {
         long id = origin.cluster() == 0 ? foreign.idOf(target).orElse(0L) : origin.cluster();
         boolean mayHaveReturned = origin.cluster() == 0
-                ? identity().hasAnsweredSince(listeningSince) // Only a call can show it.
+                ? identity.hasAnsweredSince(listeningSince) // Only a call can show it.
                 : foreign.check(target, origin).isEmpty();
         if (mayHaveReturned) {
             foreign.forget(target);
@@ -142,26 +146,22 @@ final class ClusterProbes {
     }
 
     private void decide(Known known, Set<Long> seen, boolean hasSilent) {
-        if (identity().hasAnsweredSince(listeningSince)) {
+        if (identity.hasAnsweredSince(listeningSince)) {
             seen.add(known.id());
         }
         replacement = replacement.after(known.id(), seen, hasSilent, environment.nanoTime());
         Probes other = ofSibling;
         if (replacement.isDecided()) {
             // Its open connections may still lead to the client's cluster, if a balancer avoids the members in use.
-            ask(
-                    other,
-                    other.connections().used(),
-                    (target, origin) -> identity().accepts(origin),
-                    () -> follow(known));
+            ask(other, other.connections().used(), (target, origin) -> identity.accepts(origin), () -> follow(known));
         } else {
             endRound();
         }
     }
 
     private void follow(Known known) {
-        if (!identity().hasAnsweredSince(listeningSince)) {
-            identity().follow(known, replacement.candidate(), "no endpoint shows another one");
+        if (!identity.hasAnsweredSince(listeningSince)) {
+            identity.follow(known, replacement.candidate(), "no endpoint shows another one");
         }
         replacement = ClusterReplacement.NONE;
         endRound();
@@ -181,17 +181,14 @@ final class ClusterProbes {
             then.run();
         }
         for (URI target : targets) {
-            over.direct()
-                    .askOrigin(
-                            target,
-                            probes.identityProbe().orElseThrow(),
-                            PROBE_TIMEOUT,
-                            origin -> after(Duration.ZERO, () -> {
-                                origin.ifPresent(one -> answered.accept(target, one));
-                                if (open.remove(target) && open.isEmpty()) {
-                                    then.run();
-                                }
-                            }));
+            Futures.onSuccess(
+                    over.origin(target, PROBE_TIMEOUT),
+                    origin -> after(Duration.ZERO, () -> {
+                        origin.ifPresent(one -> answered.accept(target, one));
+                        if (open.remove(target) && open.isEmpty()) {
+                            then.run();
+                        }
+                    }));
         }
     }
 
@@ -206,9 +203,5 @@ final class ClusterProbes {
                             nextRound.cancel();
                             endRound();
                         }));
-    }
-
-    private ClusterIdentity identity() {
-        return foreign.identity();
     }
 }

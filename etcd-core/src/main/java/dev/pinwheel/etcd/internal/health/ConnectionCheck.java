@@ -1,6 +1,7 @@
 package dev.pinwheel.etcd.internal.health;
 
 import dev.pinwheel.etcd.internal.engine.Connection;
+import dev.pinwheel.etcd.internal.engine.FirstResponse;
 import dev.pinwheel.etcd.internal.engine.Health.Finding;
 import dev.pinwheel.etcd.internal.engine.Health.Waiting;
 import dev.pinwheel.etcd.internal.failover.Evidence;
@@ -35,6 +36,8 @@ final class ConnectionCheck {
     private final Evidence evidence;
     private final ProbeSettings settings;
     private final boolean callsNeedQuorum; // In v3, a waiting call also causes a quorum probe.
+    private final boolean canReplace;
+    private final FirstResponse first;
     private final ConnectionProbes probes;
     private final Waiters waiters = new Waiters();
     private final long createdAt;
@@ -70,6 +73,8 @@ final class ConnectionCheck {
         this.evidence = connection.evidence();
         this.settings = sender.settings();
         this.callsNeedQuorum = sender.protocol().livenessNeedsQuorum();
+        this.canReplace = sender.ofEngine().replacesSilentConnections();
+        this.first = sender.first();
         this.probes = new ConnectionProbes(
                 connection, sender, timer, (probe, result) -> monitor.probed(connection, probe, result));
         this.createdAt = timer.runtime().nanoTime();
@@ -148,7 +153,7 @@ final class ConnectionCheck {
     private void askForLife(boolean hasOthers, long pause, Moment now) {
         boolean mayGoAnywhere = hasCalls() || waiters.has(Waiting.LOGIN, Waiting.STREAM);
         boolean isWanted = (hasOthers && (mayGoAnywhere || waiters.has(Waiting.POLL)))
-                || (monitor.canReplace() && (mayGoAnywhere || waiters.has(Waiting.OTHER)));
+                || (canReplace && (mayGoAnywhere || waiters.has(Waiting.OTHER)));
         if (isWanted) {
             probes.askIfQuiet(pause, now);
         }
@@ -219,7 +224,7 @@ final class ConnectionCheck {
 
     /** Lets later requests take a new connection. Those that wait stay until the new one has responded. */
     private void replaceIfDead(Moment now) {
-        boolean isDead = death.update(monitor.canReplace() && evidence.isDead(monitor.isColdStart(), now), now);
+        boolean isDead = death.update(canReplace && evidence.isDead(!first.isReceived(), now), now);
         if (isDead && connection.isCurrent()) {
             monitor.replace(connection);
         }

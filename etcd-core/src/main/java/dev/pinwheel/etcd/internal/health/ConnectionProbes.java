@@ -4,6 +4,7 @@ import dev.pinwheel.etcd.internal.engine.Connection;
 import dev.pinwheel.etcd.internal.failover.Evidence;
 import dev.pinwheel.etcd.internal.failover.Moment;
 import dev.pinwheel.etcd.internal.failover.Probe;
+import dev.pinwheel.etcd.internal.runtime.Futures;
 import dev.pinwheel.etcd.internal.runtime.Timer;
 import java.time.Duration;
 import java.util.function.BiConsumer;
@@ -15,25 +16,24 @@ final class ConnectionProbes {
     private final Probes probes;
     private final Timer timer;
     private final BiConsumer<Probe, Probe.Result> whenProbed;
-    private final ProbeSlot liveness;
-    private final ProbeSlot quorum;
-    private final ProbeSlot term;
+    private LastProbe liveness;
+    private LastProbe quorum;
+    private LastProbe term;
     private boolean hasToken; // The last quorum probe.
     private boolean isTokenDoubted;
 
     ConnectionProbes(Connection connection, Probes probes, Timer timer, BiConsumer<Probe, Probe.Result> whenProbed) {
-        long now = timer.runtime().nanoTime();
         this.connection = connection;
         this.evidence = connection.evidence();
         this.probes = probes;
         this.timer = timer;
         this.whenProbed = whenProbed;
-        this.liveness = new ProbeSlot(now);
-        this.quorum = new ProbeSlot(now);
-        this.term = new ProbeSlot(now);
+        this.liveness = LastProbe.none(timer.runtime().nanoTime());
+        this.quorum = liveness;
+        this.term = liveness;
     }
 
-    ProbeSlot last(Probe probe) {
+    LastProbe last(Probe probe) {
         return probe == Probe.LIVENESS ? liveness : quorum;
     }
 
@@ -81,12 +81,12 @@ final class ConnectionProbes {
     void askForTerm(long pause, Moment now) {
         long sentAt = now.nanoTime();
         if (!term.isOpen() && now.hasPassed(pause, term.sentAt())) {
-            term.sent(sentAt);
+            term = term.sent(sentAt);
             evidence.askedForTerm(sentAt);
-            probes.askTerm(
-                    connection,
+            Futures.onSuccess(
+                    probes.askTerm(connection),
                     told -> timer.after(Duration.ZERO, () -> {
-                        term.ended(sentAt, Probe.Result.INCONCLUSIVE, sentAt);
+                        term = term.ended(sentAt, Probe.Result.INCONCLUSIVE, sentAt);
                         evidence.toldTerm(told, sentAt);
                         whenProbed.accept(Probe.LIVENESS, Probe.Result.INCONCLUSIVE);
                     }));
@@ -95,14 +95,22 @@ final class ConnectionProbes {
 
     private void send(Probe probe, boolean withToken, Moment now) {
         long sentAt = now.nanoTime();
-        last(probe).sent(sentAt);
+        if (probe == Probe.QUORUM) {
+            quorum = quorum.sent(sentAt);
+            hasToken = withToken;
+        } else {
+            liveness = liveness.sent(sentAt);
+        }
         evidence.asked(probe, sentAt);
-        hasToken = probe == Probe.QUORUM ? withToken : hasToken;
-        probes.send(connection, probe, withToken, result -> {
+        Futures.onSuccess(probes.send(connection, probe, withToken), result -> {
             long endedAt = timer.runtime().nanoTime();
             timer.after(Duration.ZERO, () -> {
-                isTokenDoubted = probe == Probe.QUORUM ? result != Probe.Result.HEALTHY : isTokenDoubted;
-                last(probe).ended(sentAt, result, endedAt);
+                if (probe == Probe.QUORUM) {
+                    quorum = quorum.ended(sentAt, result, endedAt);
+                    isTokenDoubted = result != Probe.Result.HEALTHY;
+                } else {
+                    liveness = liveness.ended(sentAt, result, endedAt);
+                }
                 evidence.probed(probe, result, sentAt, endedAt);
                 whenProbed.accept(probe, result);
             });

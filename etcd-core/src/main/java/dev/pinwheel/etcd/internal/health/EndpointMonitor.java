@@ -102,7 +102,7 @@ final class EndpointMonitor implements Health.Monitor {
     @Override
     public void unanswered(Connection connection) {
         long endedAt = environment.nanoTime();
-        if (canReplace()) {
+        if (probes.ofEngine().replacesSilentConnections()) {
             timer.after(probes.settings().livenessAfter(), () -> {
                 if (connection.isCurrent() && connection.evidence().heardAt() - endedAt < 0) {
                     checkOf(connection).probes().ask(Probe.LIVENESS, KEPT_FOR.toNanos(), moment());
@@ -197,10 +197,7 @@ final class EndpointMonitor implements Health.Monitor {
 
     /** Returns the other targets, in the order in which calls try them. */
     List<URI> othersThan(URI target) {
-        EndpointRing ring = rings.current();
-        return Stream.concat(ring.fromPin().stream(), ring.bootstrap().stream())
-                .filter(other -> !other.equals(target))
-                .toList();
+        return rings.current().inOrder().filter(other -> !other.equals(target)).toList();
     }
 
     /** Probes targets: at once if that has not happened since the given time. Returns whether any probe was sent. */
@@ -221,15 +218,15 @@ final class EndpointMonitor implements Health.Monitor {
                 .map(this::probesOf)
                 .flatMap(other -> Stream.of(Probe.values()).map(other::last))
                 .filter(last -> last.hasRespondedSince(since))
-                .mapToLong(ProbeSlot::took)
+                .mapToLong(LastProbe::took)
                 .min();
     }
 
     Optional<URI> firstHealthy(List<URI> targets, long since) {
         return targets.stream()
                 .filter(target -> {
-                    ProbeSlot last = probesOf(target).last(Probe.QUORUM);
-                    return last.wasHealthy() && last.hasRespondedSince(since);
+                    LastProbe last = probesOf(target).last(Probe.QUORUM);
+                    return last.result() == Probe.Result.HEALTHY && last.hasRespondedSince(since);
                 })
                 .findFirst();
     }
@@ -259,15 +256,6 @@ final class EndpointMonitor implements Health.Monitor {
     void replace(Connection dead) {
         probes.connections().replace(dead);
         lookSoon(); // Waiters on older connections need a probe of the new one.
-    }
-
-    /** Whether the client may replace silent connections. */
-    boolean canReplace() {
-        return probes.ofEngine().replacesSilentConnections();
-    }
-
-    boolean isColdStart() {
-        return !probes.direct().hasResponse();
     }
 
     /** Returns the probes of the connection that takes the requests for a target. */

@@ -1,12 +1,12 @@
 package dev.pinwheel.etcd.internal.health;
 
 import dev.pinwheel.etcd.internal.engine.Authorization;
-import dev.pinwheel.etcd.internal.engine.Environment;
+import dev.pinwheel.etcd.internal.engine.ClusterIdentity;
+import dev.pinwheel.etcd.internal.engine.ClusterIdentity.Known;
 import dev.pinwheel.etcd.internal.failover.Targets;
-import dev.pinwheel.etcd.internal.health.ClusterIdentity.Known;
 import dev.pinwheel.etcd.internal.protocol.Origin;
-import dev.pinwheel.etcd.internal.protocol.Request;
 import dev.pinwheel.etcd.internal.runtime.Futures;
+import dev.pinwheel.etcd.internal.runtime.Pauses;
 import dev.pinwheel.etcd.internal.runtime.Timer;
 import java.net.URI;
 import java.time.Duration;
@@ -15,7 +15,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
 
 /**
  * Asks the targets of a new client for their cluster, so that the client belongs to that of most of them (C10). Calls
@@ -28,7 +27,7 @@ final class FirstProbes {
     private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(20);
 
     private final Timer timer;
-    private final Authorization authorization;
+    private final Probes probes;
     private final ForeignMembers foreign;
     private final ClusterIdentity identity;
     private final int changesBefore;
@@ -39,34 +38,26 @@ final class FirstProbes {
     private final Map<URI, Origin> answers = new LinkedHashMap<>();
     private int ended;
 
-    private FirstProbes(Timer timer, Authorization authorization, ForeignMembers foreign, List<URI> targets) {
+    FirstProbes(Timer timer, Probes probes, ClusterIdentity identity, ForeignMembers foreign, List<URI> targets) {
         this.timer = timer;
-        this.authorization = authorization;
+        this.probes = probes;
         this.foreign = foreign;
-        this.identity = foreign.identity();
+        this.identity = identity;
         this.changesBefore = identity.known().changes();
         this.targets = targets;
     }
 
     /** Sends the probes. The future ends when calls may begin. */
-    static CompletableFuture<Boolean> send(
-            Environment environment, List<URI> targets, Probes probes, ForeignMembers foreign) {
-        Optional<Request> probe = probes.identityProbe();
-        if (probe.isEmpty() || Targets.serverCount(targets) <= MIN_MAJORITY) {
+    CompletableFuture<Boolean> send(Pauses pauses) {
+        if (!probes.checksIdentity() || Targets.serverCount(targets) <= MIN_MAJORITY) {
             return CompletableFuture.completedFuture(true); // One server cannot be outvoted by one other.
         }
-        FirstProbes first = new FirstProbes(environment.timer(), probes.authorization(), foreign, targets);
-        Timer.Task limit = environment.pauses().after(MAX_WAIT, () -> first.mayCall.complete(true));
-        Futures.onSuccess(first.mayCall, yes -> limit.cancel());
         for (URI target : targets) {
-            Consumer<Optional<Origin>> then = origin -> first.after(Duration.ZERO, () -> first.probed(target, origin));
-            probes.direct().askOrigin(target, probe.get(), PROBE_TIMEOUT, then);
+            Futures.onSuccess(
+                    probes.origin(target, PROBE_TIMEOUT),
+                    origin -> timer.after(Duration.ZERO, () -> probed(target, origin)));
         }
-        return first.mayCall;
-    }
-
-    private void after(Duration time, Runnable step) {
-        timer.after(time, () -> Futures.guard(step, this::onInternalError));
+        return pauses.completeAfter(MAX_WAIT, mayCall, true);
     }
 
     private void probed(URI target, Optional<Origin> origin) {
@@ -84,8 +75,9 @@ final class FirstProbes {
 
     /** A member that has lost its disk needs no login, and so is the first to answer. */
     private void awaitOthers() {
+        Authorization authorization = probes.authorization();
         String token = authorization.value();
-        after(AFTER_FIRST_ANSWER, () -> {
+        timer.after(AFTER_FIRST_ANSWER, () -> {
             if (!mayCall.isDone() && (authorization.isLoggingIn() || !token.equals(authorization.value()))) {
                 awaitOthers();
             } else {
@@ -117,10 +109,5 @@ final class FirstProbes {
                 .filter(answer -> answer.getValue().cluster() == cluster)
                 .map(Map.Entry::getKey)
                 .toList());
-    }
-
-    private void onInternalError(Throwable thrown) {
-        Futures.log(thrown);
-        mayCall.complete(true); // The first response names the cluster.
     }
 }

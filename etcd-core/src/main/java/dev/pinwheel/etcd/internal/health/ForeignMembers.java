@@ -1,10 +1,11 @@
 package dev.pinwheel.etcd.internal.health;
 
+import dev.pinwheel.etcd.internal.engine.ClusterIdentity;
+import dev.pinwheel.etcd.internal.engine.ClusterIdentity.Known;
 import dev.pinwheel.etcd.internal.engine.Environment;
 import dev.pinwheel.etcd.internal.engine.Health;
 import dev.pinwheel.etcd.internal.failover.Rings;
 import dev.pinwheel.etcd.internal.failover.Targets;
-import dev.pinwheel.etcd.internal.health.ClusterIdentity.Known;
 import dev.pinwheel.etcd.internal.protocol.Origin;
 import java.net.URI;
 import java.time.Duration;
@@ -34,7 +35,7 @@ final class ForeignMembers implements Health.Membership {
         this.rings = rings;
         this.probes = probes;
         this.identity = identity;
-        this.rounds = new ClusterProbes(environment, rings, probes, this);
+        this.rounds = new ClusterProbes(environment, rings, probes, identity, this);
     }
 
     /** Connects the checks of a client's two engines. */
@@ -75,26 +76,8 @@ final class ForeignMembers implements Health.Membership {
 
     @Override
     public CompletableFuture<Boolean> askTargets() {
-        return FirstProbes.send(environment, rings.current().fromPin(), probes, this);
-    }
-
-    @Override
-    public long term() {
-        return identity.term();
-    }
-
-    @Override
-    public void onNewCluster(Runnable action) {
-        identity.onNewCluster(action);
-    }
-
-    @Override
-    public void reset() {
-        identity.reset();
-    }
-
-    ClusterIdentity identity() {
-        return identity;
+        List<URI> targets = rings.current().fromPin();
+        return new FirstProbes(environment.timer(), probes, identity, this, targets).send(environment.pauses());
     }
 
     private Optional<Mark> markOf(URI target) {
@@ -104,7 +87,7 @@ final class ForeignMembers implements Health.Membership {
 
     @Override
     public boolean isChecked(URI target) {
-        return probes.identityProbe().isPresent()
+        return probes.checksIdentity()
                 && Targets.endpointsOf(rings.current().all()).contains(Targets.endpointOf(target));
     }
 

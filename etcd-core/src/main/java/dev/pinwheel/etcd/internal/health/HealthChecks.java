@@ -5,26 +5,34 @@ import dev.pinwheel.etcd.internal.health.Availability.Outage;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/** The health checks of one engine. Both engines of a client share its availability and its cluster. */
+/** The health checks of one engine. Both engines of a client share its availability. */
 public record HealthChecks(EndpointMonitor monitor, Availability outages, ForeignMembers membership)
         implements Engine.Checks {
 
     /** Creates the checks of the client's first engine. They send no probe before a call or a stream needs one. */
     public HealthChecks(Engine engine) {
-        this(engine, new Probes(engine), new AtomicReference<>(), new ClusterIdentity(engine.environment()));
+        this(engine, new Probes(engine), new AtomicReference<>());
     }
 
-    private HealthChecks(
-            Engine engine, Probes probes, AtomicReference<@Nullable Outage> outage, ClusterIdentity identity) {
+    private HealthChecks(Engine engine, Probes probes, AtomicReference<@Nullable Outage> outage) {
         this(
                 new EndpointMonitor(engine.environment(), engine.rings(), probes),
-                new Availability(engine.environment(), engine.rings(), probes, engine.lookups(), outage),
-                new ForeignMembers(engine.environment(), engine.rings(), probes, identity));
+                new Availability(
+                        engine.environment(),
+                        engine.rings(),
+                        probes,
+                        engine.shared().lookups(),
+                        outage),
+                new ForeignMembers(
+                        engine.environment(),
+                        engine.rings(),
+                        probes,
+                        engine.shared().identity()));
     }
 
     @Override
     public Engine.Checks over(Engine engine) {
-        HealthChecks other = new HealthChecks(engine, new Probes(engine), outages.outage(), membership.identity());
+        HealthChecks other = new HealthChecks(engine, new Probes(engine), outages.outage());
         monitor.pairWith(other.monitor);
         membership.pairWith(other.membership);
         return other;

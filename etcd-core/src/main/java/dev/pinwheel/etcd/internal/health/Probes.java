@@ -5,10 +5,12 @@ import dev.pinwheel.etcd.EndpointHealth;
 import dev.pinwheel.etcd.EndpointHealth.Status;
 import dev.pinwheel.etcd.internal.engine.Authorization;
 import dev.pinwheel.etcd.internal.engine.CallOptions;
+import dev.pinwheel.etcd.internal.engine.CallOptions.Purpose;
 import dev.pinwheel.etcd.internal.engine.Connection;
 import dev.pinwheel.etcd.internal.engine.Connections;
 import dev.pinwheel.etcd.internal.engine.DirectCalls;
 import dev.pinwheel.etcd.internal.engine.Engine;
+import dev.pinwheel.etcd.internal.engine.FirstResponse;
 import dev.pinwheel.etcd.internal.engine.Health;
 import dev.pinwheel.etcd.internal.engine.Settings;
 import dev.pinwheel.etcd.internal.explain.ClientCertificates;
@@ -21,25 +23,24 @@ import dev.pinwheel.etcd.internal.protocol.CallFailure;
 import dev.pinwheel.etcd.internal.protocol.CallResult;
 import dev.pinwheel.etcd.internal.protocol.InternalFailure;
 import dev.pinwheel.etcd.internal.protocol.InvalidResponse;
+import dev.pinwheel.etcd.internal.protocol.NoCredentials;
 import dev.pinwheel.etcd.internal.protocol.Origin;
 import dev.pinwheel.etcd.internal.protocol.Protocol;
+import dev.pinwheel.etcd.internal.protocol.RefusedLogin;
 import dev.pinwheel.etcd.internal.protocol.Request;
 import dev.pinwheel.etcd.internal.protocol.Response;
-import dev.pinwheel.etcd.internal.runtime.ClientRuntime;
 import dev.pinwheel.etcd.internal.runtime.Deadline;
+import dev.pinwheel.etcd.internal.runtime.Durations;
 import dev.pinwheel.etcd.internal.runtime.Futures;
 import java.net.URI;
 import java.time.Duration;
-import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Consumer;
-import java.util.function.LongConsumer;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Asks given endpoints whether they work. The responses never change the ring. Thread-safe. */
@@ -49,7 +50,7 @@ public record Probes(
         Protocol protocol,
         Settings ofEngine,
         Authorization authorization,
-        ClientRuntime runtime,
+        FirstResponse first,
         Supplier<Health.Membership> membership) {
     /** How long a sync waits for new endpoints to respond. */
     private static final Duration SYNC_TIMEOUT = Duration.ofSeconds(5);
@@ -67,9 +68,9 @@ public record Probes(
                 engine.connections(),
                 engine.protocol(),
                 engine.settings(),
-                engine.authorization(),
-                engine.environment().runtime(),
-                engine::membership);
+                engine.shared().authorization(),
+                engine.shared().first(),
+                () -> engine.health().membership());
     }
 
     /** Sends over the same connections as calls with these options. */
@@ -77,9 +78,21 @@ public record Probes(
         this(options.engine());
     }
 
-    /** Returns the request that asks a member for its cluster; empty if the client does not check that. */
-    Optional<Request> identityProbe() {
-        return settings().isOff() ? Optional.empty() : protocol.identityProbe();
+    /** Whether the client checks which cluster its targets belong to (C10). */
+    boolean checksIdentity() {
+        return !settings().isOff() && protocol.identityProbe().isPresent();
+    }
+
+    /** Asks a target of the ring where it belongs. The result is empty if it has not answered. */
+    CompletableFuture<Optional<Origin>> origin(URI target, Duration timeout) {
+        Request probe = protocol.identityProbe().orElseThrow();
+        return direct.askWithin(Purpose.IDENTITY, target, probe, timeout).thenApply(result -> {
+            if (result instanceof Response response) {
+                return Optional.of(protocol.origin(response));
+            }
+            boolean hasAnswered = result instanceof RefusedLogin || result instanceof NoCredentials;
+            return hasAnswered ? Optional.of(Origin.UNKNOWN) : Optional.empty();
+        });
     }
 
     ProbeSettings settings() {
@@ -100,30 +113,28 @@ public record Probes(
     }
 
     /** Sends a probe of the monitor. */
-    void send(Connection over, Probe probe, boolean withToken, Consumer<Probe.Result> then) {
+    CompletableFuture<Probe.Result> send(Connection over, Probe probe, boolean withToken) {
         Request request = probe == Probe.LIVENESS ? protocol.localProbe() : protocol.probe(probe);
-        Duration timeout = MAX_OPEN.plus(over.evidence().uploadTime());
-        direct.check(over, request, withToken, timeout, result -> then.accept(read(probe, result)));
+        return check(over, request, withToken).thenApply(result -> read(probe, result));
     }
 
     /** Asks a target for its raft term. The result is 0 if it has not told, or belongs to another cluster. */
-    void askTerm(Connection over, LongConsumer then) {
+    CompletableFuture<Long> askTerm(Connection over) {
         // The call's check of the cluster also tells the client the term, even if all of its writes are slow.
-        direct.check(
-                over,
-                protocol.termProbe().orElseThrow(),
-                true,
-                MAX_OPEN.plus(over.evidence().uploadTime()),
-                result -> then.accept(
-                        result instanceof Response response
-                                ? protocol.origin(response).term()
-                                : 0));
+        return check(over, protocol.termProbe().orElseThrow(), true)
+                .thenApply(result -> result instanceof Response response
+                        ? protocol.origin(response).term()
+                        : 0L);
+    }
+
+    private CompletableFuture<CallResult> check(Connection over, Request probe, boolean withToken) {
+        return direct.check(
+                over, probe, withToken, MAX_OPEN.plus(over.evidence().uploadTime()));
     }
 
     /** Returns the timeout of a quorum probe whose result is needed by a certain time. */
     private Duration quorumTimeout(URI target) {
-        return Collections.max(
-                List.of(QUORUM_TIMEOUT, connections.to(target).evidence().timeForCall()));
+        return Durations.max(QUORUM_TIMEOUT, connections.to(target).evidence().timeForCall());
     }
 
     private Probe.Result read(Probe probe, CallResult result) {
@@ -151,53 +162,34 @@ public record Probes(
     }
 
     /** Probes all endpoints at once. The cluster is healthy if one of them is, and unhealthy if all have failed. */
-    void checkCluster(List<URI> endpoints, Consumer<Probe.Result> then) {
-        if (settings().quorumInterval().isZero()) {
-            then.accept(Probe.Result.INCONCLUSIVE);
-            return;
+    CompletableFuture<Probe.Result> checkCluster(List<URI> endpoints) {
+        if (!settings().hasQuorumProbes()) {
+            return CompletableFuture.completedFuture(Probe.Result.INCONCLUSIVE);
         }
-        Set<Probe.Result> results = ConcurrentHashMap.newKeySet();
-        AtomicInteger left = new AtomicInteger(endpoints.size());
-        for (URI endpoint : endpoints) {
-            direct.askWithin(endpoint, protocol.probe(Probe.QUORUM), quorumTimeout(endpoint), result -> {
-                results.add(read(Probe.QUORUM, result));
-                if (left.decrementAndGet() == 0) {
-                    then.accept(Stream.of(Probe.Result.HEALTHY, Probe.Result.INCONCLUSIVE)
-                            .filter(results::contains)
-                            .findFirst()
-                            .orElse(Probe.Result.UNHEALTHY));
-                }
-            });
-        }
+        Request probe = protocol.probe(Probe.QUORUM);
+        return Futures.forAll(
+                        endpoints,
+                        endpoint -> direct.askWithin(Purpose.PROBE, endpoint, probe, quorumTimeout(endpoint))
+                                .thenApply(result -> read(Probe.QUORUM, result)))
+                .thenApply(results -> Stream.of(Probe.Result.HEALTHY, Probe.Result.INCONCLUSIVE)
+                        .filter(results::contains)
+                        .findFirst()
+                        .orElse(Probe.Result.UNHEALTHY));
     }
 
-    /** Returns which of the endpoints respond (C5). */
-    public CompletableFuture<Set<URI>> responding(List<URI> endpoints) {
-        CompletableFuture<Set<URI>> all = new CompletableFuture<>();
-        Set<URI> responding = ConcurrentHashMap.newKeySet();
-        AtomicInteger left = new AtomicInteger(endpoints.size());
-        for (URI endpoint : endpoints) {
-            direct.ask(
-                    endpoint,
-                    protocol.probe(Probe.LIVENESS),
-                    Optional.of(Deadline.in(runtime, SYNC_TIMEOUT)),
-                    result -> {
-                        if (result instanceof Response) {
-                            responding.add(endpoint);
-                        }
-                        if (left.decrementAndGet() == 0) {
-                            all.complete(Set.copyOf(responding));
-                        }
-                    });
-        }
-        return all;
+    /** Returns which of the endpoints do not respond (C5). */
+    public CompletableFuture<Set<URI>> silentOnes(List<URI> endpoints) {
+        Optional<Deadline> deadline = Optional.of(Deadline.in(ofEngine.runtime(), SYNC_TIMEOUT));
+        return Futures.forAll(endpoints, endpoint -> direct.ask(endpoint, protocol.probe(Probe.LIVENESS), deadline))
+                .thenApply(results -> IntStream.range(0, endpoints.size())
+                        .filter(i -> !(results.get(i) instanceof Response))
+                        .mapToObj(endpoints::get)
+                        .collect(Collectors.toSet()));
     }
 
     /** Asks a target for its health, with the client's response timeout. A member of another cluster is unhealthy. */
     public CompletableFuture<EndpointHealth> health(URI target, Optional<Deadline> deadline) {
-        CompletableFuture<CallResult> ended = new CompletableFuture<>();
-        direct.ask(target, protocol.healthCheck(), deadline, ended::complete);
-        return ended.thenCompose(result -> {
+        return direct.ask(target, protocol.healthCheck(), deadline).thenCompose(result -> {
             EndpointHealth health = healthOf(Targets.endpointOf(target), result);
             boolean isAnonymous = result instanceof Response response
                     && protocol.origin(response).cluster() == 0;
@@ -208,18 +200,15 @@ public record Probes(
     /** A member that wants a login has refused the health check without naming its cluster. */
     private CompletableFuture<EndpointHealth> unlessForeign(
             URI target, EndpointHealth health, Optional<Deadline> deadline) {
-        Optional<Request> probe = identityProbe();
-        if (probe.isEmpty() || !membership.get().isChecked(target)) {
+        if (!membership.get().isChecked(target)) {
             return CompletableFuture.completedFuture(health);
         }
-        CompletableFuture<Optional<Origin>> asked = new CompletableFuture<>();
-        Duration timeout = deadline.map(Deadline::left)
-                .filter(left -> left.compareTo(quorumTimeout(target)) < 0)
-                .orElse(quorumTimeout(target));
-        direct.askOrigin(target, probe.get(), timeout, asked::complete);
-        return asked.thenApply(origin -> origin.flatMap(one -> membership.get().check(target, one))
-                .map(why -> new EndpointHealth(health.endpoint(), Status.UNHEALTHY, why))
-                .orElse(health));
+        Duration usual = quorumTimeout(target);
+        Duration timeout = Durations.min(usual, deadline.map(Deadline::left).orElse(usual));
+        return origin(target, timeout)
+                .thenApply(origin -> origin.flatMap(one -> membership.get().check(target, one))
+                        .map(why -> new EndpointHealth(health.endpoint(), Status.UNHEALTHY, why))
+                        .orElse(health));
     }
 
     private EndpointHealth healthOf(URI endpoint, CallResult result) {

@@ -7,6 +7,7 @@ import dev.pinwheel.etcd.EndpointFailure;
 import dev.pinwheel.etcd.EtcdException;
 import dev.pinwheel.etcd.InvalidResponseException;
 import dev.pinwheel.etcd.Outcome;
+import dev.pinwheel.etcd.RefusedException;
 import dev.pinwheel.etcd.internal.failover.FailoverCall;
 import dev.pinwheel.etcd.internal.runtime.Caller;
 import dev.pinwheel.etcd.spi.ServerText;
@@ -20,7 +21,7 @@ public final class CallExceptions {
 
     public static EtcdException of(Request request, CallResult result) {
         if (result instanceof RefusedLogin refused) {
-            return refusal(refused);
+            return new RefusedException(refused.reason(), refused.message());
         }
         if (result instanceof NoCredentials none) {
             // The cause comes from the application, and its message could have a secret (E9).
@@ -42,18 +43,6 @@ public final class CallExceptions {
         return result instanceof InvalidResponse invalid
                 ? invalid(request, invalid)
                 : unanswered(request, (CallFailure) result);
-    }
-
-    private static EtcdException refusal(RefusedLogin refused) {
-        Request request = refused.login().request();
-        try {
-            refused.login().reader().read(request, refused.response());
-        } catch (EtcdException refusal) {
-            return refusal;
-        } catch (UnreadableResponseException impossible) {
-            throw new IllegalStateException("a refusal can be read only once", impossible);
-        }
-        throw new IllegalStateException("the refusal of " + request + " is none");
     }
 
     public static InvalidResponseException invalid(Request request, InvalidResponse invalid) {

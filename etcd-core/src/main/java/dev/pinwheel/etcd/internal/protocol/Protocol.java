@@ -10,12 +10,20 @@ import dev.pinwheel.etcd.spi.TransportException;
 import java.net.URI;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 
 /** What the engine needs to know about an etcd API in order to send its calls. Thread-safe. */
 public interface Protocol {
 
     /** A value of the Authorization header that etcd refuses if authentication is on. */
     String NOT_LOGGED_IN = "not-logged-in";
+
+    /**
+     * Further requests to a server, and what their responses mean.
+     *
+     * @param explanation gets the bodies of the responses, in the same order; empty texts for failures
+     */
+    record Diagnosis(List<Request> requests, Function<List<String>, String> explanation) {}
 
     /**
      * Returns the HTTP request that carries a request to an endpoint.
@@ -30,7 +38,7 @@ public interface Protocol {
      *
      * @throws IllegalArgumentException if it cannot; the message says what to change
      */
-    void requireReadable(URI endpoint, Request request);
+    default void requireReadable(URI endpoint, Request request) {}
 
     /**
      * Returns the value of the Authorization header before the client has used its credentials; empty for none.
@@ -54,8 +62,10 @@ public interface Protocol {
     /** Returns how far the member's store had come when it responded, or 0 if the response does not say. */
     long revision(Response response);
 
-    /** Returns the id of the cluster that responded, or an empty string if the response does not say. */
-    String clusterId(Response response);
+    /** Returns the id of the cluster that responded, as a text that is only compared with others. */
+    default String clusterId(Response response) {
+        return Long.toHexString(origin(response).cluster());
+    }
 
     /** Returns the cluster and the term that a response names. Called for every response, so it must be cheap. */
     default Origin origin(Response response) {
@@ -119,16 +129,8 @@ public interface Protocol {
      */
     String suggestionAfter(TransportException failure);
 
-    /**
-     * Returns the requests that find out why a server's response is not one of this API. Empty if the response does not
-     * look as if the server lacks the API.
-     */
-    List<Request> diagnosticRequests(Response invalid);
-
-    /**
-     * Explains why the server does not serve this API.
-     *
-     * @param responses the bodies that {@link #diagnosticRequests} led to, in the same order; empty texts for failures
-     */
-    String explain(Response invalid, List<String> responses);
+    /** Returns how to find out why a server does not serve this API. Empty if its response does not look like that. */
+    default Optional<Diagnosis> diagnosis(Response invalid) {
+        return Optional.empty();
+    }
 }

@@ -1,8 +1,6 @@
 package dev.pinwheel.etcd.internal.protocol;
 
-/**
- * A call without a response, because the server has refused the client's login.
- *
- * @param login reads the refusal, so that the caller's thread makes the exception
- */
-public record RefusedLogin(Login login, Response response) implements CallResult {}
+import dev.pinwheel.etcd.RefusedException;
+
+/** A call without a response, because the server has refused the client's login. Each caller makes its exception. */
+public record RefusedLogin(RefusedException.Reason reason, String message) implements CallResult {}

@@ -42,20 +42,9 @@ public record Request(
         }
     }
 
-    /** A request whose whole response is read. */
-    public Request(
-            String method,
-            String path,
-            String query,
-            @Nullable RequestBody body,
-            CallKind kind,
-            @Nullable Object subject) {
-        this(method, path, query, body, kind, subject, 0);
-    }
-
     /** A request that messages call by its method and path. */
     public Request(String method, String path, String query, @Nullable RequestBody body, CallKind kind) {
-        this(method, path, query, body, kind, null);
+        this(method, path, query, body, kind, null, 0);
     }
 
     /** A plain read of a path. */

@@ -12,19 +12,14 @@ import java.time.Duration;
 public record Deadline(ClientRuntime runtime, Duration allowed, long endsAt, boolean isChosen) {
     private static final Duration MIN_SHARE = Duration.ofMillis(50);
 
-    /** A deadline that the client has set for itself. */
-    public Deadline(ClientRuntime runtime, Duration allowed, long endsAt) {
-        this(runtime, allowed, endsAt, false);
-    }
-
     /** Returns a deadline of the user that begins now. */
     public static Deadline chosen(ClientRuntime runtime, Duration allowed) {
         return new Deadline(runtime, allowed, runtime.nanoTime() + Timer.nanos(allowed), true);
     }
 
-    /** Returns a deadline that begins now. */
+    /** Returns a deadline of the client itself that begins now. */
     public static Deadline in(ClientRuntime runtime, Duration allowed) {
-        return new Deadline(runtime, allowed, runtime.nanoTime() + Timer.nanos(allowed));
+        return new Deadline(runtime, allowed, runtime.nanoTime() + Timer.nanos(allowed), false);
     }
 
     /** The time that is left, or zero. */
@@ -34,7 +29,7 @@ public record Deadline(ClientRuntime runtime, Duration allowed, long endsAt, boo
 
     /** Returns a deadline that is earlier by a tenth of the remaining time, which is left for what follows. */
     public Deadline withReserve() {
-        return new Deadline(runtime, allowed, endsAt - left().dividedBy(10).toNanos());
+        return new Deadline(runtime, allowed, endsAt - left().dividedBy(10).toNanos(), false);
     }
 
     /**
@@ -43,7 +38,6 @@ public record Deadline(ClientRuntime runtime, Duration allowed, long endsAt, boo
      * @param untried how many endpoints are left to try, this one included
      */
     public Duration share(int untried) {
-        Duration equal = left().dividedBy(untried);
-        return equal.compareTo(MIN_SHARE) < 0 ? MIN_SHARE : equal;
+        return Durations.max(MIN_SHARE, left().dividedBy(untried));
     }
 }

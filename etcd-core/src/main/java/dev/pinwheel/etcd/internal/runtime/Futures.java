@@ -6,6 +6,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Runs actions that no caller or further stage follows, and passes on what they throw. */
@@ -22,10 +24,19 @@ public final class Futures {
     public static <T> void whenDone(
             CompletableFuture<T> future, BiConsumer<T, @Nullable Throwable> action, Consumer<Throwable> onFailure) {
         future.handle((value, failure) -> {
-            boolean isWrapped = failure instanceof CompletionException && failure.getCause() != null;
-            guard(() -> action.accept(value, isWrapped ? failure.getCause() : failure), onFailure);
+            guard(() -> action.accept(value, failure == null ? null : unwrapped(failure)), onFailure);
             return null;
         });
+    }
+
+    /** Returns the failure of a stage as it was thrown. */
+    public static Throwable unwrapped(Throwable failure) {
+        return failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+    }
+
+    /** Starts work. If that throws, the future fails. */
+    public static <T> CompletableFuture<T> start(Supplier<CompletableFuture<T>> work) {
+        return CompletableFuture.completedFuture(work).thenCompose(Supplier::get);
     }
 
     /** Runs an action that no work waits for, or that only hands the result over. What it throws is logged. */
@@ -47,8 +58,9 @@ public final class Futures {
         whenDone(from, (value, failure) -> complete(to, value, failure));
     }
 
-    /** Returns the results in the same order, when all futures have ended. */
-    public static <T> CompletableFuture<List<T>> allOf(List<CompletableFuture<T>> futures) {
+    /** Starts work for all items at once. Returns the results in the same order, when all have ended. */
+    public static <A, T> CompletableFuture<List<T>> forAll(List<A> items, Function<A, CompletableFuture<T>> work) {
+        List<CompletableFuture<T>> futures = items.stream().map(work).toList();
         return CompletableFuture.allOf(futures.toArray(CompletableFuture<?>[]::new))
                 .thenApply(all -> futures.stream().map(CompletableFuture::join).toList());
     }

@@ -2,6 +2,7 @@ package dev.pinwheel.etcd.internal.runtime;
 
 import java.time.Duration;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * The pauses of repeated work. They end early when the client is closed, so that no caller waits for ever. Thread-safe.
@@ -46,6 +47,14 @@ public final class Pauses {
             pause.end();
         }
         return pause;
+    }
+
+    /** Completes a future with the value after a pause, unless it has ended before. Returns that future. */
+    public <T> CompletableFuture<T> completeAfter(Duration time, CompletableFuture<T> future, T value) {
+        if (!future.isDone()) {
+            after(time, () -> future.complete(value)).cancelWhenDone(future);
+        }
+        return future;
     }
 
     public boolean isClosed() {

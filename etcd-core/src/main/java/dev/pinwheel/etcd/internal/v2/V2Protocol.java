@@ -189,15 +189,15 @@ public record V2Protocol(JsonFactory json, MembersOperations ofMembers, Redirect
 
     /** A server without the API responds with a plain 404. A missing key is JSON. */
     @Override
-    public List<Request> diagnosticRequests(Response invalid) {
+    public Optional<Diagnosis> diagnosis(Response invalid) {
         boolean isWithoutApi = invalid.status() == 404
                 && invalid.contentType().startsWith("text/plain")
                 && invalid.bodyStart().startsWith("404 page not found");
-        return isWithoutApi ? List.of(Request.read("/version"), Request.read("/members")) : List.of();
-    }
-
-    @Override
-    public String explain(Response invalid, List<String> responses) {
-        return MissingApi.explain(invalid.endpoint(), responses.get(0), responses.get(1));
+        if (!isWithoutApi) {
+            return Optional.empty();
+        }
+        return Optional.of(new Diagnosis(
+                List.of(Request.read("/version"), Request.read("/members")),
+                bodies -> MissingApi.explain(invalid.endpoint(), bodies.get(0), bodies.get(1))));
     }
 }

@@ -41,7 +41,8 @@ public final class GrpcCalls {
 
     /** Returns only the request of such a call. */
     public static Request request(String method, byte[] message, CallKind kind, Object subject) {
-        return new Request("POST", PACKAGE + method, "", new RequestBody("application/grpc", message), kind, subject);
+        RequestBody body = new RequestBody("application/grpc", message);
+        return new Request("POST", PACKAGE + method, "", body, kind, subject, 0);
     }
 
     /** Returns the same call, which gives a result instead of a refusal for this reason. */
@@ -80,7 +81,7 @@ public final class GrpcCalls {
      * @param subject what messages call the stream, by its {@code toString}
      */
     public static Request stream(String method, Object subject) {
-        return new Request("POST", PACKAGE + method, "", null, CallKind.READ, subject);
+        return new Request("POST", PACKAGE + method, "", null, CallKind.READ, subject, 0);
     }
 
     private static <T> T read(Request request, Response response, MessageReader<T> reader)

@@ -3,7 +3,6 @@ package dev.pinwheel.etcd.internal.v3;
 import dev.pinwheel.etcd.Credentials;
 import dev.pinwheel.etcd.EndpointFailure;
 import dev.pinwheel.etcd.EndpointHealth;
-import dev.pinwheel.etcd.EndpointHealth.Status;
 import dev.pinwheel.etcd.MemberAddress;
 import dev.pinwheel.etcd.internal.cluster.ClusterProtocol;
 import dev.pinwheel.etcd.internal.engine.ApiCall;
@@ -33,7 +32,6 @@ import dev.pinwheel.etcd.spi.HttpRequest;
 import dev.pinwheel.etcd.spi.TransportException;
 import dev.pinwheel.etcd.spi.TransportException.Kind;
 import dev.pinwheel.etcd.v3.kv.Get;
-import dev.pinwheel.etcd.v3.kv.Header;
 import java.net.URI;
 import java.util.List;
 import java.util.Map;
@@ -99,11 +97,6 @@ public final class V3Protocol implements ClusterProtocol {
         }
         return uris.computeIfAbsent(endpoint, unknown -> new ConcurrentHashMap<>())
                 .computeIfAbsent(path, unknown -> URI.create(endpoint + path));
-    }
-
-    @Override
-    public void requireReadable(URI endpoint, Request request) {
-        // Every server reads a request line of this length.
     }
 
     /**
@@ -174,19 +167,10 @@ public final class V3Protocol implements ClusterProtocol {
 
     @Override
     public long revision(Response response) {
-        return header(response).map(Header::revision).orElse(0L);
-    }
-
-    @Override
-    public String clusterId(Response response) {
-        return header(response).map(Header::clusterId).orElse("");
-    }
-
-    private static Optional<Header> header(Response response) {
         try {
-            return Optional.of(HeaderMessages.of(GrpcCalls.message(response.body())));
+            return HeaderMessages.of(GrpcCalls.message(response.body())).revision();
         } catch (MalformedMessageException withoutHeader) {
-            return Optional.empty();
+            return 0;
         }
     }
 
@@ -274,7 +258,7 @@ public final class V3Protocol implements ClusterProtocol {
     /** Refusals, such as that of a missing token, come only from members that have reached a quorum. */
     @Override
     public EndpointHealth health(Response response) {
-        return new EndpointHealth(response.endpoint(), Status.HEALTHY, "it reaches a quorum");
+        return new EndpointHealth(response.endpoint(), EndpointHealth.Status.HEALTHY, "it reaches a quorum");
     }
 
     @Override
@@ -302,15 +286,5 @@ public final class V3Protocol implements ClusterProtocol {
         return ConnectionFailures.isEndedByServer(failure)
                 ? "; if it does not speak gRPC, use etcd's port for clients, usually 2379, and let proxies pass HTTP/2"
                 : "";
-    }
-
-    @Override
-    public List<Request> diagnosticRequests(Response invalid) {
-        return List.of();
-    }
-
-    @Override
-    public String explain(Response invalid, List<String> responses) {
-        return "";
     }
 }

@@ -26,12 +26,4 @@ public record AuthOperations(JsonApi api) {
     ApiCall<Void> disable() {
         return api.operation(Request.write("DELETE", PATH, null));
     }
-
-    UsersOperations users() {
-        return new UsersOperations(api);
-    }
-
-    RolesOperations roles() {
-        return new RolesOperations(api);
-    }
 }

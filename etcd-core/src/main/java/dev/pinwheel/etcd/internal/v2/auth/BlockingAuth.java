@@ -26,11 +26,11 @@ public record BlockingAuth(Calls calls, AuthOperations operations) implements Au
 
     @Override
     public UsersApi users() {
-        return new BlockingUsers(calls, operations.users());
+        return new BlockingUsers(calls, new UsersOperations(operations.api()));
     }
 
     @Override
     public RolesApi roles() {
-        return new BlockingRoles(calls, operations.roles());
+        return new BlockingRoles(calls, new RolesOperations(operations.api()));
     }
 }

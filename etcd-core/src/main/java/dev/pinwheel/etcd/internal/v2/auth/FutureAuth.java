@@ -27,11 +27,11 @@ public record FutureAuth(Calls calls, AuthOperations operations) implements Asyn
 
     @Override
     public AsyncUsersApi users() {
-        return new FutureUsers(calls, operations.users());
+        return new FutureUsers(calls, new UsersOperations(operations.api()));
     }
 
     @Override
     public AsyncRolesApi roles() {
-        return new FutureRoles(calls, operations.roles());
+        return new FutureRoles(calls, new RolesOperations(operations.api()));
     }
 }

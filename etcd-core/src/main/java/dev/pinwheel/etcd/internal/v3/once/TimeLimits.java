@@ -22,7 +22,8 @@ record TimeLimits(Optional<Deadline> deadline) {
 
     /** Returns the limits of a write that begins now. Earlier writes may have used a part of the same deadline. */
     static TimeLimits of(Optional<Deadline> deadline) {
-        return new TimeLimits(deadline.map(until -> new Deadline(until.runtime(), until.left(), until.endsAt())));
+        return new TimeLimits(
+                deadline.map(until -> new Deadline(until.runtime(), until.left(), until.endsAt(), false)));
     }
 
     boolean isTimeForTheFence() {

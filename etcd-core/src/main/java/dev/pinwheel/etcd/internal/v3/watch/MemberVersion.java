@@ -7,6 +7,7 @@ import dev.pinwheel.etcd.internal.failover.CallKind;
 import dev.pinwheel.etcd.internal.protocol.CallResult;
 import dev.pinwheel.etcd.internal.protocol.Response;
 import dev.pinwheel.etcd.internal.protocol.UnreadableResponseException;
+import dev.pinwheel.etcd.internal.runtime.Futures;
 import dev.pinwheel.etcd.internal.v3.GrpcCalls;
 import dev.pinwheel.etcd.internal.v3.MemberCalls;
 import java.net.URI;
@@ -49,7 +50,7 @@ record MemberVersion(boolean losesDeletions, boolean defersReports) {
 
     /** Asks an endpoint for its version, without credentials. Passes on {@link #UNKNOWN} if it does not say. */
     static void ask(DirectCalls calls, URI endpoint, Consumer<MemberVersion> then) {
-        calls.ask(endpoint, STATUS.request(), Optional.empty(), result -> then.accept(read(result)));
+        Futures.onSuccess(calls.ask(endpoint, STATUS.request(), Optional.empty()), result -> then.accept(read(result)));
     }
 
     private static MemberVersion read(CallResult result) {

@@ -5,6 +5,7 @@ import dev.pinwheel.etcd.internal.engine.DirectCalls;
 import dev.pinwheel.etcd.internal.failover.CallKind;
 import dev.pinwheel.etcd.internal.protocol.Request;
 import dev.pinwheel.etcd.internal.protocol.Response;
+import dev.pinwheel.etcd.internal.runtime.Futures;
 import dev.pinwheel.etcd.internal.v3.GrpcCalls;
 import dev.pinwheel.etcd.internal.v3.V3Names;
 import dev.pinwheel.etcd.internal.v3.wire.KvRequests;
@@ -59,12 +60,8 @@ final class ProxyCheck {
         Get get = Get.range(KeyRange.key(range.keys().start())).countOnly().atRevision(one.start());
         byte[] message = new KvRequests(range.namespace()).get(get);
         Request read = GrpcCalls.request(V3Names.KV_RANGE, message, CallKind.READ, get);
-        new DirectCalls(options)
-                .ask(
-                        endpoint,
-                        read,
-                        Optional.empty(),
-                        result -> then.accept(
-                                result instanceof Response response && GrpcCalls.isRefusal(response, COMPACTED)));
+        Futures.onSuccess(
+                new DirectCalls(options).ask(endpoint, read, Optional.empty()),
+                result -> then.accept(result instanceof Response response && GrpcCalls.isRefusal(response, COMPACTED)));
     }
 }

@@ -1,8 +1,7 @@
-package dev.pinwheel.etcd.internal.health;
+package dev.pinwheel.etcd.internal.engine;
 
 import static java.util.Objects.requireNonNull;
 
-import dev.pinwheel.etcd.internal.engine.Environment;
 import dev.pinwheel.etcd.internal.failover.EndpointRing;
 import dev.pinwheel.etcd.internal.failover.Targets;
 import dev.pinwheel.etcd.internal.observe.ClientEvents;
@@ -17,7 +16,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicReference;
 
 /** The cluster that a client belongs to (C10). The first response names it. Thread-safe. */
-final class ClusterIdentity {
+public final class ClusterIdentity {
     private final ClientRuntime runtime;
     private final ClientEvents events;
     private final List<Runnable> onNewCluster = new CopyOnWriteArrayList<>();
@@ -35,7 +34,7 @@ final class ClusterIdentity {
      * @param before the id before that reset
      * @param changes counts the resets and the changes of the id, so that results of older probes can be ignored
      */
-    record Known(long id, long before, int changes) {}
+    public record Known(long id, long before, int changes) {}
 
     ClusterIdentity(Environment environment) {
         this.runtime = environment.runtime();
@@ -43,7 +42,7 @@ final class ClusterIdentity {
         this.answeredAt = runtime.nanoTime();
     }
 
-    Known known() {
+    public Known known() {
         return requireNonNull(known.get());
     }
 
@@ -53,7 +52,7 @@ final class ClusterIdentity {
     }
 
     /** Returns whether a response comes from the client's cluster, or does not say. */
-    boolean accepts(Origin origin) {
+    public boolean accepts(Origin origin) {
         if (origin.cluster() == 0) {
             return true;
         }
@@ -77,7 +76,7 @@ final class ClusterIdentity {
     }
 
     /** Notes that a target has shown the client's id. Returns whether that is new, and others have yet to show it. */
-    boolean addWitness(URI target, EndpointRing ring) {
+    public boolean addWitness(URI target, EndpointRing ring) {
         if (isConfirmed || shownBy.contains(target)) {
             return false;
         }
@@ -89,7 +88,7 @@ final class ClusterIdentity {
     }
 
     /** Whether most of three or more servers have never shown the client's id, which may be that of a stray member. */
-    boolean isUnconfirmed(List<URI> targets) {
+    public boolean isUnconfirmed(List<URI> targets) {
         long all = Targets.serverCount(targets);
         long witnesses =
                 Targets.serverCount(targets.stream().filter(shownBy::contains).toList());
@@ -97,12 +96,12 @@ final class ClusterIdentity {
     }
 
     /** Returns whether a member of the client's cluster has answered since the given time. */
-    boolean hasAnsweredSince(long nanoTime) {
+    public boolean hasAnsweredSince(long nanoTime) {
         return hasAnswered || answeredAt - nanoTime > 0;
     }
 
     /** Begins to wait for an answer of the client's cluster. Returns the time for {@link #hasAnsweredSince}. */
-    long listen() {
+    public long listen() {
         if (hasAnswered) {
             answeredAt = runtime.nanoTime();
             hasAnswered = false;
@@ -111,7 +110,7 @@ final class ClusterIdentity {
     }
 
     /** Lets the client belong to another cluster, unless the identity has changed since {@code seen}. */
-    void follow(Known seen, long id, String why) {
+    public void follow(Known seen, long id, String why) {
         if (known().equals(seen)) {
             changed(); // First, so that nothing of the old cluster is sent to the new one.
             if (known.compareAndSet(seen, new Known(id, 0, seen.changes() + 1))) {
@@ -131,7 +130,7 @@ final class ClusterIdentity {
         isConfirmed = false;
     }
 
-    void onNewCluster(Runnable action) {
+    public void onNewCluster(Runnable action) {
         onNewCluster.add(action);
     }
 

@@ -1,0 +1,34 @@
+package dev.pinwheel.etcd.internal.runtime;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
+
+/** Runs blocking work for a future. If the future is cancelled or completed early, the thread is interrupted. */
+public final class SeparateThread {
+    private SeparateThread() {}
+
+    public static <T> CompletableFuture<T> run(ThreadFactory threads, Supplier<T> work) {
+        CompletableFuture<T> result = new CompletableFuture<>();
+        AtomicBoolean hasReturned = new AtomicBoolean();
+        Runnable task = () -> {
+            T value;
+            try {
+                value = work.get();
+            } finally {
+                hasReturned.set(true);
+                Thread.interrupted(); // This thread goes on with the stages of the future.
+            }
+            result.complete(value);
+        };
+        Thread thread = threads.newThread(() -> Futures.guard(task, result::completeExceptionally));
+        Futures.whenDone(result, (value, failure) -> {
+            if (!hasReturned.get()) {
+                thread.interrupt();
+            }
+        });
+        Futures.guard(thread::start, result::completeExceptionally);
+        return result;
+    }
+}

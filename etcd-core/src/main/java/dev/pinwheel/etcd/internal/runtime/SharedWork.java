@@ -1,0 +1,37 @@
+package dev.pinwheel.etcd.internal.runtime;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Work that runs once for all who need it at the same time, such as a login. Thread-safe. */
+public final class SharedWork<T> {
+    private final AtomicReference<@Nullable CompletableFuture<T>> running = new AtomicReference<>();
+
+    /** Starts the work, unless it is running. Cancelling or completing the returned future does not end it. */
+    public CompletableFuture<T> startOrJoin(Supplier<CompletableFuture<T>> work) {
+        CompletableFuture<T> mine = new CompletableFuture<>();
+        CompletableFuture<T> first = running.compareAndExchange(null, mine);
+        if (first != null) {
+            return first.copy();
+        }
+        Futures.whenDone(Futures.start(work), (value, failure) -> {
+            running.set(null);
+            Futures.complete(mine, value, failure);
+        });
+        return mine.copy();
+    }
+
+    /** Starts or joins a run that begins no earlier than now. */
+    public CompletableFuture<T> startAfterRunning(Supplier<CompletableFuture<T>> work) {
+        CompletableFuture<T> earlier = running.get();
+        return earlier == null
+                ? startOrJoin(work)
+                : earlier.handle((value, failure) -> work).thenCompose(this::startOrJoin);
+    }
+
+    public boolean isRunning() {
+        return running.get() != null;
+    }
+}
