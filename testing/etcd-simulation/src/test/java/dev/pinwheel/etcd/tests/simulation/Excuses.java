@@ -11,6 +11,9 @@ final class Excuses {
     /** What a call needs of its time for itself. Disturbances may cost the rest. */
     private static final Duration OWN_TIME = Duration.ofSeconds(2);
 
+    /** A write needs more if the disk takes 2.5 s for it. */
+    private static final Duration OWN_TIME_ON_SLOW_DISK = Duration.ofSeconds(4);
+
     /** The time that {@code tryAcquire} and {@code tryClaim} allow each request. */
     private static final Duration TIME_OF_A_TRY = Duration.ofSeconds(3);
 
@@ -92,13 +95,17 @@ final class Excuses {
                 .or(() -> when(trouble.setbacks() > 0 && mayBeInDoubt(), Allowance.IN_DOUBT))
                 .or(() -> when(hasTriedAllEndpoints(), Allowance.ALL_ENDPOINTS))
                 .or(() -> when(waitsForOnlyEndpoint(), Allowance.ONLY_ENDPOINT))
-                .or(() -> when(trouble.costsMoreThan(time().minus(OWN_TIME)), Allowance.NO_TIME_LEFT))
+                .or(() -> when(trouble.costsMoreThan(time().minus(ownTime())), Allowance.NO_TIME_LEFT))
                 .or(() -> when(
                         needsWatch && !Trouble.isCalm(journal, call.client, call.start.time()), Allowance.LATE_WATCH));
     }
 
     private Duration time() {
         return call.name.startsWith("try") ? TIME_OF_A_TRY : Trouble.min(call.limit, Run.DEADLINE);
+    }
+
+    private Duration ownTime() {
+        return trouble.has(Kind.SLOW_DISK) && !isRead(call) ? OWN_TIME_ON_SLOW_DISK : OWN_TIME;
     }
 
     private boolean needsSpace() {
@@ -134,9 +141,17 @@ final class Excuses {
     }
 
     private boolean mayBeInDoubt() {
-        return PLAIN_WRITES.contains(call.name)
-                && !isOnce()
+        return ((PLAIN_WRITES.contains(call.name) && !isOnce()) || isLastEntryOfRecipe())
                 && call.outcome().map(outcome -> outcome == Outcome.UNKNOWN).orElse(true);
+    }
+
+    /** A recipe cannot repeat its entry. Another one would have to wait until the key of the first is gone. */
+    private boolean isLastEntryOfRecipe() {
+        return call.name.equals("tryAcquire")
+                && !call.end.isBefore(call.start.time().plus(call.minWait))
+                && journal.notes(RecipeHold.Request.class).stream()
+                        .anyMatch(
+                                request -> request.call().equals(call) && request.kind() != RecipeHold.Kind.REENTRANT);
     }
 
     /** Most calls try each endpoint once (F3). Those that go on cannot get past the only member that they reach. */
