@@ -52,6 +52,7 @@ final class Actor {
     private Optional<Thread> thread = Optional.empty();
     private final boolean cancelsStages;
     private boolean isCancelled;
+    private boolean hasBriefHolds;
 
     /** The latest call of the actor's own thread. */
     private Optional<Call> latest = Optional.empty();
@@ -118,16 +119,24 @@ final class Actor {
     }
 
     Kv kv() {
-        Kv kv = view.joined() ? etcd().kv().joined() : etcd().kv();
+        return kv(etcd());
+    }
+
+    Kv kv(EtcdClient etcd) {
+        Kv kv = view.joined() ? etcd.kv().joined() : etcd.kv();
         for (Lock guard : guards) {
             kv = kv.guardedBy(guard);
         }
         kv = view.isOnce() ? kv.exactlyOnce(onceOptions()) : kv;
-        return view.futures() ? AsyncBridge.of(Kv.class, kv, asyncKv(), this) : kv;
+        return view.futures() ? AsyncBridge.of(Kv.class, kv, asyncKv(etcd), this) : kv;
     }
 
     AsyncKv asyncKv() {
-        AsyncKv kv = etcd().async().kv();
+        return asyncKv(etcd());
+    }
+
+    private AsyncKv asyncKv(EtcdClient etcd) {
+        AsyncKv kv = etcd.async().kv();
         for (Lock guard : guards) {
             kv = kv.guardedBy(guard);
         }
@@ -259,10 +268,24 @@ final class Actor {
         }
     }
 
+    /** Lets this actor keep things open only for a {@link #briefTime} from now on, and returns it. */
+    Actor withBriefHolds() {
+        hasBriefHolds = true;
+        return this;
+    }
+
     /** Returns how long to keep something open. That is often until the end of the run. */
     Duration holdingTime() {
+        if (hasBriefHolds) {
+            return briefTime();
+        }
         return List.of(Duration.ofMillis(5), Duration.ofMillis(2500), Duration.ofHours(1))
                 .get(random.nextInt(3));
+    }
+
+    /** Returns up to a second, and often much less. */
+    Duration briefTime() {
+        return Duration.ofMillis(1 + (random.nextInt(1000) >> random.nextInt(4)));
     }
 
     /** Waits for some time, but not past the end of the run or an interrupt. Returns whether the time has passed. */

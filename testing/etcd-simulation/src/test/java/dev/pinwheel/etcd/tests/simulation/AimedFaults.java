@@ -31,6 +31,19 @@ final class AimedFaults {
         at.one(keys).ifPresent(key -> world.cluster().put(key, at.newValue()));
     }
 
+    /** Changes the first and the last key of the range that is read in pages. */
+    static void putEndsOfBulk(World world, Place at) {
+        List<String> keys = world.history().current().keySet().stream()
+                .map(Bytes::toString)
+                .filter(key -> key.startsWith(View.ROOT + Keys.BULK))
+                .sorted()
+                .toList();
+        if (!keys.isEmpty()) {
+            world.cluster().put(keys.get(0), at.newValue());
+            world.cluster().put(keys.get(keys.size() - 1), at.newValue());
+        }
+    }
+
     static void revokeItsLease(World world, Place at) {
         List<Long> leases = Stream.concat(
                         latestRequest(world, at).stream().flatMap(request -> request.leases().stream()),

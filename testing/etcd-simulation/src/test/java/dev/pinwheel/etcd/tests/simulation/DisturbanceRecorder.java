@@ -37,7 +37,7 @@ final class DisturbanceRecorder {
         Duration now = stage.now();
         Duration end = now.plus(at.duration());
         switch (fault) {
-            case STOP_MEMBER, FREEZE_MEMBER, CUT_OFF_MEMBER, LAG, LEARNER, LOSE_MEMBER, NEW_TERM -> {}
+            case STOP_MEMBER, FREEZE_MEMBER, CUT_OFF_MEMBER, LAG, LEARNER, OUTAGE, LOSE_MEMBER, NEW_TERM -> {}
             case RELEASE_HELD_REQUESTS, PAUSE -> {}
             case OTHER_CLUSTER -> add(Kind.STRANGER, fault, ALL, LASTING);
             case MOVE_MEMBERS -> add(Kind.FAILED_ATTEMPT, fault, ALL, now);

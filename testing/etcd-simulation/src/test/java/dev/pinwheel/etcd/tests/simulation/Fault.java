@@ -1,5 +1,6 @@
 package dev.pinwheel.etcd.tests.simulation;
 
+import dev.pinwheel.etcd.tests.simulation.DoubtfulWrites.Sequel;
 import dev.pinwheel.etcd.tests.simulation.world.Cluster;
 import dev.pinwheel.etcd.tests.simulation.world.Day;
 import dev.pinwheel.etcd.tests.simulation.world.World;
@@ -11,6 +12,7 @@ import java.util.Set;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 
 /** What can happen around the clients, apart from the mishaps of single requests. */
 public enum Fault {
@@ -25,6 +27,13 @@ public enum Fault {
             world,
             (cluster, member) -> cluster.setLearner(member, true),
             (cluster, member) -> cluster.setLearner(member, false))),
+    /** All members stop, or they lose each other. */
+    OUTAGE((world, at) -> {
+        Cluster cluster = world.cluster();
+        boolean stops = cluster.size() == 1 || at.variant % 2 == 0;
+        IntStream.range(0, cluster.size()).forEach(stops ? cluster::stop : cluster::cutOff);
+        at.later(() -> IntStream.range(0, cluster.size()).forEach(stops ? cluster::start : cluster::reconnect));
+    }),
     /** One member of three hangs, stops, is cut off or is a learner, also after the other faults have ended. */
     LOSE_MEMBER(LastingFaults::loseMember),
     /** The address of one member of three leads to another cluster, for good. */
@@ -59,10 +68,13 @@ public enum Fault {
         world.network().cutOff(at.client);
         at.later(() -> world.network().reconnect(at.client));
     }),
-    DOUBTFUL_WRITES(DoubtfulWrites::begin),
+    DOUBTFUL_WRITES((world, at) -> DoubtfulWrites.begin(world, at, Sequel.CHANGE)),
+    INTERRUPTED_WRITES((world, at) -> DoubtfulWrites.begin(world, at, Sequel.INTERRUPTION)),
+    LATE_WRITES((world, at) -> DoubtfulWrites.begin(world, at, Sequel.LATE_ARRIVAL)),
     RELEASE_HELD_REQUESTS((world, at) -> world.releaseHeld()),
 
     OTHERS_PUT((world, at) -> world.cluster().put(at.dataKey(), at.newValue())),
+    OTHERS_PUT_BULK(AimedFaults::putEndsOfBulk),
     OTHERS_REGISTER((world, at) -> world.cluster().put(at.serviceKey(), at.newValue())),
     /** Any key, those of locks, registrations and guards included. */
     OTHERS_DELETE((world, at) -> at.one(world.history().current().keySet())
@@ -127,6 +139,7 @@ public enum Fault {
                         COMPACT_EAGERLY,
                         COMPACT,
                         OTHERS_PUT,
+                        OTHERS_PUT_BULK,
                         OTHERS_DELETE_ALL,
                         OTHERS_PUT_BELOW_ELECTION,
                         OTHERS_REGISTER,
@@ -139,6 +152,8 @@ public enum Fault {
                         ROLE_AWAY,
                         CUT_LARGE_MESSAGES,
                         DOUBTFUL_WRITES,
+                        INTERRUPTED_WRITES,
+                        LATE_WRITES,
                         CANCEL,
                         TIME_OUT,
                         CLOSE_CLIENT)

@@ -49,6 +49,7 @@ final class JoinedUsages {
             case 1 -> put(actor, put.withTtl(actor.ttl()));
             case 2 -> put(actor, put.withLease(MISSING_LEASE));
             case 3, 4 -> cancel(actor, put);
+            case 5, 6, 7 -> hurry(actor, put);
             default -> put(actor, put);
         }
     }
@@ -57,6 +58,13 @@ final class JoinedUsages {
         Call call = begin(actor, put);
         call.revision = OptionalLong.of(
                 actor.make(call, () -> actor.kv().put(put)).header().revision());
+    }
+
+    /** The deadline is so close to that of the others that the put can share their request. */
+    private static void hurry(Actor actor, Put put) {
+        Call call = begin(actor, put);
+        call.limit = Run.DEADLINE.minusMillis(actor.random.nextInt(700));
+        actor.make(call, () -> actor.kv(actor.etcd().withDeadline(call.limit)).put(put));
     }
 
     /** Only this call is marked as cancelled, so the judge objects if it takes others with it. */

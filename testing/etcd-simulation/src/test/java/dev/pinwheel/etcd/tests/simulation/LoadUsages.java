@@ -31,10 +31,7 @@ final class LoadUsages {
     static List<Usage> all() {
         return List.of(
                 Usage.load("manyPutsAtOnce", LoadUsages::manyPutsAtOnce),
-                Usage.load("putAllAndScan", actor -> {
-                    KeyUsages.putAll(actor, puts(actor, KEYS, KEYS, put -> put), 3);
-                    KeyUsages.scan(actor, range(actor), 2);
-                }),
+                Usage.load("putAllAndScan", LoadUsages::putAllAndScan),
                 Usage.load(
                         "putAllWithTtl",
                         actor -> KeyUsages.putAll(
@@ -47,6 +44,16 @@ final class LoadUsages {
         Duration now = actor.run.stage.now();
         actor.journal.disturb(Disturbance.Kind.OVERLOAD, actor.client, now, now.plus(Run.DEADLINE));
         KeyUsages.putsAtOnce(actor, puts(actor, CALLS, 100, put -> put));
+    }
+
+    /** Between the pages, others often change both of them, and then often compact the history. */
+    private static void putAllAndScan(Actor actor) {
+        KeyUsages.putAll(actor, puts(actor, KEYS, KEYS, put -> put), 3);
+        List<Fault> races = List.of(Fault.OTHERS_PUT_BULK, Fault.COMPACT);
+        for (Fault race : races.subList(0, Math.min(races.size(), actor.random.nextInt(4)))) {
+            actor.run.performAtRequest(1, actor.client, new Script.Disturb(race, 0));
+        }
+        KeyUsages.scan(actor, range(actor), 2);
     }
 
     private static KeyRange range(Actor actor) {

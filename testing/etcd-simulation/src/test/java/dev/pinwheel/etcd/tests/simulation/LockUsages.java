@@ -21,7 +21,7 @@ final class LockUsages {
 
     static List<Usage> all() {
         return List.of(
-                Usage.other("acquire", actor -> holding(actor, Keys.LOCK, lock -> actor.rest(actor.holdingTime()))),
+                Usage.other("acquire", LockUsages::acquire),
                 Usage.other("acquireAgain", LockUsages::acquireAgain),
                 Usage.other("tryAcquire", actor -> tryAcquire(actor, actor.ttl(), actor.holdingTime())),
                 Usage.other("whileHeld", LockUsages::whileHeld),
@@ -54,6 +54,10 @@ final class LockUsages {
         Call call = actor.begin(method, deadlines);
         call.contendsFor = Optional.of(View.ROOT + name);
         return call;
+    }
+
+    static void acquire(Actor actor) {
+        holding(actor, Keys.LOCK, lock -> actor.rest(actor.holdingTime()));
     }
 
     /** Acquires a lock, runs the work, and releases the lock. */
@@ -144,7 +148,7 @@ final class LockUsages {
         return isComplete;
     }
 
-    private static void campaign(Actor actor) {
+    static void campaign(Actor actor) {
         Duration ttl = actor.ttl();
         Registered candidate = new Registered(View.ROOT + Keys.ELECTION);
         actor.journal.registrations.add(candidate);

@@ -31,8 +31,12 @@ public final class RandomScripts {
             Fault.OTHERS_OVERWRITE_HELD_KEY);
 
     /** These are trouble only if they meet a request. */
-    private static final List<Fault> MAY_TROUBLE =
-            List.of(Fault.ROLE_AWAY, Fault.CUT_LARGE_MESSAGES, Fault.DOUBTFUL_WRITES);
+    private static final List<Fault> MAY_TROUBLE = List.of(
+            Fault.ROLE_AWAY,
+            Fault.CUT_LARGE_MESSAGES,
+            Fault.DOUBTFUL_WRITES,
+            Fault.INTERRUPTED_WRITES,
+            Fault.LATE_WRITES);
 
     /** What leaves a client in doubt about a request, so that its next requests belong to the same operation. */
     static final List<Mishap> DOUBTS = List.of(
@@ -52,6 +56,10 @@ public final class RandomScripts {
             Fault.COMPACT,
             Fault.RELEASE_HELD_REQUESTS);
 
+    /** What keeps a client from finding out what has become of a request. */
+    static final List<Fault> INTERRUPTIONS =
+            List.of(Fault.OUTAGE, Fault.OUTAGE, Fault.CUT_OFF_CLIENT, Fault.NEW_TERM, Fault.NEW_TERM);
+
     private final SplittableRandom random;
     private final List<Step> steps = new ArrayList<>();
     private final List<Usage> usages;
@@ -59,6 +67,9 @@ public final class RandomScripts {
     private final boolean needsLoad;
     private final List<Fault> faults;
     private final List<Mishap> mishaps;
+
+    /** The fault that follows the writes of a usage. Outages excuse many calls, so only some seeds have them. */
+    private final Fault ofWrites;
 
     /** The longest pause between two steps. Long ones leave a result untouched until late effects have come. */
     private final int longestPause;
@@ -86,6 +97,7 @@ public final class RandomScripts {
             faults.addAll(List.of(Fault.STOP_MEMBER, Fault.FREEZE_MEMBER));
         }
         mishaps = hasTrouble ? some(Mishap.all(), 2, 8) : List.of();
+        ofWrites = one(List.of(Fault.DOUBTFUL_WRITES, Fault.INTERRUPTED_WRITES, Fault.LATE_WRITES));
         longestPause = one(List.of(100, 1500, 1500, 4000));
     }
 
@@ -121,7 +133,21 @@ public final class RandomScripts {
                 }
             }
         }
+        if (!mishaps.isEmpty() && random.nextInt(3) == 0) {
+            interruptRecovery();
+        }
         return List.copyOf(steps);
+    }
+
+    /** Lets each client reconnect and log in for all that it has open, and interrupts that at one of its requests. */
+    private void interruptRecovery() {
+        millis += random.nextInt(4000);
+        add(new Script.Disturb(Fault.EXPIRE_TOKENS, 0));
+        for (String name : CLIENTS) {
+            steps.add(new Step(new At(millis), name, new Script.Disturb(Fault.RESET_CONNECTIONS, 0)));
+            Script.Trigger trigger = new Script.AtRequestAfter(millis, random.nextInt(1, 4));
+            steps.add(new Step(trigger, name, new Script.Disturb(one(INTERRUPTIONS), random.nextInt(1000))));
+        }
     }
 
     /** Often lets watches follow the load, on connections that break within large messages. */
@@ -154,7 +180,7 @@ public final class RandomScripts {
         if (!mishaps.isEmpty() && aim == 0) {
             hitOneOperation(newRequest(guards));
         } else if (!mishaps.isEmpty() && aim == 1) {
-            add(new Script.Disturb(Fault.DOUBTFUL_WRITES, random.nextInt(1000)));
+            add(new Script.Disturb(ofWrites, random.nextInt(1000)));
         } else {
             hitAnyRequests(guards);
         }

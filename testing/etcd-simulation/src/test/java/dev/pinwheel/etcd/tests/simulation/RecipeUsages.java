@@ -88,7 +88,7 @@ final class RecipeUsages {
         }
     }
 
-    private static void readWriteLock(Actor actor) {
+    static void readWriteLock(Actor actor) {
         Duration ttl = actor.ttl();
         EtcdReadWriteLock lock = recipes(actor, ttl).readWriteLock(actor.view.key(Kind.READ.recipe));
         if (actor.random.nextBoolean()) {
@@ -98,10 +98,20 @@ final class RecipeUsages {
         }
     }
 
+    private static EtcdSemaphore semaphoreOf(Actor actor, Duration ttl) {
+        return recipes(actor, ttl).semaphore(actor.view.key(Kind.PERMIT.recipe), RecipeHold.PERMITS);
+    }
+
+    static void onePermit(Actor actor) {
+        Duration ttl = actor.ttl();
+        EtcdSemaphore semaphore = semaphoreOf(actor, ttl);
+        hold(actor, Kind.PERMIT, ttl, semaphore::acquire, semaphore::tryAcquire, () -> {});
+    }
+
     /** Often asks for a second permit, so that two applications already have to wait. */
     private static void semaphore(Actor actor) {
         Duration ttl = actor.ttl();
-        EtcdSemaphore semaphore = recipes(actor, ttl).semaphore(actor.view.key(Kind.PERMIT.recipe), RecipeHold.PERMITS);
+        EtcdSemaphore semaphore = semaphoreOf(actor, ttl);
         hold(actor, Kind.PERMIT, ttl, semaphore::acquire, semaphore::tryAcquire, () -> {
             if (actor.random.nextInt(4) != 0) {
                 Duration atMost = Duration.ofSeconds(3);

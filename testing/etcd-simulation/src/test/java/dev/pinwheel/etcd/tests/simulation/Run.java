@@ -201,6 +201,11 @@ public final class Run {
         }
     }
 
+    /** Does the same at a later request of the client, counted from 0. */
+    void performAtRequest(int number, String client, Script.Action action) {
+        waitForRequest(new Step(new Script.AtRequest(number), client, action), number);
+    }
+
     private void perform(Step step) {
         stage.note("step " + step);
         if (step.action() instanceof Script.Use use) {

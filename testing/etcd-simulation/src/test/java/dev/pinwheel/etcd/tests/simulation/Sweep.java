@@ -62,10 +62,11 @@ record Sweep(Usage usage, int view, int variant) {
         return cases;
     }
 
-    /** Returns a pair that leaves a request in doubt, and then changes what the next one is about. */
+    /** Returns a pair that leaves a request in doubt, and then interrupts the next one or changes what it is about. */
     private static int[] aimed(int request, RandomGenerator random) {
         Mishap mishap = RandomScripts.DOUBTS.get(random.nextInt(RandomScripts.DOUBTS.size()));
-        Fault fault = RandomScripts.AIMED.get(random.nextInt(RandomScripts.AIMED.size()));
+        List<Fault> faults = random.nextInt(3) == 0 ? RandomScripts.INTERRUPTIONS : RandomScripts.AIMED;
+        Fault fault = faults.get(random.nextInt(faults.size()));
         return new int[] {
             request * KINDS + Mishap.all().indexOf(mishap),
             KINDS + Mishap.all().size() + List.of(Fault.values()).indexOf(fault)

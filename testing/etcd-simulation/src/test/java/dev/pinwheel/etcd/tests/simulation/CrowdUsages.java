@@ -1,0 +1,57 @@
+package dev.pinwheel.etcd.tests.simulation;
+
+import java.util.List;
+import java.util.function.Consumer;
+
+/**
+ * Threads of all clients take short turns at one lock. Other usages often keep their locks until the end of the run, so
+ * their queues seldom move while requests are under way.
+ */
+final class CrowdUsages {
+    private static final int MAX_THREADS = 4;
+    private static final int TURNS = 3;
+
+    /** A run has each crowd once. More would cost much time, and only make the queues longer. */
+    private record Crowd(String usage, boolean hasTrouble) {}
+
+    private CrowdUsages() {}
+
+    static List<Usage> all() {
+        return List.of(
+                crowd("crowdAtLock", LockUsages::acquire),
+                crowd("crowdAtElection", LockUsages::campaign),
+                crowd("crowdAtReadWriteLock", RecipeUsages::readWriteLock),
+                crowd("crowdAtSemaphore", RecipeUsages::onePermit));
+    }
+
+    private static Usage crowd(String name, Consumer<Actor> turn) {
+        Usage turns = Usage.other("a thread of " + name, actor -> takeTurns(actor, turn));
+        return Usage.other(name, actor -> {
+            Crowd crowd = new Crowd(name, actor.journal.hadTrouble);
+            if (!actor.journal.notes(Crowd.class).contains(crowd)) {
+                actor.journal.note(crowd);
+                gather(actor, turns);
+            }
+            turn.accept(actor.withBriefHolds());
+        });
+    }
+
+    /** If the run has trouble anyway, some writes of the crowd overtake others. */
+    private static void gather(Actor actor, Usage turns) {
+        List<String> clients = actor.run.openClients();
+        int threads = actor.random.nextInt(2, MAX_THREADS + 1);
+        for (int i = 0; i < threads && !clients.isEmpty(); i++) {
+            String client = clients.get(i % clients.size());
+            if (actor.journal.hadTrouble && i < clients.size()) {
+                actor.run.performNow(client, new Script.Disturb(Fault.LATE_WRITES, actor.random.nextInt(1000)));
+            }
+            actor.run.performNow(client, new Script.Use(turns, actor.view, actor.random.nextInt(1000)));
+        }
+    }
+
+    private static void takeTurns(Actor actor, Consumer<Actor> turn) {
+        for (int i = 0; i < TURNS && actor.rest(actor.briefTime()); i++) {
+            turn.accept(actor.withBriefHolds());
+        }
+    }
+}
