@@ -9,6 +9,7 @@ import dev.pinwheel.etcd.internal.protocol.UnreadableResponseException;
 import dev.pinwheel.etcd.internal.runtime.Caller;
 import dev.pinwheel.etcd.internal.runtime.Futures;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /** One call of an API as a value: what to send, and how to read the response. */
@@ -17,6 +18,11 @@ public record ApiCall<T>(Request request, ResponseReader<T> reader) implements S
     @Override
     public <R> ApiCall<R> map(Function<T, R> conversion) {
         return new ApiCall<>(request, (sent, response) -> conversion.apply(reader.read(sent, response)));
+    }
+
+    /** Returns the same call with a result that also depends on the response, such as whether the call was repeated. */
+    public <R> ApiCall<R> mapWithResponse(BiFunction<T, Response, R> conversion) {
+        return new ApiCall<>(request, (sent, response) -> conversion.apply(reader.read(sent, response), response));
     }
 
     @Override

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import dev.pinwheel.etcd.DeadlineExceededException;
 import dev.pinwheel.etcd.EtcdException;
+import dev.pinwheel.etcd.Outcome;
 import dev.pinwheel.etcd.RefusedException;
 import dev.pinwheel.etcd.RefusedException.Reason;
 import dev.pinwheel.etcd.internal.engine.ApiCall;
@@ -17,6 +18,7 @@ import dev.pinwheel.etcd.internal.v3.Refusals;
 import dev.pinwheel.etcd.internal.v3.Retries;
 import dev.pinwheel.etcd.internal.v3.WorkFailures;
 import dev.pinwheel.etcd.internal.v3.kv.KvOperations;
+import dev.pinwheel.etcd.internal.v3.lease.KeptLease;
 import dev.pinwheel.etcd.provider.QueueRules;
 import dev.pinwheel.etcd.provider.QueueRules.Gone;
 import dev.pinwheel.etcd.provider.QueueRules.Held;
@@ -31,14 +33,15 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Does what a {@link Contender} decides, until it holds a key of its queue. Leaves no key and no lease behind if that
- * does not happen (L5). Thread-safe.
+ * Takes a contender through a queue: follows the {@link QueueRules} until it holds a key. Leaves no key and no lease
+ * behind if that does not happen (L5). Thread-safe.
  *
- * <p>An outage does not end the wait, unless no member has ever answered the client: then the endpoints may be wrong.
+ * <p>If the contender loses its lease or its key while it waits, it enters again, at the end of the queue. When its
+ * time is up, it finishes the try that it has begun, but waits no longer. An outage does not end the wait, unless no
+ * member has ever answered the client: then the endpoints may be wrong.
  */
 final class Acquisition {
     /** Some versions of etcd lose an event after a compaction, so a contender also looks by itself. */
@@ -48,27 +51,31 @@ final class Acquisition {
     private final QueueRules rules;
     private final Duration ttl;
     private final Optional<WaitLimit> limit;
-    private final Optional<Caller> waiting;
+    private final Optional<Caller> caller;
     private final CompletableFuture<Optional<HeldPlace>> result = new CompletableFuture<>();
     private final Mailbox steps = new Mailbox(this::onInternalError);
     private final Retries retries;
 
     // Only the steps use the fields below.
-    private Contender state;
     private @Nullable LeaseUse lease;
     private @Nullable OwnKeyWatch watch;
-    private @Nullable CompletableFuture<?> running; // The current task. The results of earlier ones are dropped.
-    private boolean hasHadLease;
+    private boolean isLeaseUntested; // It was idle, and another client may have revoked it in that time.
+    private boolean mayHaveKey;
+    private boolean isTimeUp;
+
+    // The contender has one task at a time: a request, a wait for others, or a pause.
+    private @Nullable CompletableFuture<?> task;
     private Timer.Task timeout = Timer.Task.NEVER;
+    private boolean isWaiting;
+    private @Nullable Throwable pausesAfter;
 
     private Acquisition(
-            Queues queues, QueueRules rules, Duration ttl, Optional<Duration> atMost, Optional<Caller> waiting) {
-        this.waiting = waiting;
+            Queues queues, QueueRules rules, Duration ttl, Optional<Duration> atMost, Optional<Caller> caller) {
         this.queues = queues;
         this.rules = rules;
         this.ttl = ttl;
         this.limit = atMost.map(time -> new WaitLimit(Deadline.in(queues.calls().runtime(), time)));
-        this.state = atMost.filter(Duration::isZero).isPresent() ? Contender.once() : Contender.waiting();
+        this.caller = caller;
         this.retries = new Retries("acquiring the " + rules, queues.calls());
     }
 
@@ -76,12 +83,12 @@ final class Acquisition {
      * Enters a queue.
      *
      * @param atMost how long to wait for others; empty for as long as it takes
-     * @param waiting the thread of a blocking call. With an idle lease, it sends the entry itself
+     * @param caller the thread of a blocking call. With an idle lease, it sends the entry itself
      * @return empty if the time is up. Cancelling it leaves the queue
      */
     static CompletableFuture<Optional<HeldPlace>> start(
-            Queues queues, QueueRules rules, Duration ttl, Optional<Duration> atMost, Optional<Caller> waiting) {
-        Acquisition acquisition = new Acquisition(queues, rules, ttl, atMost, waiting);
+            Queues queues, QueueRules rules, Duration ttl, Optional<Duration> atMost, Optional<Caller> caller) {
+        Acquisition acquisition = new Acquisition(queues, rules, ttl, atMost, caller);
         CompletableFuture<Optional<HeldPlace>> result = acquisition.result;
         queues.services().open().waitsUntil(result);
         Futures.whenDone(result, (held, failure) -> {
@@ -89,92 +96,126 @@ final class Acquisition {
                 acquisition.steps.execute(acquisition::leave);
             }
         });
-        acquisition.steps.execute(() -> {
-            atMost.ifPresent(acquisition::limit);
-            acquisition.act();
-        });
+        acquisition.steps.execute(() -> atMost.ifPresentOrElse(acquisition::beginWithLimit, acquisition::begin));
         return result;
     }
 
-    private void limit(Duration atMost) {
+    private void beginWithLimit(Duration atMost) {
         retries.logNothing();
-        Timer timer = queues.calls().timer();
-        timer.after(atMost, () -> steps.execute(() -> advance(state.timeUp()))).cancelWhenDone(result);
-    }
-
-    private void advance(Contender next) {
-        if (!state.hasEnded() && !result.isDone()) {
-            boolean isNewTask = !next.task().equals(state.task());
-            state = next;
-            if (isNewTask) {
-                stopTask();
-                act();
-            }
-        }
-    }
-
-    private void act() {
-        Contender.Task task = state.task();
-        if (task instanceof Contender.Peek) {
-            rules.peek().ifPresentOrElse(this::peek, () -> advance(state.peeked(false)));
-        } else if (task instanceof Contender.Grant) {
-            leave();
-            request(takeLease(), this::granted);
-        } else if (task instanceof Contender.Enter) {
-            send(rules.enter(lease().id(), queues.calls().random()), true);
-        } else if (task instanceof Contender.Request request) {
-            send(request.send(), false);
-        } else if (task instanceof Contender.Sleep sleep) {
-            waitFor(sleep.step());
-        } else if (task instanceof Contender.Pause pause) {
-            if (pause.then() instanceof Contender.Grant) {
-                leave(); // Its key must not block others during the pause.
-            }
-            Duration time = retries.pauseAfter(pause.failure());
-            sleep(new CompletableFuture<>(), time);
-        } else if (task instanceof Contender.Fail fail) {
-            fail(fail.failure());
-        } else if (task instanceof Contender.GiveUp) {
-            end(isGone -> result.complete(Optional.empty()));
+        isTimeUp = atMost.isZero();
+        if (isTimeUp) {
+            rules.peek().ifPresentOrElse(this::peek, this::begin);
         } else {
-            hold(((Contender.Win) task).held());
+            queues.calls()
+                    .timer()
+                    .after(atMost, () -> steps.execute(this::timeUp))
+                    .cancelWhenDone(result);
+            begin();
         }
     }
 
-    /** What has ended the first lease may have ended all idle ones. */
-    private CompletableFuture<LeaseUse> takeLease() {
-        LeasePool pool = queues.services().pool();
-        return rules.isElection() || hasHadLease ? pool.takeNew(queues.calls(), ttl) : pool.take(queues.calls(), ttl);
-    }
-
+    /** Reads whether others hold the lock. To enter the queue and leave it again would take three writes. */
     private void peek(QueueRules.Peek peek) {
-        request(
-                queues.calls().startInBackground(queues.operations().commit(peek.txn())),
-                found -> state.peeked(peek.isTaken().test(found)));
+        Consumer<Txn.Result> next = found -> {
+            if (peek.isTaken().test(found)) {
+                giveUp();
+            } else {
+                begin();
+            }
+        };
+        request(queues.calls().startInBackground(queues.operations().commit(peek.txn())), next, this::fail);
     }
 
-    private void send(Send send, boolean isEntry) {
+    private void begin() {
+        Optional<LeaseUse> idle =
+                rules.isElection() ? Optional.empty() : queues.services().pool().takeIdle(ttl);
+        idle.ifPresentOrElse(this::enterWith, this::grant);
+    }
+
+    /**
+     * Gives up the place, if there is one. What has ended its lease may have ended all idle ones, so takes a new one.
+     */
+    private void grant() {
+        leave();
+        request(
+                queues.leases().grant(queues.calls(), ttl),
+                granted -> enterWith(queues.services().pool().add(granted, ttl)),
+                failure -> failed(failure, Optional.empty()));
+    }
+
+    private void enterWith(LeaseUse use) {
+        lease = use;
+        isLeaseUntested = use.isReused();
+        if (rules.isElection()) {
+            use.retire();
+        }
+        losePlaceAt(use.loss(), () -> lease == use);
+        enter();
+    }
+
+    private void enter() {
+        Send entry = rules.enter(lease().id(), queues.calls().random());
+        boolean mayHaveHadKey = mayHaveKey;
+        mayHaveKey = true;
+        request(commit(entry.txn(), true), found -> arrived(entry.next().apply(found)), failure -> {
+            mayHaveKey = mayHaveHadKey || WorkFailures.mayBeApplied(failure);
+            failed(failure, rules.isEntryRepeatable() ? Optional.of(this::enter) : Optional.empty());
+        });
+    }
+
+    private void send(Send send) {
+        request(commit(send.txn(), false), found -> arrived(send.next().apply(found)), failure -> {
+            Optional<Send> other =
+                    failure instanceof EtcdException known ? send.instead().apply(known) : Optional.empty();
+            other.ifPresentOrElse(this::send, () -> failed(failure, Optional.of(() -> send(send))));
+        });
+    }
+
+    private CompletableFuture<Txn.Result> commit(Txn txn, boolean isEntry) {
         LeaseUse use = lease();
-        boolean isRepeatable = !KvOperations.isReadOnly(List.of(send.txn())) && (!isEntry || rules.isEntryRepeatable());
+        boolean isRepeatable = !KvOperations.isReadOnly(List.of(txn)) && (!isEntry || rules.isEntryRepeatable());
         ApiCall<Txn.Result> commit = isRepeatable
-                ? queues.operations().commitRepeatably(send.txn())
-                : queues.operations().commit(send.txn());
-        ApiCall<Txn.Result> call = new ApiCall<>(commit.request(), (request, response) -> {
-            Txn.Result found = commit.reader().read(request, response);
+                ? queues.operations().commitRepeatably(txn)
+                : queues.operations().commit(txn);
+        ApiCall<Txn.Result> call = commit.mapWithResponse((found, response) -> {
             if (isRepeatable && (response.isRepeated() || (isEntry && !found.succeeded()))) {
                 use.retire(); // Another copy may still arrive.
             }
             return found;
         });
-        request(
-                queues.calls().startInBackground(call, isEntry ? waiting : Optional.empty()),
-                found -> arrived(send.next().apply(found)));
+        return queues.calls().startInBackground(call, isEntry ? caller : Optional.empty());
+    }
+
+    /** The rules have read a response, and named the next step. */
+    private void arrived(Step step) {
+        retries.succeeded();
+        if (step instanceof Gone || (step instanceof Held held && isKnownToBeLost(held.own()))) {
+            lostPlace();
+            return;
+        }
+        isLeaseUntested = false;
+        if (step instanceof Held held) {
+            hold(held);
+        } else if (step instanceof Send send) {
+            send(send);
+        } else if (isTimeUp) {
+            giveUp();
+        } else {
+            waitFor((Wait) step);
+        }
+    }
+
+    /** A response can be outdated: the process was paused, or the watch was faster. */
+    private boolean isKnownToBeLost(OwnKey own) {
+        return !lease().lease().isAlive()
+                || (watch != null && watch.own().equals(own) && watch.loss().isDone());
     }
 
     private void waitFor(Wait wait) {
         OwnKeyWatch own = follow(wait.own());
         own.waitsAt(wait.revision());
-        sleep(PredecessorWatch.deletionIn(queues, wait.blockers(), wait.revision()), MAX_WAIT);
+        isWaiting = true;
+        sleep(PredecessorWatch.deletionIn(queues, wait.blockers(), wait.revision()), MAX_WAIT, () -> send(wait.look()));
         if (own.loss().isDone()) { // The response was slower than the watch.
             losePlaceAt(own.loss(), () -> watch == own);
         }
@@ -184,101 +225,11 @@ final class Acquisition {
         OwnKeyWatch own = follow(held.own());
         own.holdsAt(held.revision());
         HeldPlace place = new HeldPlace(queues, rules, lease(), own);
+        lease = null; // The place has taken both over.
+        watch = null;
         if (!result.complete(Optional.of(place))) {
             place.discard();
         }
-    }
-
-    private <T> void request(CompletableFuture<T> sent, Function<T, Contender> next) {
-        run(sent, next);
-        limit.flatMap(times -> times.forRequest(queues.calls())).ifPresent(time -> failAfter(time, sent));
-    }
-
-    private void failAfter(Duration time, CompletableFuture<?> sent) {
-        Runnable late = () -> {
-            if (running == sent) {
-                advance(state.failed(unanswered(time), false, rules));
-            }
-        };
-        timeout = queues.calls().timer().after(time, () -> steps.execute(late));
-    }
-
-    private DeadlineExceededException unanswered(Duration time) {
-        return new DeadlineExceededException(
-                "the time to acquire the " + rules + " is up, and no member has answered for " + time.toMillis()
-                        + " ms; if the members are slow, give more time, or a longer responseTimeout",
-                state.outcome());
-    }
-
-    private void sleep(CompletableFuture<Void> end, Duration atMost) {
-        run(end, done -> state.woken());
-        timeout = queues.leases().after(atMost, () -> end.complete(null));
-    }
-
-    private <T> void run(CompletableFuture<T> task, Function<T, Contender> next) {
-        running = task;
-        Futures.whenDone(
-                task,
-                (found, failure) -> steps.execute(() -> {
-                    if (running == task) {
-                        advance(failure == null ? read(found, next) : failed(failure));
-                    } else if (found instanceof LeaseUse unused) {
-                        unused.discard();
-                    }
-                }));
-    }
-
-    private <T> Contender read(T found, Function<T, Contender> next) {
-        try {
-            return next.apply(found);
-        } catch (RefusedException refusal) {
-            return state.task() instanceof Contender.Peek ? failed(refusal) : state.blocked(refusal);
-        }
-    }
-
-    private Contender failed(Throwable failure) {
-        if (lease != null) {
-            lease.retire();
-        }
-        if (state.task() instanceof Contender.Request request && failure instanceof EtcdException known) {
-            Optional<Send> other = request.send().instead().apply(known);
-            if (other.isPresent()) {
-                return state.arrived(other.get(), rules);
-            }
-        }
-        return Refusals.is(failure, Reason.LEASE_NOT_FOUND)
-                ? lostPlace()
-                : state.failed(failure, queues.isRetryable(failure), rules);
-    }
-
-    private Contender lostPlace() {
-        if (watch != null) {
-            var unused = queues.deleteIfOverwritten(watch.own(), lease());
-        }
-        boolean wasIdle = lease != null && lease.isReused() && state.task() instanceof Contender.Enter;
-        return wasIdle ? state.gotEndedLease() : state.lostPlace(rules);
-    }
-
-    private Contender granted(LeaseUse granted) {
-        if (rules.isElection()) {
-            granted.retire();
-        }
-        hasHadLease = true;
-        lease = granted;
-        losePlaceAt(granted.loss(), () -> lease == granted);
-        return state.granted();
-    }
-
-    private Contender arrived(Step step) {
-        retries.succeeded();
-        boolean isGone = step instanceof Gone || (step instanceof Held held && isKnownToBeLost(held.own()));
-        return isGone ? lostPlace() : state.arrived(step, rules);
-    }
-
-    /** A response can be outdated: the process was paused, or the watch was faster. */
-    private boolean isKnownToBeLost(OwnKey own) {
-        return !lease().lease().isAlive()
-                || (watch != null && watch.own().equals(own) && watch.loss().isDone());
     }
 
     /** Follows the key that the contender has now. A waiter for a permit has another key than its holder. */
@@ -291,7 +242,7 @@ final class Acquisition {
         watch = next;
         lease().entered(own.created());
         // During a request, the contender may have deleted the key itself. The response tells.
-        losePlaceAt(next.loss(), () -> watch == next && state.task() instanceof Contender.Sleep);
+        losePlaceAt(next.loss(), () -> watch == next && isWaiting);
         return next;
     }
 
@@ -299,17 +250,110 @@ final class Acquisition {
         Futures.whenDone(
                 loss,
                 (lost, failure) -> steps.execute(() -> {
-                    if (isRelevant.getAsBoolean() && !state.hasEnded()) {
-                        advance(failure == null ? lostPlace() : state.failed(failure, false, rules));
+                    if (isRelevant.getAsBoolean()) {
+                        goOn(failure == null ? this::lostPlace : () -> fail(failure));
                     }
                 }));
     }
 
+    /** The lease has ended, or the key was deleted or overwritten. An idle lease that had ended costs no try. */
+    private void lostPlace() {
+        if (watch != null) {
+            var unused = queues.deleteIfOverwritten(watch.own(), lease());
+        }
+        if (isTimeUp && !isLeaseUntested) {
+            fail(new DeadlineExceededException(
+                    "the time to acquire the " + rules + " is up, and the contender has lost its lease or its key",
+                    Outcome.NOT_APPLIED));
+        } else {
+            grant();
+        }
+    }
+
+    /**
+     * A request has failed.
+     *
+     * @param again repeats it; empty if the contender needs a new lease for that
+     */
+    private void failed(Throwable failure, Optional<Runnable> again) {
+        if (lease != null) {
+            lease.retire();
+        }
+        if (Refusals.is(failure, Reason.LEASE_NOT_FOUND)) {
+            lostPlace();
+        } else if (isTimeUp || !queues.isRetryable(failure)) {
+            fail(failure);
+        } else {
+            if (again.isEmpty()) {
+                leave(); // Its key must not block others during the pause.
+            }
+            pausesAfter = failure;
+            sleep(new CompletableFuture<>(), retries.pauseAfter(failure), again.orElse(this::grant));
+        }
+    }
+
+    private void timeUp() {
+        isTimeUp = true;
+        if (isWaiting) {
+            giveUp();
+        } else if (pausesAfter != null) {
+            fail(pausesAfter);
+        }
+    }
+
+    private <T> void request(CompletableFuture<T> sent, Consumer<T> onResponse, Consumer<Throwable> onFailure) {
+        run(sent, onResponse, onFailure);
+        limit.flatMap(times -> times.forRequest(queues.calls())).ifPresent(time -> failAfter(time, sent));
+    }
+
+    private void failAfter(Duration time, CompletableFuture<?> sent) {
+        Runnable late = () -> {
+            if (task == sent) {
+                fail(new DeadlineExceededException(
+                        "the time to acquire the " + rules + " is up, and no member has answered for " + time.toMillis()
+                                + " ms; if the members are slow, give more time, or a longer responseTimeout",
+                        outcome()));
+            }
+        };
+        timeout = queues.calls().timer().after(time, () -> steps.execute(late));
+    }
+
+    private void sleep(CompletableFuture<Void> end, Duration atMost, Runnable next) {
+        run(end, done -> next.run(), this::fail);
+        timeout = queues.leases().after(atMost, () -> end.complete(null));
+    }
+
+    /** Waits for the end of a task. Drops its result if the task was stopped meanwhile. */
+    private <T> void run(CompletableFuture<T> started, Consumer<T> onSuccess, Consumer<Throwable> onFailure) {
+        task = started;
+        Futures.whenDone(
+                started,
+                (found, failure) -> steps.execute(() -> {
+                    if (task == started) {
+                        stopTask();
+                        goOn(failure == null ? () -> onSuccess.accept(found) : () -> onFailure.accept(failure));
+                    } else if (found instanceof KeptLease unused) {
+                        queues.leases().discard(unused);
+                    }
+                }));
+    }
+
+    private void goOn(Runnable step) {
+        try {
+            step.run();
+        } catch (RefusedException blocked) {
+            fail(blocked); // The rules have found that the queue can never move.
+        }
+    }
+
+    /** Others have held the lock all the time. */
+    private void giveUp() {
+        end(isGone -> result.complete(Optional.empty()));
+    }
+
     private void fail(Throwable failure) {
         Consumer<Boolean> last = isGone -> result.completeExceptionally(
-                state.mayHaveKey() && !isGone && failure instanceof EtcdException
-                        ? WorkFailures.unknown(failure)
-                        : failure);
+                mayHaveKey && !isGone && failure instanceof EtcdException ? WorkFailures.unknown(failure) : failure);
         if (queues.calls().isOutage(failure)) {
             leave(); // The revocation would not be answered either.
             last.accept(false);
@@ -320,6 +364,7 @@ final class Acquisition {
 
     /** Leaves the queue, and then tells whether etcd has confirmed that. */
     private void end(Consumer<Boolean> last) {
+        stopTask();
         Calls within = limit.map(times -> times.forLeaving(queues.calls())).orElse(queues.calls());
         CompletableFuture<Boolean> left =
                 lease == null ? CompletableFuture.completedFuture(false) : lease.revoke(within);
@@ -328,22 +373,25 @@ final class Acquisition {
     }
 
     private void onInternalError(Throwable thrown) {
-        if (result.completeExceptionally(
-                WorkFailures.internalError("acquiring the " + rules, thrown, state.outcome()))) {
+        if (result.completeExceptionally(WorkFailures.internalError("acquiring the " + rules, thrown, outcome()))) {
             leave();
         } else {
             Futures.log(thrown);
         }
     }
 
+    private Outcome outcome() {
+        return mayHaveKey ? Outcome.UNKNOWN : Outcome.NOT_APPLIED;
+    }
+
     /** Leaves the queue in the background. */
     private void leave() {
+        stopTask();
         if (lease != null) {
             lease.discard();
             lease = null;
         }
         stopWatch();
-        stopTask();
     }
 
     private void stopWatch() {
@@ -355,9 +403,11 @@ final class Acquisition {
 
     private void stopTask() {
         timeout.cancel();
-        if (running != null) {
-            running.cancel(false);
-            running = null;
+        isWaiting = false;
+        pausesAfter = null;
+        if (task != null) {
+            task.cancel(false);
+            task = null;
         }
     }
 

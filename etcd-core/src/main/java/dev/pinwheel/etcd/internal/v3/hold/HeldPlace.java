@@ -8,7 +8,6 @@ import dev.pinwheel.etcd.internal.runtime.Futures;
 import dev.pinwheel.etcd.provider.QueueRules;
 import dev.pinwheel.etcd.provider.QueueRules.OwnKey;
 import dev.pinwheel.etcd.v3.kv.Delete;
-import dev.pinwheel.etcd.v3.kv.Txn;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
@@ -77,12 +76,12 @@ public final class HeldPlace implements HeldLock.Release {
     }
 
     private CompletableFuture<Deletion> delete(Calls calls, Caller waiting) {
-        ApiCall<Txn.Result> leave =
-                queues.operations().commitRepeatably(own().ifIntact().then(Delete.key(own().key())));
-        ApiCall<Deletion> left = new ApiCall<>(leave.request(), (request, response) -> {
-            Deletion last = leave.reader().read(request, response).succeeded() ? Deletion.DONE : Deletion.TOO_LATE;
-            return response.isRepeated() ? Deletion.IN_DOUBT : last;
-        });
+        ApiCall<Deletion> left = queues.operations()
+                .commitRepeatably(own().ifIntact().then(Delete.key(own().key())))
+                .mapWithResponse((found, response) -> {
+                    Deletion last = found.succeeded() ? Deletion.DONE : Deletion.TOO_LATE;
+                    return response.isRepeated() ? Deletion.IN_DOUBT : last;
+                });
         return queues.leases()
                 .inThisCluster(calls.startInBackground(left, Optional.of(waiting)))
                 .exceptionally(unanswered -> Deletion.IN_DOUBT);

@@ -1,17 +1,15 @@
 package dev.pinwheel.etcd.internal.v3.hold;
 
 import dev.pinwheel.etcd.internal.engine.Calls;
-import dev.pinwheel.etcd.internal.runtime.Futures;
 import dev.pinwheel.etcd.internal.runtime.Timer;
 import dev.pinwheel.etcd.internal.v3.lease.KeptLease;
 import dev.pinwheel.etcd.internal.v3.lease.KeptLeases;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,76 +23,50 @@ public final class LeasePool {
      */
     static final Duration TIME_FOR_REUSE = Duration.ofSeconds(10);
 
+    private record Entry(KeptLease lease, Duration wantedTtl, Timer.Task retirement) {}
+
     private final KeptLeases leases;
     private final Calls background;
 
-    /** The leases that are not retired, by their ids. */
-    private final Map<Long, Entry> reusable = new ConcurrentHashMap<>();
-
-    /** Guarded by this object's monitor. The latest is the first. */
-    private final Deque<Entry> idle = new ArrayDeque<>();
-
-    private static final class Entry {
-        private final KeptLease lease;
-        private final Duration wantedTtl;
-        private volatile Timer.Task retirement = Timer.Task.NEVER;
-        private volatile @Nullable LeaseUse use;
-
-        private Entry(KeptLease lease, Duration wantedTtl) {
-            this.lease = lease;
-            this.wantedTtl = wantedTtl;
-        }
-    }
+    // This object's monitor guards the fields below.
+    private final Map<Long, Entry> reusable = new HashMap<>(); // The leases that are not retired, by their ids.
+    private final Deque<Entry> idle = new ArrayDeque<>(); // The latest is the first.
 
     LeasePool(KeptLeases leases, Calls background) {
         this.leases = leases;
         this.background = background;
     }
 
-    /** Lends an idle lease with this time to live, or else a new one. */
-    CompletableFuture<LeaseUse> take(Calls calls, Duration ttl) {
-        for (Optional<LeaseUse> use = takeIdle(ttl); use.isPresent(); use = takeIdle(ttl)) {
-            KeptLease lease = use.get().lease();
+    /** Lends an idle lease with this time to live, if there is one. */
+    Optional<LeaseUse> takeIdle(Duration ttl) {
+        for (KeptLease lease = removeIdle(ttl); lease != null; lease = removeIdle(ttl)) {
+            LeaseUse use = new LeaseUse(leases, this, lease, true);
             if (lease.isRenewedInTime()) {
                 lease.setIdle(false);
-                return CompletableFuture.completedFuture(use.get());
-            }
-            use.get().discard();
-        }
-        return takeNew(calls, ttl);
-    }
-
-    private synchronized Optional<LeaseUse> takeIdle(Duration ttl) {
-        for (Entry entry : idle) {
-            if (entry.wantedTtl.equals(ttl)) {
-                idle.remove(entry);
-                LeaseUse use = new LeaseUse(leases, this, entry.lease, true);
-                entry.use = use;
                 return Optional.of(use);
             }
+            use.discard();
         }
         return Optional.empty();
     }
 
-    /** Lends a new lease; see {@link KeptLeases#grant}. */
-    CompletableFuture<LeaseUse> takeNew(Calls calls, Duration ttl) {
-        return leases.grant(calls, ttl, lease -> add(lease, ttl), LeaseUse::discard);
+    private synchronized @Nullable KeptLease removeIdle(Duration ttl) {
+        for (Entry entry : idle) {
+            if (entry.wantedTtl().equals(ttl)) {
+                idle.remove(entry);
+                return entry.lease();
+            }
+        }
+        return null;
     }
 
-    private LeaseUse add(KeptLease lease, Duration ttl) {
-        Entry entry = new Entry(lease, ttl);
-        LeaseUse first = new LeaseUse(leases, this, lease, false);
-        entry.use = first;
-        reusable.put(lease.id(), entry);
-        entry.retirement = background.timer().after(TIME_FOR_REUSE, () -> retire(lease.id()));
-        Futures.onSuccess(lease.loss(), reason -> {
-            retire(lease.id());
-            LeaseUse last = entry.use;
-            if (last != null) {
-                last.loss().complete(reason);
-            }
-        });
-        return first;
+    /** Lends a lease that was just granted. */
+    LeaseUse add(KeptLease lease, Duration wantedTtl) {
+        synchronized (this) {
+            Timer.Task retirement = background.timer().after(TIME_FOR_REUSE, () -> retire(lease.id()));
+            reusable.put(lease.id(), new Entry(lease, wantedTtl, retirement));
+        }
+        return new LeaseUse(leases, this, lease, false);
     }
 
     /** Plans the deletion of the keys that a reused lease had before a revision. */
@@ -107,7 +79,6 @@ public final class LeasePool {
         Entry entry = reusable.get(lease.id());
         if (entry != null) {
             lease.setIdle(true);
-            entry.use = null;
             idle.addFirst(entry);
         }
         return entry != null;
@@ -122,11 +93,11 @@ public final class LeasePool {
             if (entry == null) {
                 return;
             }
-            isIdle = entry.use == null && idle.removeLastOccurrence(entry);
+            isIdle = idle.removeLastOccurrence(entry);
         }
-        entry.retirement.cancel();
+        entry.retirement().cancel();
         if (isIdle) {
-            leases.discard(entry.lease);
+            leases.discard(entry.lease());
         }
     }
 }

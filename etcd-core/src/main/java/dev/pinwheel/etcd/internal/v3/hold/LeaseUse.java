@@ -4,7 +4,6 @@ import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.runtime.Timer;
 import dev.pinwheel.etcd.internal.v3.lease.KeptLease;
 import dev.pinwheel.etcd.internal.v3.lease.KeptLeases;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 
@@ -18,6 +17,7 @@ final class LeaseUse {
     private final KeptLease lease;
     private final boolean isReused;
     private final CompletableFuture<String> loss = new CompletableFuture<>();
+    private final Runnable stopFollowing;
     private final AtomicBoolean hasEnded = new AtomicBoolean();
     private volatile Timer.Task leftovers = Timer.Task.NEVER;
 
@@ -26,6 +26,7 @@ final class LeaseUse {
         this.pool = pool;
         this.lease = lease;
         this.isReused = isReused;
+        this.stopFollowing = lease.onLoss(loss::complete);
     }
 
     KeptLease lease() {
@@ -42,14 +43,9 @@ final class LeaseUse {
         return isReused;
     }
 
-    /** Completes as {@link KeptLease#loss} does, unless the lease has returned to the pool before. */
+    /** Completes with the reason if the lease is lost during this use. */
     CompletableFuture<String> loss() {
         return loss;
-    }
-
-    /** See {@link KeptLease#lossReason}. */
-    Optional<String> lossReason() {
-        return lease.lossReason();
     }
 
     /** The contender has created a key at a revision. Keys from before its first one are left over. */
@@ -76,25 +72,20 @@ final class LeaseUse {
 
     /** Ends the use and the lease; see {@link KeptLeases#end}. */
     CompletableFuture<Boolean> revoke(Calls calls) {
-        return endForGood() ? leases.end(lease, calls) : CompletableFuture.completedFuture(false);
+        retire();
+        return end() ? leases.end(lease, calls) : CompletableFuture.completedFuture(false);
     }
 
     /** Ends the use, and the lease in the background. */
     void discard() {
-        if (endForGood()) {
+        retire();
+        if (end()) {
             leases.discard(lease);
         }
     }
 
-    private boolean endForGood() {
-        boolean isFirst = end();
-        if (isFirst) {
-            pool.retire(id());
-        }
-        return isFirst;
-    }
-
     private boolean end() {
+        stopFollowing.run();
         leftovers.cancel();
         return !hasEnded.getAndSet(true);
     }

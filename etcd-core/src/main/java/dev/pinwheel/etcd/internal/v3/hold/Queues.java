@@ -108,7 +108,7 @@ public record Queues(LockServices services, Calls calls, String namespace, KvOpe
      * nothing after the loss of the lease, when the client may be cut off, or follow another cluster.
      */
     CompletableFuture<?> deleteIfOverwritten(OwnKey own, LeaseUse lease) {
-        if (lease.lossReason().isPresent()) {
+        if (lease.lease().lossReason().isPresent()) {
             return CompletableFuture.completedFuture(false);
         }
         Txn deletion = Txn.when(

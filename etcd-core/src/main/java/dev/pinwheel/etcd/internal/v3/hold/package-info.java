@@ -5,8 +5,8 @@
  * a {@link dev.pinwheel.etcd.internal.v3.hold.HeldLock}.
  *
  * <p>Most keys are won in a queue. Its {@link dev.pinwheel.etcd.provider.QueueRules} know the requests and what the
- * responses mean. {@link dev.pinwheel.etcd.internal.v3.hold.Contender} decides what to do next, and
- * {@link dev.pinwheel.etcd.internal.v3.hold.Acquisition} does it.
+ * responses mean. {@link dev.pinwheel.etcd.internal.v3.hold.Acquisition} sends them, waits, and repeats what has
+ * failed.
  */
 @NullMarked
 package dev.pinwheel.etcd.internal.v3.hold;

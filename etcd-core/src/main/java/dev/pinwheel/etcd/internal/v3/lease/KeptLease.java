@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 
 /**
  * A lease that the client renews until it ends or is lost. Follows its {@link LeaseTiming}. Thread-safe.
@@ -26,13 +27,13 @@ public final class KeptLease {
     private final Timer timer;
     private final LostLeases losses;
     private final BiConsumer<KeptLease, String> whenLost;
-    private final CompletableFuture<String> loss = new CompletableFuture<>();
     private final CompletableFuture<Void> vacated = new CompletableFuture<>();
     private volatile boolean isIdle;
 
     // This object's monitor guards the fields below. Nothing that can block is called while it is held.
     private final Set<URI> tried = new HashSet<>(); // Since the last answer.
     private final Set<CompletableFuture<String>> holders = new LinkedHashSet<>();
+    private final Set<Consumer<String>> followers = new LinkedHashSet<>();
     private LeaseTiming timing;
     private Timer.Task next = Timer.Task.NEVER;
     private String refusal = "";
@@ -73,7 +74,8 @@ public final class KeptLease {
     /**
      * Adds a holder: code of the application that relies on the lease.
      *
-     * @param notice completes as {@link #loss} does, but earlier. What depends on it must neither block nor log
+     * @param notice completes with the reason of a loss, before {@link #onLoss}. What depends on it must neither block
+     *     nor log
      */
     @SuppressWarnings("CollectionUndefinedEquality") // A future equals only itself.
     public void addHolder(CompletableFuture<String> notice) {
@@ -146,16 +148,28 @@ public final class KeptLease {
     }
 
     /**
-     * Completes with the reason when the lease is lost, never after its end. What depends on it must not block: it runs
-     * on the thread that notices the loss.
+     * Gives an action the reason when the lease is lost, never after its end. The action must not block: it runs on the
+     * thread that notices the loss.
+     *
+     * @return removes the action, which the lease may outlive by far
      */
-    public CompletableFuture<String> loss() {
-        return loss;
+    public Runnable onLoss(Consumer<String> action) {
+        addFollower(action).ifPresent(action);
+        return () -> removeFollower(action);
     }
 
-    /**
-     * Returns the reason of a loss as soon as {@link #isAlive} is false, which can be before {@link #loss} completes.
-     */
+    private synchronized Optional<String> addFollower(Consumer<String> action) {
+        if (lossReason.isEmpty()) {
+            followers.add(action);
+        }
+        return lossReason;
+    }
+
+    private synchronized void removeFollower(Consumer<String> action) {
+        followers.remove(action);
+    }
+
+    /** Returns the reason of a loss as soon as {@link #isAlive} is false, which can be before {@link #onLoss} tells. */
     public synchronized Optional<String> lossReason() {
         return lossReason;
     }
@@ -275,18 +289,23 @@ public final class KeptLease {
         } else {
             vacate();
         }
-        loss.complete(message);
+        tellFollowers(message);
         Futures.guard(() -> whenLost.accept(this, reason), Futures::log);
     }
 
     /** Returns false if there is no holder. */
     private boolean tellHolders(String message) {
-        List<CompletableFuture<String>> notices;
-        synchronized (this) {
-            notices = List.copyOf(holders);
-        }
+        List<CompletableFuture<String>> notices = copyOf(holders);
         notices.forEach(notice -> notice.complete(message));
         return !notices.isEmpty();
+    }
+
+    private void tellFollowers(String message) {
+        copyOf(followers).forEach(action -> Futures.guard(() -> action.accept(message), Futures::log));
+    }
+
+    private synchronized <T> List<T> copyOf(Set<T> guarded) {
+        return List.copyOf(guarded);
     }
 
     /** Stops the renewals and notifies the holders, unless the lease has ended or was lost before. */
@@ -294,7 +313,7 @@ public final class KeptLease {
         String message = "the client was closed";
         if (endAsLost(message)) {
             tellHolders(message);
-            loss.complete(message);
+            tellFollowers(message);
         }
     }
 

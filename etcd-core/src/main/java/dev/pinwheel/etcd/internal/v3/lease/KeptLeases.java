@@ -15,7 +15,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
@@ -67,12 +66,7 @@ public final class KeptLeases implements KeyLeases {
      * @param calls limits the time of the grant
      */
     public CompletableFuture<KeptLease> grant(Calls calls, Duration ttl) {
-        return grant(calls, ttl, lease -> lease, this::discard);
-    }
-
-    /** Grants a lease in the same way, and returns what {@code take} makes of it. */
-    public <T> CompletableFuture<T> grant(Calls calls, Duration ttl, Function<KeptLease, T> take, Consumer<T> discard) {
-        return unlessClosed(() -> grants.start(calls, ttl, (id, timing) -> take.apply(keep(id, timing)), discard));
+        return unlessClosed(() -> grants.start(calls, ttl, this::keep, this::discard));
     }
 
     /** Grants a lease as {@link #grant} does. In an outage, asks again until the deadline of the calls. */

@@ -53,9 +53,7 @@ public final class LeaseOperations {
 
     /** Reads how long a lease still lives that an earlier attempt has granted. On a busy system, it may have ended. */
     static Steps<LeaseTiming> readOrGrant(long id, Duration ttl) {
-        ApiCall<Times> times = times(id);
-        ApiCall<LeaseTiming> timing = new ApiCall<>(times.request(), (request, response) -> {
-            Times found = times.reader().read(request, response);
+        ApiCall<LeaseTiming> timing = times(id).mapWithResponse((found, response) -> {
             Duration elapsed = found.granted().minus(found.remaining());
             return LeaseTiming.startingAt(response.sentAt() - Timer.nanos(elapsed), found.granted());
         });

@@ -60,13 +60,12 @@ final class HeldLeadership extends HeldLock implements Elections.Leadership {
     }
 
     private Steps<Boolean> write(Bytes value, long seen, boolean wasInDoubt) {
-        ApiCall<Txn.Result> commit = queues.operations()
-                .commitRepeatably(own.ifIntact(Condition.modRevision(own.key()).is(seen))
-                        .then(Put.of(own.key(), value).withLease(own.lease()))
-                        .otherwise(Get.key(own.key())));
-        ApiCall<Answer> write = new ApiCall<>(
-                commit.request(),
-                (request, response) -> new Answer(commit.reader().read(request, response), response.isRepeated()));
+        Txn txn = own.ifIntact(Condition.modRevision(own.key()).is(seen))
+                .then(Put.of(own.key(), value).withLease(own.lease()))
+                .otherwise(Get.key(own.key()));
+        ApiCall<Answer> write = queues.operations()
+                .commitRepeatably(txn)
+                .mapWithResponse((result, response) -> new Answer(result, response.isRepeated()));
         return write.then(
                 answer -> {
                     if (answer.result().succeeded()) {

@@ -27,7 +27,9 @@ record WorkerLease(Queues queues, KeptLease lease) implements RecipeSupport.OwnL
 
     @Override
     public CompletableFuture<?> loss() {
-        return lease.loss();
+        CompletableFuture<String> loss = new CompletableFuture<>();
+        lease.onLoss(loss::complete);
+        return loss;
     }
 
     @Override

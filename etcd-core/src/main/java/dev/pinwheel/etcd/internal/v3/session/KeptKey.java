@@ -48,6 +48,7 @@ final class KeptKey {
     private final Retries retries;
     private final FollowedKey key;
     private @Nullable KeptLease lease;
+    private Runnable stopFollowing = () -> {};
     private @Nullable CompletableFuture<?> request;
     private Timer.Task next = Timer.Task.NEVER;
     private boolean wasWritten;
@@ -173,12 +174,7 @@ final class KeptKey {
     private void granted(KeptLease granted) {
         lease = granted;
         key.granted(granted.id());
-        host.follow(granted, this);
-    }
-
-    /** A lease is lost that the key may have. */
-    void leaseLost(KeptLease which, String reason) {
-        steps.execute(() -> lost(which, reason));
+        stopFollowing = granted.onLoss(reason -> steps.execute(() -> lost(granted, reason)));
     }
 
     /** Goes on even if the loss is known: when it was noticed, a write may have been under way. */
@@ -312,6 +308,7 @@ final class KeptKey {
         boolean isAwaited = host.isShared() && last != null && request != null && key.isAttaching();
         try {
             next.cancel();
+            stopFollowing.run();
             key.close();
             if (request != null && !isAwaited) {
                 request.cancel(false);

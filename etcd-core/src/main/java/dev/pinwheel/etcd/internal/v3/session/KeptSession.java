@@ -143,12 +143,10 @@ final class KeptSession {
     }
 
     /** The lease is lost. Runs as a step. */
-    void lost(KeptLease last, String reason) {
-        List<SessionKey> all = keys.all();
+    void lost() {
         missing.clear();
-        all.stream().filter(key -> key.kept().isOpen()).forEach(missing::add);
+        keys.all().stream().filter(key -> key.kept().isOpen()).forEach(missing::add);
         become(State.LOST);
-        all.forEach(key -> key.kept().leaseLost(last, reason));
     }
 
     /** A key has done on this lease what it can. */

@@ -144,8 +144,7 @@ final class KeyBatches {
                 ? operations.read(batch.stream().map(read -> (Get) read.part).toArray(Get[]::new))
                 : operations.commitRepeatably(
                         Txn.when().then(batch.stream().map(write -> write.part).toArray(Operation[]::new)));
-        return new ApiCall<>(commit.request(), (request, response) -> {
-            Txn.Result whole = commit.reader().read(request, response);
+        return commit.mapWithResponse((whole, response) -> {
             List<Answer> answers = new ArrayList<>();
             for (OperationResult part : whole.results()) {
                 answers.add(

@@ -29,9 +29,6 @@ interface KeyHost {
      */
     CompletableFuture<KeptLease> lease(Optional<Calls> caller);
 
-    /** Calls {@link KeptKey#leaseLost} when the lease is lost. */
-    void follow(KeptLease lease, KeptKey key);
-
     /** Sends {@link KeyState#write}. */
     CompletableFuture<Answer> write(Txn write, KeptLease lease, Optional<Calls> caller);
 

@@ -45,11 +45,9 @@ record KeyWrites(KvOperations operations, Bytes key) {
 
     /** Commits {@link KeyState#write}. */
     ApiCall<Answer> commit(Txn write) {
-        ApiCall<Txn.Result> commit = operations.commitRepeatably(write);
-        return new ApiCall<>(commit.request(), (request, response) -> {
-            Txn.Result result = commit.reader().read(request, response);
-            return Answer.of(result, result.position(), response.isRepeated());
-        });
+        return operations
+                .commitRepeatably(write)
+                .mapWithResponse((result, response) -> Answer.of(result, result.position(), response.isRepeated()));
     }
 
     /** Writes without a condition, which would need the right to read. */

@@ -95,12 +95,6 @@ final class SessionKey implements KeyHost {
         return caller.get().startInBackground(BackgroundWork.bounded(what, () -> lease));
     }
 
-    /** The session tells of later losses. A stage of the lease's future would keep each closed key in memory. */
-    @Override
-    public void follow(KeptLease lease, KeptKey key) {
-        lease.lossReason().ifPresent(reason -> key.leaseLost(lease, reason));
-    }
-
     @Override
     public CompletableFuture<Answer> write(Txn write, KeptLease lease, Optional<Calls> caller) {
         boolean mayFence = session.mayFence();

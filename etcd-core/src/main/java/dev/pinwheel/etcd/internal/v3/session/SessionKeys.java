@@ -2,17 +2,14 @@ package dev.pinwheel.etcd.internal.v3.session;
 
 import dev.pinwheel.etcd.Bytes;
 import java.util.HashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 
 /** The keys of a session. Of each name, at most one is open. Thread-safe. */
 final class SessionKeys {
     // This object's monitor guards the fields below.
     private final Map<Bytes, SessionKey> latest = new HashMap<>();
-    private final Set<SessionKey> all = new LinkedHashSet<>();
     private boolean isClosed;
 
     static IllegalStateException closed() {
@@ -35,18 +32,16 @@ final class SessionKeys {
             key.comeAfter(earlier);
         }
         latest.put(key.name(), key);
-        all.add(key);
         return Optional.empty();
     }
 
     synchronized void remove(SessionKey key) {
         latest.remove(key.name(), key);
-        all.remove(key);
     }
 
-    /** Includes keys that have a successor: one whose lease is lost may not know it yet. */
+    /** Leaves out keys that have a successor, because those are no longer open. */
     synchronized List<SessionKey> all() {
-        return List.copyOf(all);
+        return List.copyOf(latest.values());
     }
 
     synchronized int count() {

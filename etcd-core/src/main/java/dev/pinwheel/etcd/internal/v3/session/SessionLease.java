@@ -54,7 +54,7 @@ final class SessionLease {
     /** Takes over a lease. */
     void keep(KeptLease granted) {
         lease = granted;
-        Futures.onSuccess(granted.loss(), reason -> steps.execute(this::noticeLoss));
+        granted.onLoss(reason -> steps.execute(this::noticeLoss));
     }
 
     /**
@@ -80,7 +80,7 @@ final class SessionLease {
         KeptLease last = lease;
         if (last != null && !last.isAlive()) {
             lease = null;
-            session.lost(last, last.lossReason().orElse("its lease has ended"));
+            session.lost();
             ask();
         }
     }

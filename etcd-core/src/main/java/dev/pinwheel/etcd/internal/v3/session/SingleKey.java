@@ -1,7 +1,6 @@
 package dev.pinwheel.etcd.internal.v3.session;
 
 import dev.pinwheel.etcd.internal.engine.Calls;
-import dev.pinwheel.etcd.internal.runtime.Futures;
 import dev.pinwheel.etcd.internal.v3.lease.KeptLease;
 import dev.pinwheel.etcd.internal.v3.lease.KeptLeases;
 import dev.pinwheel.etcd.internal.v3.session.KeyWrites.Answer;
@@ -22,11 +21,6 @@ record SingleKey(KeptLeases leases, Calls calls, KeyWrites writes, Duration ttl)
     @Override
     public CompletableFuture<KeptLease> lease(Optional<Calls> caller) {
         return leases.grant(caller.orElse(calls), ttl);
-    }
-
-    @Override
-    public void follow(KeptLease lease, KeptKey key) {
-        Futures.onSuccess(lease.loss(), reason -> key.leaseLost(lease, reason));
     }
 
     @Override

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.pinwheel.etcd.internal.runtime.SystemRuntime;
 import dev.pinwheel.etcd.internal.runtime.Timer;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
@@ -21,8 +22,10 @@ class BrokenStepsTest {
             for (long id = 1; id <= 2; id++) {
                 LeaseTiming timing = LeaseTiming.startingAt(System.nanoTime(), Duration.ofHours(1));
                 KeptLease lease = new KeptLease(id, timing, broken, timer, new LostLeases(), (which, reason) -> {});
+                CompletableFuture<String> loss = new CompletableFuture<>();
+                lease.onLoss(loss::complete);
                 lease.failed(timing.sentAt()); // Sets the timer for the next renewal.
-                assertThat(lease.loss().get(10, TimeUnit.SECONDS)).contains("the client has failed");
+                assertThat(loss.get(10, TimeUnit.SECONDS)).contains("the client has failed");
                 assertThat(lease.isAlive()).isFalse();
             }
         }

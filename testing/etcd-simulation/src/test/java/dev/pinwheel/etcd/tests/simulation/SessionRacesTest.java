@@ -148,7 +148,8 @@ class SessionRacesTest {
             CompletableFuture<KeptLease> first = leases.services().leases().grant(leases.calls(), TTL);
             assertThat(world.await(first, TTL)).isTrue();
             Lease lease = world.keep(leases.grant(TTL));
-            CompletableFuture<Boolean> isDetached = first.join().loss().thenApply(reason -> lease.detach());
+            CompletableFuture<Boolean> isDetached = new CompletableFuture<>();
+            first.join().onLoss(reason -> isDetached.complete(lease.detach()));
 
             etcd.close();
 
