@@ -4,8 +4,10 @@ import dev.pinwheel.etcd.Outcome;
 import dev.pinwheel.etcd.internal.engine.BackgroundWork;
 import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.runtime.SeparateThread;
+import dev.pinwheel.etcd.internal.v3.hold.Queues;
 import dev.pinwheel.etcd.internal.v3.kv.FutureKv;
 import dev.pinwheel.etcd.internal.v3.kv.KvView;
+import dev.pinwheel.etcd.internal.v3.lease.Ttl;
 import dev.pinwheel.etcd.internal.v3.lock.FutureElections;
 import dev.pinwheel.etcd.internal.v3.lock.FutureLocks;
 import dev.pinwheel.etcd.internal.v3.session.FutureLeases;
@@ -32,12 +34,12 @@ record FutureV3Client(EtcdClient blocking, V3Parts parts, Calls calls, String na
 
     @Override
     public AsyncLocks locks() {
-        return new FutureLocks(parts.locks(), calls, namespace);
+        return new FutureLocks(Queues.of(parts.locks(), calls, namespace), Ttl.DEFAULT);
     }
 
     @Override
     public AsyncElections elections() {
-        return new FutureElections(parts.locks(), calls, namespace);
+        return new FutureElections(Queues.of(parts.locks(), calls, namespace), Ttl.DEFAULT);
     }
 
     @Override

@@ -8,8 +8,10 @@ import dev.pinwheel.etcd.internal.runtime.Durations;
 import dev.pinwheel.etcd.internal.v3.admin.BlockingAuth;
 import dev.pinwheel.etcd.internal.v3.admin.BlockingMaintenance;
 import dev.pinwheel.etcd.internal.v3.admin.BlockingMembers;
+import dev.pinwheel.etcd.internal.v3.hold.Queues;
 import dev.pinwheel.etcd.internal.v3.kv.BlockingKv;
 import dev.pinwheel.etcd.internal.v3.kv.KvView;
+import dev.pinwheel.etcd.internal.v3.lease.Ttl;
 import dev.pinwheel.etcd.internal.v3.lock.BlockingElections;
 import dev.pinwheel.etcd.internal.v3.lock.BlockingLocks;
 import dev.pinwheel.etcd.internal.v3.session.BlockingLeases;
@@ -51,12 +53,12 @@ final class V3Client extends SharedClient implements EtcdClient {
 
     @Override
     public Locks locks() {
-        return new BlockingLocks(parts.locks(), calls(), namespace);
+        return new BlockingLocks(Queues.of(parts.locks(), calls(), namespace), Ttl.DEFAULT);
     }
 
     @Override
     public Elections elections() {
-        return new BlockingElections(parts.locks(), calls(), namespace);
+        return new BlockingElections(Queues.of(parts.locks(), calls(), namespace), Ttl.DEFAULT);
     }
 
     @Override

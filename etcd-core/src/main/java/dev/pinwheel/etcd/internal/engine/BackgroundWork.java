@@ -19,33 +19,27 @@ import java.util.function.Supplier;
  *
  * @param what names the work in messages
  * @param work starts the work
- * @param take takes over what the work has acquired
- * @param discard gives it back if the step was cancelled meanwhile. Must not block
  * @param result makes what the application gets. A later step could not discard it
+ * @param discard gives back what the work has acquired, if the application does not get it. Must not block
  * @param ifInterrupted whether a write may have been applied if an interrupt ends the wait
  */
-public record BackgroundWork<A, R, T>(
+public record BackgroundWork<A, T>(
         String what,
         Supplier<CompletableFuture<A>> work,
-        Function<A, R> take,
-        Consumer<R> discard,
-        Function<R, T> result,
+        Function<A, T> result,
+        Consumer<A> discard,
         Outcome ifInterrupted)
         implements Steps<T> {
 
     /** Returns a step that waits as long as the work takes. */
     public static <T> Steps<T> of(String what, Supplier<CompletableFuture<T>> work, Outcome ifInterrupted) {
-        return new BackgroundWork<T, T, T>(what, work, value -> value, value -> {}, value -> value, ifInterrupted);
+        return new BackgroundWork<>(what, work, value -> value, value -> {}, ifInterrupted);
     }
 
     /** Returns a step for work that acquires something, which must not be lost. */
-    public static <A, R, T> Steps<T> acquiring(
-            String what,
-            Supplier<CompletableFuture<A>> work,
-            Function<A, R> take,
-            Consumer<R> discard,
-            Function<R, T> result) {
-        return new BackgroundWork<>(what, work, take, discard, result, Outcome.NOT_APPLIED);
+    public static <A, T> Steps<T> acquiring(
+            String what, Supplier<CompletableFuture<A>> work, Function<A, T> result, Consumer<A> discard) {
+        return new BackgroundWork<>(what, work, result, discard, Outcome.NOT_APPLIED);
     }
 
     /** Returns a step that lets the future of the work fail at the deadline. */
@@ -73,7 +67,7 @@ public record BackgroundWork<A, R, T>(
                 started,
                 (value, failure) -> {
                     Runnable end = failure == null
-                            ? () -> deliver(take.apply(value), future, isGivenUp)
+                            ? () -> deliver(value, future, isGivenUp)
                             : () -> future.fail(exception(failure, options));
                     options.callbacks().execute(() -> Futures.guard(end, future::fail));
                 },
@@ -82,7 +76,7 @@ public record BackgroundWork<A, R, T>(
     }
 
     /** If only a derived future has ended early, this one is still open. But no stage would release what it brings. */
-    private void deliver(R acquired, CallFuture<T> future, AtomicBoolean isGivenUp) {
+    private void deliver(A acquired, CallFuture<T> future, AtomicBoolean isGivenUp) {
         boolean isDelivered = false;
         try {
             T value = result.apply(acquired);

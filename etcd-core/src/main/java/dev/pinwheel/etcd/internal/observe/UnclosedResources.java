@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 
 /**
  * Reports resources that the application can no longer reach and has not closed, with the place where they were opened.
@@ -44,12 +45,15 @@ public final class UnclosedResources {
     /** Ends the tracking of one handle. Not a record, because it extends a reference. */
     private final class Tracked extends PhantomReference<Object> implements Tracking {
         private final String what;
+        private final BooleanSupplier isOpen;
         private final Optional<Runnable> close;
         private final Throwable openedHere;
 
-        private Tracked(Object handle, String what, Optional<Runnable> close, Throwable openedHere) {
+        private Tracked(
+                Object handle, String what, BooleanSupplier isOpen, Optional<Runnable> close, Throwable openedHere) {
             super(handle, unreachable);
             this.what = what;
+            this.isOpen = isOpen;
             this.close = close;
             this.openedHere = openedHere;
         }
@@ -69,21 +73,23 @@ public final class UnclosedResources {
      * @param close closes the resource, on the executor for callbacks. Must not refer to the handle
      */
     public Tracking track(Object handle, String what, Runnable close) {
-        return track(handle, what, close, new Throwable("opened here"));
+        return track(handle, what, () -> true, close, new Throwable("opened here"));
     }
 
     /**
      * Begins to track a resource that another thread has opened.
      *
+     * @param isOpen false if the client has closed the resource, because the application has never got it. Must not
+     *     refer to the handle
      * @param openedHere its stack trace shows where
      */
-    public Tracking track(Object handle, String what, Runnable close, Throwable openedHere) {
-        return add(new Tracked(handle, what, Optional.of(close), openedHere));
+    public Tracking track(Object handle, String what, BooleanSupplier isOpen, Runnable close, Throwable openedHere) {
+        return add(new Tracked(handle, what, isOpen, Optional.of(close), openedHere));
     }
 
     /** Begins to track a resource that stays open if the application forgets it. */
-    public Tracking report(Object handle, String what, Throwable openedHere) {
-        return add(new Tracked(handle, what, Optional.empty(), openedHere));
+    public Tracking report(Object handle, String what, BooleanSupplier isOpen, Throwable openedHere) {
+        return add(new Tracked(handle, what, isOpen, Optional.empty(), openedHere));
     }
 
     private Tracking add(Tracked one) {
@@ -101,7 +107,7 @@ public final class UnclosedResources {
     private void check() {
         for (Reference<?> next = unreachable.poll(); next != null; next = unreachable.poll()) {
             Tracked forgotten = (Tracked) next;
-            if (tracked.remove(forgotten)) {
+            if (tracked.remove(forgotten) && forgotten.isOpen.getAsBoolean()) {
                 events.notClosed(forgotten.what, forgotten.close.isPresent(), forgotten.openedHere);
                 forgotten.close.ifPresent(callbacks::execute);
             }

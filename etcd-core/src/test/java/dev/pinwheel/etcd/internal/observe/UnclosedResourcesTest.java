@@ -30,6 +30,7 @@ class UnclosedResourcesTest {
                 unclosed.track(kept, "the kept one", () -> reports.add("closed the kept one"));
                 unclosed.track(new Object(), "the closed one", () -> reports.add("closed the closed one"))
                         .closed();
+                unclosed.report(new Object(), "the discarded one", () -> false, new Throwable());
                 unclosed.track(new Object(), "the lost one", () -> reports.add("closed the lost one"));
                 collectGarbage();
                 await().until(() -> reports.size() == 2);

@@ -8,39 +8,35 @@ import dev.pinwheel.etcd.internal.v3.kv.Guard;
 import dev.pinwheel.etcd.internal.v3.lease.LeaseServices;
 import dev.pinwheel.etcd.v3.lock.Lock;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 
 /**
  * A {@link Hold} as the application has it. Subclasses add the methods of a leadership, an exclusive key and a shard.
  * Thread-safe.
  */
 public class HeldLock implements Lock, Guard {
-    /** Removes the key of a hold that was closed. */
-    public interface Release {
-        /** Removes the key, and waits for that even if interrupted. Returns false if etcd shows that it was lost. */
-        boolean release();
-
-        /** Removes the key in the background. */
-        default void discard() {}
-    }
-
     private final LeaseServices services;
     private final Hold hold;
-    private final Release release;
+    private final BooleanSupplier release;
     private final AtomicBoolean isClosed = new AtomicBoolean();
     private volatile UnclosedResources.Tracking tracking = () -> {};
     private volatile boolean isLossReported;
 
-    /** Gives a hold to the application. */
-    public HeldLock(LeaseServices services, Hold hold, Release release) {
+    /**
+     * Gives a hold to the application.
+     *
+     * @param release removes the key, and waits for that even if interrupted. Returns false if etcd shows that it was
+     *     lost
+     */
+    public HeldLock(LeaseServices services, Hold hold, BooleanSupplier release) {
         this.services = services;
         this.hold = hold;
         this.release = release;
     }
 
     /** Reports the lock if the application forgets it. The stack trace shows where the application has acquired it. */
-    public final UnclosedResources.Tracking reportIfForgotten(Throwable openedHere) {
-        tracking = services.unclosed().report(this, "the " + hold, openedHere);
-        return tracking;
+    public final void reportIfForgotten(BooleanSupplier isOpen, Throwable openedHere) {
+        tracking = services.unclosed().report(this, "the " + hold, isOpen, openedHere);
     }
 
     /** Returns the hold behind this lock. */
@@ -103,11 +99,12 @@ public class HeldLock implements Lock, Guard {
 
     /** Releases the lock. If it was lost unnoticed, throws an exception with this outcome. */
     public final void close(Outcome ifLost) {
-        if (!stop()) {
+        tracking.closed();
+        if (!isClosed.compareAndSet(false, true)) {
             return;
         }
         boolean seemedHeld = hold.close();
-        boolean wasThere = release.release();
+        boolean wasThere = release.getAsBoolean();
         if (seemedHeld && wasThere) {
             return;
         }
@@ -119,19 +116,6 @@ public class HeldLock implements Lock, Guard {
                             + hold.lossReason().orElseThrow(),
                     ifLost);
         }
-    }
-
-    /** Releases the lock in the background. */
-    public final void discard() {
-        if (stop()) {
-            hold.close();
-            release.discard();
-        }
-    }
-
-    private boolean stop() {
-        tracking.closed();
-        return isClosed.compareAndSet(false, true);
     }
 
     /** Returns what messages call the lock, such as {@code lock "printer"}. */

@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** The key that a contender has won in a queue, with its lease. Follows both, and gives them up. Thread-safe. */
-public final class HeldPlace implements HeldLock.Release {
+public final class HeldPlace {
     /** How the deletion of the key has ended. */
     private enum Deletion {
         DONE,
@@ -42,6 +42,16 @@ public final class HeldPlace implements HeldLock.Release {
                 (reason, failure) -> hold.lose(failure == null ? reason : String.valueOf(failure.getMessage())));
     }
 
+    /** Returns the queues of the view that has won the key. */
+    public Queues queues() {
+        return queues;
+    }
+
+    /** Returns the plain handle of this place. */
+    public HeldLock asLock() {
+        return new HeldLock(queues.services().lease(), hold, this::release);
+    }
+
     /** Returns whether the key is still held, and tells of its loss. */
     public Hold hold() {
         return hold;
@@ -61,7 +71,7 @@ public final class HeldPlace implements HeldLock.Release {
         queues.calls().events().lockLost(rules.name(), what, reason);
     }
 
-    @Override
+    /** Deletes the key, and waits for that even if interrupted. Returns false if it was lost before. */
     public boolean release() {
         stopFollowing();
         Caller caller = new Caller(Runnable::run, queues.calls().runtime());
@@ -87,8 +97,8 @@ public final class HeldPlace implements HeldLock.Release {
                 .exceptionally(unanswered -> Deletion.IN_DOUBT);
     }
 
-    @Override
-    public void discard() {
+    /** Gives the key up in the background, because the application has never got it. */
+    void discard() {
         hold.close();
         stopFollowing();
         lease.discard();

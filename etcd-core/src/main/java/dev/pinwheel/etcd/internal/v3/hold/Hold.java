@@ -64,13 +64,12 @@ public final class Hold {
         return loss;
     }
 
-    boolean isHeld() {
-        return !isClosed && lease.isAlive() && !hasEnded();
+    boolean isOpen() {
+        return !isClosed;
     }
 
-    /** Returns whether the hold is closed, or known to be lost. */
-    public boolean hasEnded() {
-        return isClosed || notice.isDone();
+    boolean isHeld() {
+        return !isClosed && lease.isAlive() && !notice.isDone();
     }
 
     /** Returns the reason as soon as {@link #isHeld} is false because of a loss. Calls nothing that can block. */

@@ -4,9 +4,9 @@ import dev.pinwheel.etcd.RefusedException;
 import dev.pinwheel.etcd.internal.engine.BackgroundWork;
 import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.engine.Steps;
+import dev.pinwheel.etcd.internal.observe.ObservedCall;
 import dev.pinwheel.etcd.internal.v3.Refusals;
 import dev.pinwheel.etcd.internal.v3.kv.KvOperations;
-import dev.pinwheel.etcd.internal.v3.lease.Handover;
 import dev.pinwheel.etcd.internal.v3.lease.KeptLeases;
 import dev.pinwheel.etcd.internal.v3.watch.WatchedRange;
 import dev.pinwheel.etcd.internal.v3.watch.Watches;
@@ -16,7 +16,6 @@ import dev.pinwheel.etcd.v3.kv.Condition;
 import dev.pinwheel.etcd.v3.kv.Delete;
 import dev.pinwheel.etcd.v3.kv.KeyRange;
 import dev.pinwheel.etcd.v3.kv.Txn;
-import dev.pinwheel.etcd.v3.lock.Lock;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -34,33 +33,39 @@ public record Queues(LockServices services, Calls calls, String namespace, KvOpe
     }
 
     /** Returns the same queues with other calls. */
-    public Queues with(Calls other) {
+    Queues with(Calls other) {
         return new Queues(services, other, namespace, operations);
     }
 
-    /** Waits until the application holds a lock. */
-    public Steps<Lock> acquire(QueueRules rules, Duration ttl) {
-        return enter(rules, ttl, Optional.empty(), this::lockOf, Optional::orElseThrow);
-    }
-
-    /** Waits for a lock for some time. */
-    public Steps<Optional<Lock>> tryAcquire(QueueRules rules, Duration ttl, Duration atMost) {
-        return enter(rules, ttl, Optional.of(atMost), this::lockOf, held -> held.map(lock -> lock));
-    }
-
-    /** Returns the plain handle of a place. */
-    public HeldLock lockOf(HeldPlace place) {
-        return new HeldLock(services.lease(), place.hold(), place);
-    }
-
     /**
-     * Waits until the contender holds a key of a queue.
+     * Waits until the application holds a key of a queue.
      *
      * @param atMost how long to wait for others; empty for as long as it takes
      * @param handle makes the object that the application will close
-     * @param result gets that object, or nothing if the time is up
+     * @return empty if the time is up
      */
-    public <H extends HeldLock, T> Steps<T> enter(
+    public <H extends HeldLock> Optional<H> await(
+            QueueRules rules, Duration ttl, Optional<Duration> atMost, Function<HeldPlace, H> handle) {
+        return calls.observe(
+                callOf(rules), rules, on -> on.await(with(on).enter(rules, ttl, atMost, handle, held -> held)));
+    }
+
+    /** Does the same without blocking. A later stage could not discard the lock, so {@code result} converts it. */
+    public <H extends HeldLock, T> CompletableFuture<T> start(
+            QueueRules rules,
+            Duration ttl,
+            Optional<Duration> atMost,
+            Function<HeldPlace, H> handle,
+            Function<Optional<H>, T> result) {
+        return calls.observeFuture(
+                callOf(rules), rules, on -> on.start(with(on).enter(rules, ttl, atMost, handle, result)));
+    }
+
+    private static String callOf(QueueRules rules) {
+        return rules.isElection() ? ObservedCall.CAMPAIGN : ObservedCall.ACQUIRE;
+    }
+
+    private <H extends HeldLock, T> Steps<T> enter(
             QueueRules rules,
             Duration ttl,
             Optional<Duration> atMost,
@@ -72,15 +77,14 @@ public record Queues(LockServices services, Calls calls, String namespace, KvOpe
         }
         Throwable here = new Throwable("acquired here");
         Function<HeldPlace, H> tracked = handle.andThen(lock -> {
-            lock.reportIfForgotten(here);
+            lock.reportIfForgotten(lock.hold()::isOpen, here);
             return lock;
         });
         return options -> BackgroundWork.acquiring(
                         (rules.isElection() ? "the campaign for the " : "the wait for the ") + rules,
                         () -> Acquisition.start(this, rules, ttl, atMost, options.caller()),
-                        won -> won.map(place -> Handover.of(() -> tracked.apply(place), place::discard)),
-                        held -> held.ifPresent(HeldLock::discard),
-                        result)
+                        won -> result.apply(won.map(tracked)),
+                        won -> won.ifPresent(HeldPlace::discard))
                 .start(options);
     }
 

@@ -10,7 +10,6 @@ import dev.pinwheel.etcd.internal.v3.WorkFailures;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 
@@ -18,7 +17,6 @@ import java.util.function.Consumer;
 final class Grants {
     private final Revocations revocations;
     private final Set<CompletableFuture<?>> running = new OrderedSet<>();
-    private final AtomicInteger cluster = new AtomicInteger();
 
     Grants(Revocations revocations) {
         this.revocations = revocations;
@@ -64,9 +62,10 @@ final class Grants {
 
     /** Asks again if the earlier cluster may have answered. A lease that exists already is read instead. */
     private Steps<LeaseTiming> inThisCluster(long id, Duration ttl) {
-        int asked = cluster.get();
+        int asked = revocations.cluster();
         return LeaseOperations.grant(id, ttl)
-                .then(timing -> cluster.get() == asked ? Steps.done(timing) : LeaseOperations.readOrGrant(id, ttl));
+                .then(timing ->
+                        revocations.cluster() == asked ? Steps.done(timing) : LeaseOperations.readOrGrant(id, ttl));
     }
 
     private void discardAfter(Throwable failure, long id) {
@@ -75,11 +74,6 @@ final class Grants {
         if (!neverExisted) {
             revocations.inDoubt(id);
         }
-    }
-
-    /** The client follows another cluster from now on. */
-    void clusterChanged() {
-        cluster.incrementAndGet();
     }
 
     /** Returns a future that completes when the grants that are under way have ended. */

@@ -1,6 +1,5 @@
 package dev.pinwheel.etcd.internal.v3.lease;
 
-import dev.pinwheel.etcd.internal.engine.BackgroundWork;
 import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.engine.Steps;
 import dev.pinwheel.etcd.internal.observe.UnclosedResources;
@@ -21,14 +20,7 @@ public final class HeldLease implements Lease {
     /** Returns the step that grants a lease for the application. */
     public static Steps<Lease> grant(LeaseServices services, Calls calls, Duration ttl) {
         Throwable here = new Throwable("granted here");
-        return BackgroundWork.acquiring(
-                "the grant of a lease",
-                () -> services.leases().grantInTime(calls, ttl),
-                lease -> Handover.of(
-                        () -> new HeldLease(services, calls, lease, here),
-                        () -> services.leases().discard(lease)),
-                HeldLease::discard,
-                held -> held);
+        return services.leases().grantFor(calls, ttl, lease -> new HeldLease(services, calls, lease, here));
     }
 
     /** The stack trace of {@code openedHere} shows where the application has asked for the lease. */
@@ -36,7 +28,8 @@ public final class HeldLease implements Lease {
         this.services = services;
         this.calls = calls;
         this.lease = lease;
-        this.tracking = services.unclosed().report(this, "the " + LeaseOperations.name(lease.id()), openedHere);
+        this.tracking =
+                services.unclosed().report(this, "the " + LeaseOperations.name(lease.id()), lease::isOpen, openedHere);
         lease.addHolder(notice);
     }
 
@@ -70,13 +63,6 @@ public final class HeldLease implements Lease {
     public void close() {
         if (stop()) {
             calls.runtime().awaitEnd(services.leases().end(lease, calls));
-        }
-    }
-
-    /** Ends the lease in the background, because the application has never got it. */
-    private void discard() {
-        if (stop()) {
-            services.leases().discard(lease);
         }
     }
 

@@ -133,6 +133,11 @@ public final class KeptLease {
         return isAlive();
     }
 
+    /** Returns whether the lease is alive or lost, but was not ended on purpose. */
+    synchronized boolean isOpen() {
+        return !isOver || lossReason.isPresent();
+    }
+
     /** Returns whether the lease waits in the pool. Then the application has no interest in it. */
     boolean isIdle() {
         return isIdle;

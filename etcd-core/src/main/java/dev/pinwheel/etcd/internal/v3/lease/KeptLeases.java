@@ -1,5 +1,7 @@
 package dev.pinwheel.etcd.internal.v3.lease;
 
+import dev.pinwheel.etcd.Outcome;
+import dev.pinwheel.etcd.internal.engine.BackgroundWork;
 import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.engine.Steps;
 import dev.pinwheel.etcd.internal.runtime.ClientClosed;
@@ -21,6 +23,8 @@ import java.util.function.Supplier;
 
 /** Grants leases, keeps them alive, and revokes them when they are no longer needed. Thread-safe. */
 public final class KeptLeases implements KeyLeases {
+    private static final String GRANT = "the grant of a lease";
+
     /** How long {@link #close} waits for grants that are under way. Their leases have no keys yet. */
     private static final Duration LAST_GRANTS = Duration.ofSeconds(1);
 
@@ -69,16 +73,21 @@ public final class KeptLeases implements KeyLeases {
         return unlessClosed(() -> grants.start(calls, ttl, this::keep, this::discard));
     }
 
-    /** Grants a lease as {@link #grant} does. In an outage, asks again until the deadline of the calls. */
-    public CompletableFuture<KeptLease> grantInTime(Calls calls, Duration ttl) {
-        return new Retries("the grant of a lease", calls).run(pauses, within -> grant(within, ttl), this::discard);
+    /** Returns the step that grants a lease for the application. In an outage, it asks again until the deadline. */
+    public <T> Steps<T> grantFor(Calls calls, Duration ttl, Function<KeptLease, T> handle) {
+        return BackgroundWork.acquiring(
+                GRANT,
+                () -> new Retries(GRANT, calls).run(pauses, within -> grant(within, ttl), this::discard),
+                handle,
+                this::discard);
     }
 
-    /** Grants a lease in the same way, but does not keep it alive. Returns its id. */
-    public CompletableFuture<Long> grantOnce(Calls calls, Duration ttl) {
+    /** Returns such a step for a lease that is not kept alive. Its result is the id. */
+    public Steps<Long> grantOnce(Calls calls, Duration ttl) {
         Function<Calls, CompletableFuture<Long>> grant =
                 within -> unlessClosed(() -> grants.start(within, ttl, (id, timing) -> id, revocations::later));
-        return new Retries("the grant of a lease", calls).run(pauses, grant, revocations::later);
+        return BackgroundWork.of(
+                GRANT, () -> new Retries(GRANT, calls).run(pauses, grant, revocations::later), Outcome.NOT_APPLIED);
     }
 
     /** Runs the next step of repeated work after a pause. If the client is closed, at once: the step then fails. */
@@ -146,7 +155,6 @@ public final class KeptLeases implements KeyLeases {
 
     /** Counts all leases as lost, because the client follows another cluster now. Revokes none of them there. */
     public void loseAll(String reason) {
-        grants.clusterChanged();
         List<KeptLease> old = List.copyOf(kept);
         old.forEach(kept::remove);
         revocations.forgetAll();

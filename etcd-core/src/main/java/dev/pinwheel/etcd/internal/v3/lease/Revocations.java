@@ -99,6 +99,11 @@ final class Revocations {
                 List.copyOf(open.keySet()).stream().map(id -> now(id, within)).toArray(CompletableFuture[]::new));
     }
 
+    /** Returns a number that {@link #forgetAll} changes. */
+    int cluster() {
+        return cluster.get();
+    }
+
     /** Gives up all revocations, because their ids belong to another cluster. */
     void forgetAll() {
         cluster.incrementAndGet();

@@ -5,12 +5,9 @@ import dev.pinwheel.etcd.CallObserver.Observation;
 import dev.pinwheel.etcd.EtcdException;
 import dev.pinwheel.etcd.LockLostException;
 import dev.pinwheel.etcd.Outcome;
-import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.engine.Steps;
-import dev.pinwheel.etcd.internal.observe.ObservedCall;
 import dev.pinwheel.etcd.internal.v3.V3Names;
 import dev.pinwheel.etcd.internal.v3.WorkFailures;
-import dev.pinwheel.etcd.internal.v3.hold.LockServices;
 import dev.pinwheel.etcd.internal.v3.hold.Queues;
 import dev.pinwheel.etcd.internal.v3.lease.Ttl;
 import dev.pinwheel.etcd.v3.kv.KeyValue;
@@ -27,11 +24,6 @@ import org.jspecify.annotations.Nullable;
 public record BlockingElections(Queues queues, Duration ttl) implements Elections {
     private static final int MAX_CAUSES = 16;
 
-    /** Uses these calls for each step. */
-    public BlockingElections(LockServices services, Calls calls, String namespace) {
-        this(Queues.of(services, calls, namespace), Ttl.DEFAULT);
-    }
-
     @Override
     public Elections withTtl(Duration other) {
         return new BlockingElections(queues, Ttl.require(other));
@@ -39,12 +31,8 @@ public record BlockingElections(Queues queues, Duration ttl) implements Election
 
     @Override
     public Leadership campaign(String election, String candidate) {
-        LockQueue queue = LockQueue.election(election);
-        return queues.calls()
-                .observe(
-                        ObservedCall.CAMPAIGN,
-                        queue,
-                        on -> on.await(HeldLeadership.campaign(queues.with(on), queue, candidate, ttl)));
+        ElectionRules rules = ElectionRules.of(election, candidate);
+        return queues.await(rules, ttl, Optional.empty(), HeldLeadership::new).orElseThrow();
     }
 
     @Override

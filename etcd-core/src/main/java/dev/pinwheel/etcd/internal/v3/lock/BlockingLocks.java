@@ -3,10 +3,8 @@ package dev.pinwheel.etcd.internal.v3.lock;
 import dev.pinwheel.etcd.CallCancelledException;
 import dev.pinwheel.etcd.LockLostException;
 import dev.pinwheel.etcd.Outcome;
-import dev.pinwheel.etcd.internal.engine.Calls;
-import dev.pinwheel.etcd.internal.observe.ObservedCall;
 import dev.pinwheel.etcd.internal.v3.hold.HeldLock;
-import dev.pinwheel.etcd.internal.v3.hold.LockServices;
+import dev.pinwheel.etcd.internal.v3.hold.HeldPlace;
 import dev.pinwheel.etcd.internal.v3.hold.Queues;
 import dev.pinwheel.etcd.internal.v3.lease.Ttl;
 import dev.pinwheel.etcd.provider.RecipeSupport;
@@ -17,11 +15,6 @@ import java.util.Optional;
 
 /** The blocking API for locks. Thread-safe. */
 public record BlockingLocks(Queues queues, Duration ttl) implements Locks, RecipeSupport.OfLocks {
-
-    /** Uses these calls for each step. */
-    public BlockingLocks(LockServices services, Calls calls, String namespace) {
-        this(Queues.of(services, calls, namespace), Ttl.DEFAULT);
-    }
 
     @Override
     public RecipeSupport forRecipes() {
@@ -42,22 +35,14 @@ public record BlockingLocks(Queues queues, Duration ttl) implements Locks, Recip
 
     @Override
     public Lock acquire(String name) {
-        LockRules rules = LockRules.of(name);
-        return queues.calls()
-                .observe(
-                        ObservedCall.ACQUIRE,
-                        rules,
-                        on -> on.await(queues.with(on).acquire(rules, ttl)));
+        return queues.await(LockRules.of(name), ttl, Optional.empty(), HeldPlace::asLock)
+                .orElseThrow();
     }
 
     @Override
     public Optional<Lock> tryAcquire(String name, Duration atMost) {
-        LockRules rules = LockRules.of(name);
-        return queues.calls()
-                .observe(
-                        ObservedCall.ACQUIRE,
-                        rules,
-                        on -> on.await(queues.with(on).tryAcquire(rules, ttl, atMost)));
+        return queues.await(LockRules.of(name), ttl, Optional.of(atMost), HeldPlace::asLock)
+                .map(lock -> lock);
     }
 
     @Override

@@ -15,6 +15,10 @@ import java.util.random.RandomGenerator;
 
 /** The rules of an election for one candidate. Data below its name does not disturb it; see {@link CandidatePage}. */
 record ElectionRules(LockQueue queue, Bytes value) implements QueueRules {
+    static ElectionRules of(String election, String candidate) {
+        return new ElectionRules(LockQueue.election(election), Bytes.utf8(candidate));
+    }
+
     @Override
     public String name() {
         return queue.name();

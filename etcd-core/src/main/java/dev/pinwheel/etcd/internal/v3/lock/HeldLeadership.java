@@ -9,7 +9,6 @@ import dev.pinwheel.etcd.internal.v3.WorkFailures;
 import dev.pinwheel.etcd.internal.v3.hold.HeldLock;
 import dev.pinwheel.etcd.internal.v3.hold.HeldPlace;
 import dev.pinwheel.etcd.internal.v3.hold.Queues;
-import dev.pinwheel.etcd.provider.QueueRules;
 import dev.pinwheel.etcd.provider.QueueRules.OwnKey;
 import dev.pinwheel.etcd.v3.kv.Condition;
 import dev.pinwheel.etcd.v3.kv.Get;
@@ -17,8 +16,6 @@ import dev.pinwheel.etcd.v3.kv.KeyValue;
 import dev.pinwheel.etcd.v3.kv.Put;
 import dev.pinwheel.etcd.v3.kv.Txn;
 import dev.pinwheel.etcd.v3.lock.Elections;
-import java.time.Duration;
-import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -34,18 +31,11 @@ final class HeldLeadership extends HeldLock implements Elections.Leadership {
     /** The latest revision of the key that a response has shown. */
     private final AtomicLong modified;
 
-    private HeldLeadership(Queues queues, HeldPlace place) {
-        super(queues.services().lease(), place.hold(), place);
-        this.queues = queues;
+    HeldLeadership(HeldPlace place) {
+        super(place.queues().services().lease(), place.hold(), place::release);
+        this.queues = place.queues();
         this.own = place.own();
         this.modified = new AtomicLong(own.created());
-    }
-
-    /** Returns the step that waits until the candidate is the leader. */
-    static Steps<Elections.Leadership> campaign(Queues queues, LockQueue queue, String candidate, Duration ttl) {
-        QueueRules rules = new ElectionRules(queue, Bytes.utf8(candidate));
-        return queues.enter(
-                rules, ttl, Optional.empty(), place -> new HeldLeadership(queues, place), Optional::orElseThrow);
     }
 
     @Override

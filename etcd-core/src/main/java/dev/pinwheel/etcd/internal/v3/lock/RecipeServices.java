@@ -2,11 +2,10 @@ package dev.pinwheel.etcd.internal.v3.lock;
 
 import dev.pinwheel.etcd.EtcdException;
 import dev.pinwheel.etcd.internal.engine.BackgroundWork;
-import dev.pinwheel.etcd.internal.observe.ObservedCall;
 import dev.pinwheel.etcd.internal.runtime.ClientRuntime;
 import dev.pinwheel.etcd.internal.runtime.Pauses;
 import dev.pinwheel.etcd.internal.v3.Retries;
-import dev.pinwheel.etcd.internal.v3.hold.HeldLock;
+import dev.pinwheel.etcd.internal.v3.hold.HeldPlace;
 import dev.pinwheel.etcd.internal.v3.hold.Queues;
 import dev.pinwheel.etcd.provider.QueueRules;
 import dev.pinwheel.etcd.provider.RecipeSupport;
@@ -15,7 +14,6 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
-import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** What one view of a client does for {@code etcd-recipes}. Thread-safe. */
@@ -56,13 +54,9 @@ record RecipeServices(Queues queues) implements RecipeSupport {
     @Override
     public <T> Optional<T> acquire(
             QueueRules rules, Duration ttl, Optional<Duration> atMost, BiFunction<Lock, String, T> result) {
-        Function<Optional<HeldLock>, Optional<T>> wrap = held -> held.map(lock ->
-                result.apply(lock, lock.guardKey().utf8().substring(namespace().length())));
-        return queues.calls()
-                .observe(
-                        ObservedCall.ACQUIRE,
-                        rules,
-                        on -> on.await(queues.with(on).enter(rules, ttl, atMost, queues::lockOf, wrap)));
+        return queues.await(rules, ttl, atMost, HeldPlace::asLock)
+                .map(lock -> result.apply(
+                        lock, lock.guardKey().utf8().substring(namespace().length())));
     }
 
     @Override
@@ -98,8 +92,7 @@ record RecipeServices(Queues queues) implements RecipeSupport {
                         "the grant of a lease",
                         () -> queues.leases().grant(queues.calls(), ttl),
                         lease -> new WorkerLease(queues, lease),
-                        WorkerLease::discard,
-                        lease -> lease));
+                        queues.leases()::discard));
     }
 
     @Override

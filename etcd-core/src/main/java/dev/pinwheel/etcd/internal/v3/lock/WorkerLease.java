@@ -85,7 +85,8 @@ record WorkerLease(Queues queues, KeptLease lease) implements RecipeSupport.OwnL
 
         @Override
         public void close() {
-            discard();
+            lossReported(); // Its owner has learned of a loss from loss().
+            super.close();
         }
     }
 }

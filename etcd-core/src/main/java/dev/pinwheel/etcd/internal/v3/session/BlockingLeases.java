@@ -1,7 +1,6 @@
 package dev.pinwheel.etcd.internal.v3.session;
 
 import dev.pinwheel.etcd.EtcdException;
-import dev.pinwheel.etcd.Outcome;
 import dev.pinwheel.etcd.RefusedException;
 import dev.pinwheel.etcd.internal.engine.BackgroundWork;
 import dev.pinwheel.etcd.internal.engine.Calls;
@@ -58,8 +57,7 @@ public record BlockingLeases(LeaseServices services, Calls calls, String namespa
         return calls.observe(
                 V3Names.LEASE_GRANT,
                 "grant a lease",
-                on -> on.await(BackgroundWork.of(
-                        "the grant of a lease", () -> services.leases().grantOnce(on, ttl), Outcome.NOT_APPLIED)));
+                on -> on.await(services.leases().grantOnce(on, ttl)));
     }
 
     @Override

@@ -71,7 +71,7 @@ final class FollowedKey {
         isAttaching =
                 state.seen().filter(entry -> entry.leaseId() == lease.id()).isEmpty();
         CompletableFuture<Answer> answer = mayRead
-                ? host.write(state.write(put), lease, caller)
+                ? host.write(state, put, lease, caller)
                 : caller.orElse(calls).startInBackground(host.writes().put(put));
         lastWrite = new Write(put, answer);
         return answer;
@@ -140,11 +140,6 @@ final class FollowedKey {
         return !mayRead;
     }
 
-    /** Returns whether a read is due. The caller has to send it. */
-    boolean beginRead() {
-        return watch.beginRead();
-    }
-
     void read(Answer answer) {
         mayRead = true;
         see(state.found(answer.entry()), answer);
@@ -158,17 +153,12 @@ final class FollowedKey {
         }
     }
 
-    /** Stops watching the key. */
-    void close() {
-        watch.stop();
-    }
-
     private void see(KeyState now, Answer answer) {
         if (answer.isWritten() || now.writtenAt() != state.writtenAt()) {
             position = new WatchPosition(ApiVersion.V3, answer.position().clusterId(), now.writtenAt());
         }
         state = now;
-        rules.found(now.finding());
+        rules.found(now);
         if (mayRead) {
             watch.seenAt(answer.position());
         } else {

@@ -2,7 +2,6 @@ package dev.pinwheel.etcd.internal.v3.session;
 
 import dev.pinwheel.etcd.Bytes;
 import dev.pinwheel.etcd.LockLostException;
-import dev.pinwheel.etcd.internal.observe.UnclosedResources;
 import dev.pinwheel.etcd.internal.runtime.Futures;
 import dev.pinwheel.etcd.internal.v3.hold.HeldLock;
 import dev.pinwheel.etcd.v3.lease.ExclusiveKey;
@@ -11,37 +10,25 @@ import java.util.concurrent.CompletableFuture;
 
 /** An exclusive key as the application has it. Thread-safe. */
 final class HeldExclusiveKey extends HeldLock implements ExclusiveKey {
-    private record Removal(KeptKey key) implements Release {
-        @Override
-        public boolean release() {
-            CompletableFuture<Boolean> wasThere = key.close();
-            key.calls().runtime().awaitEnd(wasThere);
-            return wasThere.join();
-        }
-
-        @Override
-        public void discard() {
-            key.discard();
-        }
-    }
-
     private final KeptKey key;
 
     @SuppressWarnings("UnusedVariable") // A session is not forgotten while the application has one of its keys.
     private final HeldSession session;
 
     /** The stack trace of {@code openedHere} shows where the application has claimed the key. */
-    HeldExclusiveKey(HeldSession session, KeyClaim.Won won, Throwable openedHere) {
-        super(
-                session.kept().services(),
-                won.ownership().hold().orElseThrow(),
-                new Removal(won.key().kept()));
-        this.key = won.key().kept();
+    HeldExclusiveKey(HeldSession session, SessionKey won, Throwable openedHere) {
+        super(session.kept().services(), won.ownership().hold().orElseThrow(), () -> remove(won.kept()));
+        this.key = won.kept();
         this.session = session;
         KeptSession kept = session.kept();
-        UnclosedResources.Tracking tracking = reportIfForgotten(openedHere);
-        Futures.onSuccess(won.key().gone(), gone -> tracking.closed());
-        Futures.onSuccess(hold().loss(), reason -> report(kept, won.key(), reason));
+        reportIfForgotten(key::isOpen, openedHere);
+        Futures.onSuccess(hold().loss(), reason -> report(kept, won, reason));
+    }
+
+    private static boolean remove(KeptKey key) {
+        CompletableFuture<Boolean> wasThere = key.close();
+        key.calls().runtime().awaitEnd(wasThere);
+        return wasThere.join();
     }
 
     private static void report(KeptSession session, SessionKey key, String reason) {

@@ -8,7 +8,6 @@ import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.engine.Steps;
 import dev.pinwheel.etcd.internal.v3.V3Names;
 import dev.pinwheel.etcd.internal.v3.kv.KvOperations;
-import dev.pinwheel.etcd.internal.v3.lease.Handover;
 import dev.pinwheel.etcd.internal.v3.lease.LeaseServices;
 import dev.pinwheel.etcd.internal.v3.lease.Ttl;
 import dev.pinwheel.etcd.v3.kv.Put;
@@ -32,18 +31,12 @@ final class HeldRegistration implements Registration {
         KeptKey key =
                 new KeptKey(services, calls, host, put, new RegisteredKey(put.keyBytes(), calls.events(), () -> true));
         Throwable here = new Throwable("registered here");
-        return new BackgroundWork<Void, HeldRegistration, Registration>(
+        return new BackgroundWork<>(
                 key.toString(),
                 () -> key.start(calls),
-                started -> Handover.of(() -> new HeldRegistration(services, key, here), key::discard),
-                HeldRegistration::discard,
-                held -> held,
+                started -> new HeldRegistration(services, key, here),
+                started -> key.discard(),
                 Outcome.UNKNOWN);
-    }
-
-    /** Returns a key of a session. */
-    static Registration in(HeldSession session, KeptKey key) {
-        return new HeldRegistration(session, key);
     }
 
     /** Checks that a put has nothing but a key and a value. */
@@ -61,11 +54,11 @@ final class HeldRegistration implements Registration {
 
     private HeldRegistration(LeaseServices services, KeptKey key, Throwable openedHere) {
         this.key = key;
-        this.whenClosed = services.unclosed().report(this, "the " + key, openedHere)::closed;
+        this.whenClosed = services.unclosed().report(this, "the " + key, key::isOpen, openedHere)::closed;
         this.session = null;
     }
 
-    private HeldRegistration(HeldSession session, KeptKey key) {
+    HeldRegistration(KeptKey key, HeldSession session) {
         this.key = key;
         this.whenClosed = () -> {};
         this.session = session;
@@ -100,12 +93,6 @@ final class HeldRegistration implements Registration {
     public void close() {
         whenClosed.run();
         key.calls().runtime().awaitEnd(key.close());
-    }
-
-    /** Deletes the key in the background, because the application has never got the registration. */
-    private void discard() {
-        whenClosed.run();
-        key.discard();
     }
 
     /** Returns how messages call the registration. */

@@ -9,7 +9,6 @@ import dev.pinwheel.etcd.internal.engine.Steps;
 import dev.pinwheel.etcd.internal.observe.UnclosedResources;
 import dev.pinwheel.etcd.internal.runtime.Mailbox;
 import dev.pinwheel.etcd.internal.v3.V3Names;
-import dev.pinwheel.etcd.internal.v3.lease.Handover;
 import dev.pinwheel.etcd.internal.v3.lease.LeaseServices;
 import dev.pinwheel.etcd.v3.kv.Put;
 import dev.pinwheel.etcd.v3.lease.ExclusiveKey;
@@ -33,19 +32,16 @@ final class HeldSession implements Session {
      */
     static Steps<Session> open(LeaseServices services, Calls calls, Calls opening, String namespace, Duration ttl) {
         Throwable here = new Throwable("opened here");
-        return BackgroundWork.acquiring(
-                "the grant of a lease",
-                () -> services.leases().grantInTime(opening, ttl),
-                lease -> Handover.of(
-                        () -> new HeldSession(new KeptSession(services, calls, namespace, ttl, lease), here),
-                        () -> services.leases().discard(lease)),
-                HeldSession::discard,
-                held -> held);
+        return services.leases()
+                .grantFor(
+                        opening,
+                        ttl,
+                        lease -> new HeldSession(new KeptSession(services, calls, namespace, ttl, lease), here));
     }
 
     private HeldSession(KeptSession session, Throwable openedHere) {
         this.session = session;
-        this.tracking = session.services().unclosed().report(this, "a session", openedHere);
+        this.tracking = session.services().unclosed().report(this, "a session", () -> !session.isClosed(), openedHere);
     }
 
     KeptSession kept() {
@@ -57,12 +53,11 @@ final class HeldSession implements Session {
         return session.calls().observe(V3Names.LEASE_REGISTER, put, on -> {
             KeyRules rules = new RegisteredKey(put.keyBytes(), session.calls().events(), session.log()::hasRoom);
             SessionKey key = new SessionKey(session, HeldRegistration.require(put, "register"), rules);
-            return on.await(new BackgroundWork<Void, KeptKey, Registration>(
+            return on.await(new BackgroundWork<Void, Registration>(
                     key.kept().toString(),
                     () -> start(key, on),
-                    started -> key.kept(),
-                    KeptKey::discard,
-                    kept -> HeldRegistration.in(this, kept),
+                    started -> new HeldRegistration(key.kept(), this),
+                    started -> key.kept().discard(),
                     Outcome.UNKNOWN));
         });
     }
@@ -96,13 +91,11 @@ final class HeldSession implements Session {
         KeyClaim claim = new KeyClaim(session, put);
         Throwable here = new Throwable("claimed here");
         return session.calls()
-                .await(new BackgroundWork<Optional<KeyClaim.Won>, Optional<HeldExclusiveKey>, Optional<ExclusiveKey>>(
+                .await(new BackgroundWork<Optional<SessionKey>, Optional<ExclusiveKey>>(
                         claim.toString(),
                         () -> claim.start(atMost),
-                        result -> result.map(
-                                won -> Handover.of(() -> new HeldExclusiveKey(this, won, here), won::discard)),
-                        held -> held.ifPresent(HeldExclusiveKey::discard),
-                        held -> held.map(key -> key),
+                        won -> won.map(key -> new HeldExclusiveKey(this, key, here)),
+                        won -> won.ifPresent(key -> key.kept().discard()),
                         Outcome.UNKNOWN));
     }
 
@@ -126,12 +119,6 @@ final class HeldSession implements Session {
     public void close() {
         tracking.closed();
         session.calls().runtime().awaitEnd(session.close());
-    }
-
-    /** Ends the session in the background, because the application has never got it. */
-    private void discard() {
-        tracking.closed();
-        session.discard();
     }
 
     @Override

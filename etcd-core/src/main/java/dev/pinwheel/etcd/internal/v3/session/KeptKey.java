@@ -46,6 +46,7 @@ final class KeptKey {
     // Only the steps use the fields below.
     private final Queue<KeyChange> changes = new ArrayDeque<>();
     private final Retries retries;
+    private final KeyWatch watch;
     private final FollowedKey key;
     private @Nullable KeptLease lease;
     private Runnable stopFollowing = () -> {};
@@ -62,7 +63,7 @@ final class KeptKey {
         this.first = put;
         this.rules = rules;
         this.retries = new Retries("writing the " + this + " again", calls);
-        KeyWatch watch = new KeyWatch(
+        this.watch = new KeyWatch(
                 services, host.writes().watched(calls), host.isShared(), event -> true, steps, this::advance);
         this.key = new FollowedKey(host, put.valueBytes(), watch, rules);
         if (host.isShared()) {
@@ -125,7 +126,7 @@ final class KeptKey {
     }
 
     private void advance() {
-        if (isClosed || rules.endsWith(key.state())) {
+        if (!isOpen()) {
             return;
         }
         if (lease != null && !key.state().needsWrite()) {
@@ -146,7 +147,7 @@ final class KeptKey {
             send(host.lease(caller), this::granted, failure -> fail(failure, change));
         } else if (change != null || key.state().needsWrite()) {
             write(lease, caller, change);
-        } else if (key.beginRead()) {
+        } else if (watch.beginRead()) {
             send(host.read(), key::read, failure -> {
                 key.readFailed(failure);
                 advance();
@@ -209,7 +210,6 @@ final class KeptKey {
             change.sent(true); // The lost lease will delete the key, so write it again with a new one.
         } else if (hasValue && change != null) {
             wasWritten = true;
-            rules.written();
             change.done().complete(null);
         } else if (change != null) {
             change.sent(answer.isRepeated());
@@ -309,7 +309,7 @@ final class KeptKey {
         try {
             next.cancel();
             stopFollowing.run();
-            key.close();
+            watch.stop();
             if (request != null && !isAwaited) {
                 request.cancel(false);
             }

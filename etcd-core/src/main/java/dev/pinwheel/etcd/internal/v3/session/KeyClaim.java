@@ -22,25 +22,16 @@ import org.jspecify.annotations.Nullable;
  */
 final class KeyClaim {
 
-    /** A key that was created. */
-    record Won(SessionKey key, KeyOwnership ownership) {
-
-        void discard() {
-            key.kept().discard();
-        }
-    }
-
     private final KeptSession session;
     private final Put put;
     private final Mailbox steps = new Mailbox(this::onInternalError);
-    private final CompletableFuture<Optional<Won>> result = new CompletableFuture<>();
-    private volatile @Nullable Won trying;
+    private final CompletableFuture<Optional<SessionKey>> result = new CompletableFuture<>();
+    private volatile @Nullable SessionKey trying;
 
     // Only the steps use the fields below.
     private final KeyWatch watch;
     private final Retries retries;
     private @Nullable SessionKey ownKey; // The key of this session that is in the way.
-    private Timer.Task limit = Timer.Task.NEVER;
     private Timer.Task next = Timer.Task.NEVER;
     private boolean isTimeUp;
     private boolean isInDoubt;
@@ -59,7 +50,7 @@ final class KeyClaim {
     }
 
     /** Returns the key, or nothing if the time is up. Cancelling the result ends the wait, and leaves no key. */
-    CompletableFuture<Optional<Won>> start(Optional<Duration> atMost) {
+    CompletableFuture<Optional<SessionKey>> start(Optional<Duration> atMost) {
         session.claims().add(this);
         Futures.whenDone(result, (won, failure) -> {
             giveUpTry(); // At once, because the caller may claim the key again.
@@ -76,15 +67,16 @@ final class KeyClaim {
         retries.logNothing();
         isTimeUp = time.isZero();
         if (!isTimeUp) {
-            limit = session.calls()
+            session.calls()
                     .timer()
-                    .after(
-                            time,
-                            () -> steps.execute(() -> {
-                                isTimeUp = true;
-                                tryNow();
-                            }));
+                    .after(time, () -> steps.execute(this::timeUp))
+                    .cancelWhenDone(result);
         }
+    }
+
+    private void timeUp() {
+        isTimeUp = true;
+        tryNow();
     }
 
     /** An update of the holder changes nothing for a claim, and each try is a write. */
@@ -103,11 +95,10 @@ final class KeyClaim {
             return;
         }
         next.cancel();
-        KeyOwnership ownership = new KeyOwnership(put.keyBytes());
-        Won attempt = new Won(new SessionKey(session, put, ownership), ownership);
+        SessionKey attempt = new SessionKey(session, put, new KeyOwnership(put.keyBytes()));
         Optional<SessionKey> own;
         try {
-            own = session.add(attempt.key());
+            own = session.add(attempt);
         } catch (IllegalStateException closed) {
             fail(closed);
             return;
@@ -115,7 +106,7 @@ final class KeyClaim {
         if (own.isEmpty()) {
             trying = attempt;
             Futures.whenDone(
-                    attempt.key().kept().start(session.calls()),
+                    attempt.kept().start(session.calls()),
                     (done, failure) -> steps.execute(() -> tried(attempt, failure)));
         } else if (isTimeUp) {
             result.complete(Optional.empty());
@@ -124,10 +115,10 @@ final class KeyClaim {
         }
     }
 
-    private void tried(Won attempt, @Nullable Throwable failure) {
+    private void tried(SessionKey attempt, @Nullable Throwable failure) {
         trying = null;
         if (result.isDone()) {
-            attempt.discard();
+            attempt.kept().discard();
             return;
         }
         Optional<KeyOwnership.Obstacle> obstacle = attempt.ownership().obstacle();
@@ -136,7 +127,7 @@ final class KeyClaim {
         } else if (obstacle.isPresent()) {
             waitFor(obstacle.get());
         } else if (!result.complete(Optional.of(attempt))) {
-            attempt.discard();
+            attempt.kept().discard();
         }
     }
 
@@ -192,16 +183,15 @@ final class KeyClaim {
 
     private void stop() {
         session.claims().remove(this);
-        limit.cancel();
         next.cancel();
         watch.stop();
         giveUpTry();
     }
 
     private void giveUpTry() {
-        Won attempt = trying;
+        SessionKey attempt = trying;
         if (attempt != null) {
-            attempt.discard();
+            attempt.kept().discard();
         }
     }
 

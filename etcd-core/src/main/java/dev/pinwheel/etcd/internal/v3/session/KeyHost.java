@@ -3,7 +3,7 @@ package dev.pinwheel.etcd.internal.v3.session;
 import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.v3.lease.KeptLease;
 import dev.pinwheel.etcd.internal.v3.session.KeyWrites.Answer;
-import dev.pinwheel.etcd.v3.kv.Txn;
+import dev.pinwheel.etcd.v3.kv.Put;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -30,7 +30,7 @@ interface KeyHost {
     CompletableFuture<KeptLease> lease(Optional<Calls> caller);
 
     /** Sends {@link KeyState#write}. */
-    CompletableFuture<Answer> write(Txn write, KeptLease lease, Optional<Calls> caller);
+    CompletableFuture<Answer> write(KeyState state, Put put, KeptLease lease, Optional<Calls> caller);
 
     /** Reads the key. */
     CompletableFuture<Answer> read();

@@ -51,20 +51,23 @@ final class KeyOwnership implements KeyRules {
     }
 
     @Override
-    public boolean endsWith(KeyState state) {
+    public void found(KeyState state) {
         Hold now = hold;
         if (now == null) {
-            return false;
-        } else if (state.seen()
-                .filter(entry -> entry.createRevision() == now.token())
-                .isEmpty()) {
+            return;
+        }
+        if (state.seen().filter(entry -> entry.createRevision() == now.token()).isEmpty()) {
             now.lose("it was deleted");
         } else if (state.finding() == Finding.TAKEN) {
             now.lose("another process has written it");
         } else if (state.finding() != Finding.CURRENT) {
             now.lose("it has an older value, as after a restore");
         }
-        return now.hasEnded();
+    }
+
+    @Override
+    public void leaseLost(String reason) {
+        hold().ifPresent(now -> now.lose(reason));
     }
 
     @Override

@@ -18,23 +18,15 @@ interface KeyRules {
         return true;
     }
 
-    /** Returns whether the key ends as it was last seen, instead of being written again. */
-    default boolean endsWith(KeyState state) {
-        return false;
-    }
-
     /** Returns whether the key is lost for good. Calls nothing that can block. */
     default boolean isLost() {
         return false;
     }
 
-    /** A write of a caller has succeeded. */
-    default void written() {}
-
     /** A response has shown the key. */
-    default void found(KeyState.Finding finding) {}
+    void found(KeyState state);
 
-    default void leaseLost(String reason) {}
+    void leaseLost(String reason);
 
     /** The user may not read the key. */
     default void cannotRead() {}

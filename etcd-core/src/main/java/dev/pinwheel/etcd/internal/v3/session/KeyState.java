@@ -78,12 +78,12 @@ record KeyState(
      * Returns a write that is applied only to the key as it was seen, and reads the key otherwise. So no copy of it can
      * overwrite a later write. Revisions repeat after a restore, so it also compares the lease.
      */
-    Txn write(Put put) {
+    Txn write(Put put, Condition... more) {
         KeyRange range = KeyRange.key(key);
-        return Txn.when(
-                        Condition.modRevision(range)
-                                .is(seen.map(KeyValue::modRevision).orElse(0L)),
-                        Condition.lease(range).is(seen.map(KeyValue::leaseId).orElse(0L)))
+        Stream<Condition> unchanged = Stream.of(
+                Condition.modRevision(range).is(seen.map(KeyValue::modRevision).orElse(0L)),
+                Condition.lease(range).is(seen.map(KeyValue::leaseId).orElse(0L)));
+        return Txn.when(Stream.concat(unchanged, Stream.of(more)).toArray(Condition[]::new))
                 .then(put)
                 .otherwise(Get.range(range));
     }

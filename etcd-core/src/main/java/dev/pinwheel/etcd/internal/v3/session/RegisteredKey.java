@@ -28,14 +28,8 @@ final class RegisteredKey implements KeyRules {
     }
 
     @Override
-    public void written() {
-        if (reported == null) {
-            reported = Finding.CURRENT;
-        }
-    }
-
-    @Override
-    public void found(Finding finding) {
+    public void found(KeyState state) {
+        Finding finding = state.finding();
         switch (finding) {
             case CURRENT -> restored();
             case MISSING -> lost(finding, "the key was deleted" + AGAIN);
@@ -76,8 +70,9 @@ final class RegisteredKey implements KeyRules {
     }
 
     private void restored() {
-        if (reported != null && reported != Finding.CURRENT) {
-            reported = Finding.CURRENT;
+        boolean wasLost = reported != null && reported != Finding.CURRENT;
+        reported = Finding.CURRENT;
+        if (wasLost) {
             events.registrationRestored(key, isLogged.getAsBoolean());
         }
     }

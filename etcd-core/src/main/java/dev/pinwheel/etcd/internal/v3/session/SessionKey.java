@@ -11,12 +11,10 @@ import dev.pinwheel.etcd.internal.v3.WorkFailures;
 import dev.pinwheel.etcd.internal.v3.lease.KeptLease;
 import dev.pinwheel.etcd.internal.v3.session.KeyWrites.Answer;
 import dev.pinwheel.etcd.v3.kv.Condition;
-import dev.pinwheel.etcd.v3.kv.Operation;
 import dev.pinwheel.etcd.v3.kv.Put;
 import dev.pinwheel.etcd.v3.kv.Txn;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,7 +31,9 @@ final class SessionKey implements KeyHost {
     private final KeyRules rules;
     private final int size;
     private final KeptKey kept;
+    /** Completes when neither this key nor an earlier one of its name will change etcd again. */
     private final CompletableFuture<Void> gone = new CompletableFuture<>();
+
     private volatile CompletableFuture<Void> earlier = CompletableFuture.completedFuture(null);
     private volatile boolean isFenced = true;
     private volatile boolean hasWarned;
@@ -57,14 +57,14 @@ final class SessionKey implements KeyHost {
         return kept;
     }
 
+    /** Returns the rules of an exclusive key. */
+    KeyOwnership ownership() {
+        return (KeyOwnership) rules;
+    }
+
     /** Returns whether this is the try of a claim, which has not got the key so far. */
     boolean isBeingClaimed() {
         return rules instanceof KeyOwnership ownership && ownership.hold().isEmpty();
-    }
-
-    /** Completes when neither this key nor an earlier one of its name will change etcd again. */
-    CompletableFuture<Void> gone() {
-        return gone;
     }
 
     /**
@@ -96,28 +96,21 @@ final class SessionKey implements KeyHost {
     }
 
     @Override
-    public CompletableFuture<Answer> write(Txn write, KeptLease lease, Optional<Calls> caller) {
+    public CompletableFuture<Answer> write(KeyState state, Put put, KeptLease lease, Optional<Calls> caller) {
         boolean mayFence = session.mayFence();
-        Txn txn = mayFence ? fenced(write) : write;
+        Txn txn = mayFence ? state.write(put, Condition.missing(fence)) : state.write(put);
         if (!mayFence) {
             isFenced = false;
         }
         Steps<Answer> alone = writes.commit(txn).then(Steps::done, failure -> {
             if (mayFence && Refusals.is(failure, Reason.PERMISSION_DENIED) && !WorkFailures.mayBeApplied(failure)) {
-                return withoutFence(write);
+                return withoutFence(state.write(put));
             }
             throw failure;
         });
         return caller.isPresent()
                 ? caller.get().startInBackground(alone)
                 : session.batches().write(txn, alone, lease);
-    }
-
-    private Txn fenced(Txn write) {
-        return Txn.when(Stream.concat(write.conditions().stream(), Stream.of(Condition.missing(fence)))
-                        .toArray(Condition[]::new))
-                .then(write.thenBranch().toArray(Operation[]::new))
-                .otherwise(write.otherwiseBranch().toArray(Operation[]::new));
     }
 
     /** Shows whether only the fence is denied. */

@@ -4,7 +4,7 @@ import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.v3.lease.KeptLease;
 import dev.pinwheel.etcd.internal.v3.lease.KeptLeases;
 import dev.pinwheel.etcd.internal.v3.session.KeyWrites.Answer;
-import dev.pinwheel.etcd.v3.kv.Txn;
+import dev.pinwheel.etcd.v3.kv.Put;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -24,8 +24,8 @@ record SingleKey(KeptLeases leases, Calls calls, KeyWrites writes, Duration ttl)
     }
 
     @Override
-    public CompletableFuture<Answer> write(Txn write, KeptLease lease, Optional<Calls> caller) {
-        return caller.orElse(calls).startInBackground(writes.commit(write));
+    public CompletableFuture<Answer> write(KeyState state, Put put, KeptLease lease, Optional<Calls> caller) {
+        return caller.orElse(calls).startInBackground(writes.commit(state.write(put)));
     }
 
     @Override

@@ -35,7 +35,8 @@ final class RangeMirror implements Mirror {
         this.copy = watch.copy();
         this.calls = calls;
         this.listeners = new ChangeListeners(copy, calls.callbacks(), calls.events());
-        this.tracking = unclosed.track(this, watch.toString(), watch::close, openedHere);
+        this.tracking =
+                unclosed.track(this, watch.toString(), () -> !watch.copy().isClosed(), watch::close, openedHere);
     }
 
     @Override

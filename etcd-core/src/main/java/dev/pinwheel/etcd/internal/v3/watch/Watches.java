@@ -147,12 +147,11 @@ public final class Watches implements AutoCloseable {
                 watch.close(); // A cancellation can come after the watch has begun.
             }
         });
-        return calls.start(BackgroundWork.<MirrorWatch, Mirror, Mirror>acquiring(
+        return calls.start(BackgroundWork.<MirrorWatch, Mirror>acquiring(
                 watch.toString(),
                 () -> opening,
                 opened -> new RangeMirror(opened, calls, unclosed, here),
-                Mirror::close,
-                mirror -> mirror));
+                MirrorWatch::close));
     }
 
     /** Adds a watch that begins. Ends it at once if the client is closed. */

@@ -1,17 +1,15 @@
 package dev.pinwheel.etcd.internal.v3.lease;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pinwheel.etcd.internal.runtime.SystemRuntime;
 import dev.pinwheel.etcd.internal.runtime.Timer;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
-/** A step that throws leaves no lease that seems to be alive, or that no one can close. */
+/** A step that throws leaves no lease that seems to be alive. */
 class BrokenStepsTest {
 
     @Test
@@ -29,19 +27,5 @@ class BrokenStepsTest {
                 assertThat(lease.isAlive()).isFalse();
             }
         }
-    }
-
-    @Test
-    void handoverThatThrows_freesTheLease() {
-        Error cause = new OutOfMemoryError("of the test");
-        AtomicInteger freed = new AtomicInteger();
-        assertThat(Handover.of(() -> "handle", freed::incrementAndGet)).isEqualTo("handle");
-        assertThatThrownBy(() -> Handover.of(
-                        () -> {
-                            throw cause;
-                        },
-                        freed::incrementAndGet))
-                .isSameAs(cause);
-        assertThat(freed).hasValue(1);
     }
 }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.pinwheel.etcd.EtcdException;
 import dev.pinwheel.etcd.Outcome;
+import dev.pinwheel.etcd.internal.engine.Steps;
 import dev.pinwheel.etcd.internal.v3.lease.KeptLease;
 import dev.pinwheel.etcd.internal.v3.session.BlockingLeases;
 import dev.pinwheel.etcd.tests.simulation.world.Job;
@@ -155,6 +156,22 @@ class SessionRacesTest {
 
             assertThat(isDetached).isCompletedWithValue(true);
             assertThat(world.client("b").leases().list()).containsExactly(lease.id());
+        });
+    }
+
+    @Test
+    void handleThatCannotBeMade_leavesNoLease() {
+        World.run(WorldOptions.of(1), world -> {
+            BlockingLeases leases = (BlockingLeases) world.client("a").leases();
+            Error cause = new OutOfMemoryError("of the test");
+            Steps<Lease> grant = leases.services().leases().grantFor(leases.calls(), TTL, lease -> {
+                throw cause;
+            });
+
+            assertThatThrownBy(() -> leases.calls().await(grant)).isSameAs(cause);
+
+            world.sleep(Duration.ofSeconds(1));
+            assertThat(world.remains().leases()).isEmpty();
         });
     }
 
