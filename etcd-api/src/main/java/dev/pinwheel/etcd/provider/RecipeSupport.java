@@ -121,8 +121,8 @@ public interface RecipeSupport {
         /** Returns one of several keys of the lease as a lock. The caller watches the key, and deletes it. */
         Claim claim(String name, String key, long token);
 
-        /** Revokes the lease, and waits for that within the deadline. */
-        void revoke();
+        /** Revokes the lease, and waits for that within the deadline. Returns whether etcd has confirmed it. */
+        boolean revoke();
 
         /** Revokes the lease in the background. */
         void discard();

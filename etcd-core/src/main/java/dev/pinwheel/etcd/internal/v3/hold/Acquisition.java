@@ -129,6 +129,7 @@ final class Acquisition {
     private void begin() {
         Optional<LeaseUse> idle =
                 rules.isElection() ? Optional.empty() : queues.services().pool().takeIdle(ttl);
+        isLeaseUntested = idle.isPresent();
         idle.ifPresentOrElse(this::enterWith, this::grant);
     }
 
@@ -137,6 +138,7 @@ final class Acquisition {
      */
     private void grant() {
         leave();
+        isLeaseUntested = false;
         request(
                 queues.leases().grant(queues.calls(), ttl),
                 granted -> enterWith(queues.services().pool().add(granted, ttl)),
@@ -145,7 +147,6 @@ final class Acquisition {
 
     private void enterWith(LeaseUse use) {
         lease = use;
-        isLeaseUntested = use.isReused();
         if (rules.isElection()) {
             use.retire();
         }

@@ -94,28 +94,32 @@ public class HeldLock implements Lock, Guard {
 
     @Override
     public void close() {
-        close(Outcome.NOT_APPLIED);
-    }
-
-    /** Releases the lock. If it was lost unnoticed, throws an exception with this outcome. */
-    public final void close(Outcome ifLost) {
-        tracking.closed();
-        if (!isClosed.compareAndSet(false, true)) {
-            return;
-        }
-        boolean seemedHeld = hold.close();
-        boolean wasThere = release.getAsBoolean();
-        if (seemedHeld && wasThere) {
-            return;
-        }
-        hold.wasLost(Hold.GONE);
-        if (!isLossReported) {
+        if (stop() && !remove() && !isLossReported) {
             throw new LockLostException(
                     "the " + hold
                             + " was lost before it was closed, so another process may have worked at the same time: "
                             + hold.lossReason().orElseThrow(),
-                    ifLost);
+                    Outcome.NOT_APPLIED);
         }
+    }
+
+    /** Closes the lock without an exception. Returns whether it was held until now. */
+    public final boolean closeQuietly() {
+        return stop() && remove();
+    }
+
+    private boolean stop() {
+        tracking.closed();
+        return isClosed.compareAndSet(false, true);
+    }
+
+    private boolean remove() {
+        boolean seemedHeld = hold.close();
+        boolean wasHeld = release.getAsBoolean() && seemedHeld;
+        if (!wasHeld) {
+            hold.wasLost(Hold.GONE);
+        }
+        return wasHeld;
     }
 
     /** Returns what messages call the lock, such as {@code lock "printer"}. */

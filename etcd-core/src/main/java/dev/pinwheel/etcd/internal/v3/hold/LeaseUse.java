@@ -38,11 +38,6 @@ final class LeaseUse {
         return lease.id();
     }
 
-    /** Returns whether the lease was idle before. Another client may have revoked it unnoticed in that time. */
-    boolean isReused() {
-        return isReused;
-    }
-
     /** Completes with the reason if the lease is lost during this use. */
     CompletableFuture<String> loss() {
         return loss;

@@ -66,7 +66,7 @@ public record BlockingElections(Queues queues, Duration ttl) implements Election
         } catch (Throwable failure) {
             thrown = failure;
         }
-        boolean wasHeld = isHeldUntilClosed(leadership);
+        boolean wasHeld = leadership.closeQuietly();
         if (Thread.currentThread().isInterrupted()) {
             throw interrupted(leadership, thrown);
         }
@@ -86,16 +86,6 @@ public record BlockingElections(Queues queues, Duration ttl) implements Election
                 .anyMatch(cause -> cause instanceof InterruptedException
                         || cause instanceof CallCancelledException
                         || cause instanceof LockLostException);
-    }
-
-    private static boolean isHeldUntilClosed(HeldLeadership leadership) {
-        boolean isHeld = leadership.isHeld();
-        try {
-            leadership.close();
-            return isHeld;
-        } catch (LockLostException lost) {
-            return false;
-        }
     }
 
     private static RuntimeException asLeader(HeldLeadership leadership, Throwable thrown) {

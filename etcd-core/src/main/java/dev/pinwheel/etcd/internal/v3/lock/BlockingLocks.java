@@ -62,26 +62,17 @@ public record BlockingLocks(Queues queues, Duration ttl) implements Locks, Recip
         try {
             result = JobThread.run(queues.calls().runtime(), lock, () -> job.run(lock));
         } catch (Throwable thrown) {
-            try {
-                release(lock);
-            } catch (LockLostException lost) {
-                lost.addSuppressed(thrown);
-                throw lost;
+            if (lock.closeQuietly()) {
+                throw thrown;
             }
-            throw thrown;
+            LockLostException lost = lock.lost(Outcome.UNKNOWN);
+            lost.addSuppressed(thrown);
+            throw lost;
         }
-        release(lock);
+        if (!lock.closeQuietly()) {
+            throw lock.lost(Outcome.UNKNOWN);
+        }
         return result;
-    }
-
-    private static void release(HeldLock lock) {
-        try {
-            if (!lock.isHeld()) {
-                throw lock.lost(Outcome.UNKNOWN);
-            }
-        } finally {
-            lock.close(Outcome.UNKNOWN);
-        }
     }
 
     private HeldLock acquireForJob(String name) throws InterruptedException {

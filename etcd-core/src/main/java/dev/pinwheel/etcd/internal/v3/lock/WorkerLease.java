@@ -40,11 +40,6 @@ record WorkerLease(Queues queues, KeptLease lease) implements RecipeSupport.OwnL
     }
 
     @Override
-    public void revoke() {
-        end();
-    }
-
-    @Override
     public void discard() {
         queues.leases().discard(lease);
     }
@@ -58,10 +53,11 @@ record WorkerLease(Queues queues, KeptLease lease) implements RecipeSupport.OwnL
             discard(); // The revocation would not be answered either.
             return WorkFailures.unknown(failure);
         }
-        return end() ? failure : WorkFailures.unknown(failure);
+        return revoke() ? failure : WorkFailures.unknown(failure);
     }
 
-    private boolean end() {
+    @Override
+    public boolean revoke() {
         CompletableFuture<Boolean> isGone = queues.leases().end(lease, queues.calls());
         queues.calls().runtime().awaitEnd(isGone);
         return isGone.join();
@@ -85,8 +81,7 @@ record WorkerLease(Queues queues, KeptLease lease) implements RecipeSupport.OwnL
 
         @Override
         public void close() {
-            lossReported(); // Its owner has learned of a loss from loss().
-            super.close();
+            closeQuietly();
         }
     }
 }

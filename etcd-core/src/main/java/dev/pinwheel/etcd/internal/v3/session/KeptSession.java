@@ -13,7 +13,9 @@ import dev.pinwheel.etcd.v3.lease.Session.State;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -33,7 +35,6 @@ final class KeptSession {
     private final Namespace namespace;
     private final KvOperations operations = KvOperations.of(""); // Fences belong to no namespace.
     private final Mailbox steps = new Mailbox(this::onInternalError);
-    private final SessionKeys keys = new SessionKeys();
     private final Set<KeyClaim> claims = new OrderedSet<>();
     private final SessionLease lease;
     private final KeyBatches batches;
@@ -44,6 +45,10 @@ final class KeptSession {
     private final AtomicBoolean mayFence = new AtomicBoolean(true);
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
     private volatile State state = State.ALIVE;
+    private volatile boolean isClosed;
+
+    /** The latest key of each name; no earlier one is open. Guarded by this object's monitor. */
+    private final Map<Bytes, SessionKey> keys = new HashMap<>();
 
     // Only the steps use the fields below.
     private final Set<SessionKey> missing = new OrderedSet<>();
@@ -73,21 +78,50 @@ final class KeptSession {
         return lease;
     }
 
-    SessionKeys keys() {
-        return keys;
+    static IllegalStateException closed() {
+        return new IllegalStateException("the session or its client is closed; open another session");
     }
 
-    /** Adds a key; see {@link SessionKeys#add}. */
+    /**
+     * Adds a key, unless another one of its name is open. Returns that other key.
+     *
+     * @throws IllegalStateException if the session is closed
+     */
     Optional<SessionKey> add(SessionKey key) {
-        Optional<SessionKey> other = keys.add(key);
+        int count;
+        synchronized (this) {
+            if (isClosed) {
+                throw closed();
+            }
+            SessionKey earlier = keys.get(key.name());
+            if (earlier != null && earlier.kept().isOpen()) {
+                return Optional.of(earlier);
+            } else if (earlier != null) {
+                key.comeAfter(earlier);
+            }
+            keys.put(key.name(), key);
+            count = keys.size();
+        }
+        warnIfLarge(count);
+        return Optional.empty();
+    }
+
+    private void warnIfLarge(int count) {
         boolean logsIn = calls.options().settings().credentials().isPresent();
-        if (logsIn && keys.count() > MAX_KEYS_WITH_LOGIN && !hasWarnedOfSize.getAndSet(true)) {
+        if (logsIn && count > MAX_KEYS_WITH_LOGIN && !hasWarnedOfSize.getAndSet(true)) {
             LOG.log(
                     Level.WARNING,
                     "a session has more than " + MAX_KEYS_WITH_LOGIN + " keys; unless its user is root, etcd checks"
                             + " each of them at each write, which can stall the cluster; use several sessions");
         }
-        return other;
+    }
+
+    synchronized void remove(SessionKey key) {
+        keys.remove(key.name(), key);
+    }
+
+    private synchronized List<SessionKey> keys() {
+        return List.copyOf(keys.values());
     }
 
     /** Returns the claims that wait, which end with the session. */
@@ -131,7 +165,7 @@ final class KeptSession {
     }
 
     boolean isClosed() {
-        return keys.isClosed();
+        return isClosed;
     }
 
     /** Tells a listener of the present state, and of each later one. */
@@ -145,7 +179,7 @@ final class KeptSession {
     /** The lease is lost. Runs as a step. */
     void lost() {
         missing.clear();
-        keys.all().stream().filter(key -> key.kept().isOpen()).forEach(missing::add);
+        keys().stream().filter(key -> key.kept().isOpen()).forEach(missing::add);
         become(State.LOST);
     }
 
@@ -185,7 +219,7 @@ final class KeptSession {
 
     private void onInternalError(Throwable thrown) {
         Futures.log(thrown);
-        keys.all().forEach(key -> key.kept().abort(thrown));
+        keys().forEach(key -> key.kept().abort(thrown));
         discard();
     }
 
@@ -197,7 +231,7 @@ final class KeptSession {
 
     /** Ends the session in the background. */
     void discard() {
-        keys.close();
+        isClosed = true;
         steps.execute(() -> {
             if (state != State.CLOSED) {
                 end();
@@ -208,7 +242,7 @@ final class KeptSession {
     private void end() {
         try {
             become(State.CLOSED);
-            keys.all().forEach(key -> key.kept().discard());
+            keys().forEach(key -> key.kept().discard());
             claims.forEach(KeyClaim::sessionClosed);
         } finally {
             Futures.whenDone(lease.close(), (isGone, failure) -> ended.complete(null));

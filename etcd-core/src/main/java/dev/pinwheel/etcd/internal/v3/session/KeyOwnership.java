@@ -89,7 +89,7 @@ final class KeyOwnership implements KeyRules {
     @Override
     public RuntimeException closed() {
         return hold().<RuntimeException>map(now -> now.exception(Outcome.NOT_APPLIED))
-                .orElseGet(SessionKeys::closed);
+                .orElseGet(KeptSession::closed);
     }
 
     @Override

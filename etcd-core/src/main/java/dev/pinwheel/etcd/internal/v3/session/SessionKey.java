@@ -162,7 +162,7 @@ final class SessionKey implements KeyHost {
 
     private void removed() {
         Futures.onSuccess(earlier, done -> {
-            session.keys().remove(this);
+            session.remove(this);
             gone.complete(null);
             session.claims().forEach(claim -> claim.keyLeft(this));
         });
