@@ -2,6 +2,7 @@ package dev.pinwheel.etcd.provider;
 
 import dev.pinwheel.etcd.EtcdException;
 import dev.pinwheel.etcd.v3.kv.Condition;
+import dev.pinwheel.etcd.v3.kv.Delete;
 import dev.pinwheel.etcd.v3.kv.KeyRange;
 import dev.pinwheel.etcd.v3.kv.KeyValue;
 import dev.pinwheel.etcd.v3.kv.Txn;
@@ -57,6 +58,17 @@ public interface QueueRules {
                     Condition.createRevision(key).is(created),
                     Condition.lease(key).is(lease));
             return Txn.when(Stream.concat(own, Stream.of(more)).toArray(Condition[]::new));
+        }
+
+        /**
+         * Returns the deletion of the key if a put has overwritten it. Off its lease, it would block the queue for
+         * good.
+         */
+        public Txn deletionIfOverwritten() {
+            return Txn.when(
+                            Condition.createRevision(key).is(created),
+                            Condition.modRevision(key).greaterThan(created))
+                    .then(Delete.key(key));
         }
 
         /** Returns whether an entry of this name is still the contender's: a put can take a key off its lease. */

@@ -12,10 +12,7 @@ import dev.pinwheel.etcd.internal.v3.watch.WatchedRange;
 import dev.pinwheel.etcd.internal.v3.watch.Watches;
 import dev.pinwheel.etcd.provider.QueueRules;
 import dev.pinwheel.etcd.provider.QueueRules.OwnKey;
-import dev.pinwheel.etcd.v3.kv.Condition;
-import dev.pinwheel.etcd.v3.kv.Delete;
 import dev.pinwheel.etcd.v3.kv.KeyRange;
-import dev.pinwheel.etcd.v3.kv.Txn;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -115,10 +112,7 @@ public record Queues(LockServices services, Calls calls, String namespace, KvOpe
         if (lease.lease().lossReason().isPresent()) {
             return CompletableFuture.completedFuture(false);
         }
-        Txn deletion = Txn.when(
-                        Condition.createRevision(own.key()).is(own.created()),
-                        Condition.modRevision(own.key()).greaterThan(own.created()))
-                .then(Delete.key(own.key()));
-        return leases().inThisCluster(calls.startInBackground(operations.commitRepeatably(deletion)));
+        return leases().inThisCluster(
+                        calls.startInBackground(operations.commitRepeatably(own.deletionIfOverwritten())));
     }
 }

@@ -46,10 +46,11 @@ record ElectionRules(LockQueue queue, Bytes value) implements QueueRules {
             KeyValue entry = result.get(first).first().orElseThrow();
             Get.Result all = result.get(first + 1);
             OwnKey own = new OwnKey(key, lease, entry.createRevision());
+            if (!own.isIntact(entry)) {
+                return new Send(own.deletionIfOverwritten(), deleted -> new Gone());
+            }
             boolean isAlone = all.entries().equals(List.of(entry)) && !all.hasMore();
-            return isAlone && own.isIntact(entry)
-                    ? new Held(own, result.header().revision())
-                    : look(own, CandidatePage.first(queue));
+            return isAlone ? new Held(own, result.header().revision()) : look(own, CandidatePage.first(queue));
         });
     }
 

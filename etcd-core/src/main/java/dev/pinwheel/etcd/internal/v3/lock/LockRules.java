@@ -56,7 +56,10 @@ record LockRules(LockQueue queue) implements QueueRules {
     private Step enteredBefore(String key, long lease, Txn.Result result) {
         KeyValue entry = result.get(0).first().orElseThrow();
         OwnKey own = new OwnKey(key, lease, entry.createRevision());
-        return own.isIntact(entry) && result.get(1).first().equals(Optional.of(entry))
+        if (!own.isIntact(entry)) {
+            return new Send(own.deletionIfOverwritten(), deleted -> new Gone());
+        }
+        return result.get(1).first().equals(Optional.of(entry))
                 ? new Held(own, result.header().revision())
                 : look(own);
     }

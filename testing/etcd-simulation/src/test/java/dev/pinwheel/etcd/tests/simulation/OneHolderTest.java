@@ -221,6 +221,22 @@ class OneHolderTest {
         });
     }
 
+    @ParameterizedTest
+    @EnumSource(names = {"LOCK", "LEADERSHIP"})
+    void keyOverwrittenBeforeItsEntryIsRepeated_isDeleted(Kind kind) {
+        run((world, client) -> {
+            onceFor(world, "a", () -> {
+                world.after(ofMillis(5), () -> world.cluster().put(keysOf(world).get(0), "corrected"));
+                return Mishap.RESPONSE_SWALLOWED;
+            });
+
+            Lock lock = kind.acquire(client);
+
+            assertThat(world.history().current().values()).singleElement().matches(key -> key.lease() != 0);
+            lock.close();
+        });
+    }
+
     @Test
     void waiter_whoseWatchOvertakesItsLastLook_entersAgain() {
         run((world, client) -> {
