@@ -102,7 +102,18 @@ final class RegistrationRules {
         return change.previous().isEmpty()
                 && update.end.isAfter(judge.past.entryOf(change).sentAt())
                 && (wasTakenAway(registered, change.revision())
+                        || isInsideRelease(registered, change)
                         || SessionRules.isExcused(judge, change.entry().orElseThrow(), registered.closing));
+    }
+
+    /** A leader resigns in two steps: it deletes its key, and revokes its lease. Only the second stops a late write. */
+    private boolean isInsideRelease(Registered registered, Change change) {
+        return !Keys.isService(registered.key)
+                && !registered.closing.isAfter(judge.past.entryOf(change).time())
+                && judge.past
+                        .endOfLease(change.entry().orElseThrow().leaseId())
+                        .filter(end -> end.revision() > change.revision())
+                        .isPresent();
     }
 
     private boolean wasTakenAway(Registered registered, long before) {
