@@ -109,7 +109,12 @@ final class RegistrationRules {
     /** A leader resigns in two steps: it deletes its key, and revokes its lease. Only the second stops a late write. */
     private boolean isInsideRelease(Registered registered, Change change) {
         return !Keys.isService(registered.key)
-                && !registered.closing.isAfter(judge.past.entryOf(change).time())
+                && judge.past
+                        .changes()
+                        .filter(earlier -> earlier.revision() < change.revision()
+                                && earlier.key().equals(change.key()))
+                        .anyMatch(earlier -> earlier.entry().isEmpty()
+                                && judge.past.entryOf(earlier).origin() == Origin.WRITE)
                 && judge.past
                         .endOfLease(change.entry().orElseThrow().leaseId())
                         .filter(end -> end.revision() > change.revision())
