@@ -17,6 +17,9 @@ final class Excuses {
     /** The time that {@code tryAcquire} and {@code tryClaim} allow each request. */
     private static final Duration TIME_OF_A_TRY = Duration.ofSeconds(3);
 
+    /** A call leaves a member that is cut off only after this time. */
+    private static final Duration UNNOTICED = Duration.ofSeconds(1);
+
     /** With two permits on a slow network, more calls at once do not fit into a deadline. */
     private static final int MANY_CALLS = 10;
 
@@ -134,10 +137,18 @@ final class Excuses {
 
     /** A slow write keeps a part of its time only for another endpoint (F15, F20). */
     private boolean waitsForOnlyEndpoint() {
-        return trouble.has(Kind.SILENT_ATTEMPT)
+        return (trouble.has(Kind.SILENT_ATTEMPT) || mayBeDroppedUnnoticed())
                 && !journal.hasSeveralEndpoints
                 && !isRead(call)
                 && !isRepeatedUntilDeadline();
+    }
+
+    /** A member that is cut off drops a write. If it is back before the probes show that, the write only looks slow. */
+    private boolean mayBeDroppedUnnoticed() {
+        Duration start = call.start.time();
+        return trouble.disturbances().stream()
+                .filter(one -> one.kind() == Kind.FAULTY_MEMBER && one.to().compareTo(start) >= 0)
+                .anyMatch(one -> one.to().minus(Trouble.max(start, one.from())).compareTo(UNNOTICED) < 0);
     }
 
     private boolean mayBeInDoubt() {
