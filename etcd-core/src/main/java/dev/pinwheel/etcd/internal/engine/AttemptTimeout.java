@@ -227,7 +227,10 @@ final class AttemptTimeout {
             boolean isRepeated = kind == CallKind.EXACTLY_ONCE || !share.isZero(); // That gets the other half.
             // An election before the first probe may have been before the write, or may have dropped it.
             long term = connection.evidence().termAfter(startedAt, now);
-            return term != 0 && (termBefore == 0 || termBefore == term) && hasTime(inAll, isRepeated, now);
+            boolean mayBeSameTerm = term == 0
+                    ? options.authorization().filter(Authorization::isLoggingIn).isPresent() // The probe needs a token.
+                    : termBefore == 0 || termBefore == term;
+            return mayBeSameTerm && hasTime(inAll, isRepeated, now);
         }
         boolean isLastRead = options.purpose() == Purpose.CLUSTER && !kind.isWrite() && !mayMove;
         return (isLastRead || options.purpose() == Purpose.LOGIN) && hasTime(inAll, false, now);

@@ -9,10 +9,11 @@ import dev.pinwheel.etcd.tests.simulation.world.Mishap;
 import dev.pinwheel.etcd.tests.simulation.world.World;
 import dev.pinwheel.etcd.tests.simulation.world.WorldOptions;
 import dev.pinwheel.etcd.v3.EtcdClient;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** One request gets no response, although its member works. The call must have time left to repeat it. */
+/** One request gets no response, although its member works. A call that depends on it must still succeed. */
 class SilentRequestTest {
 
     @ParameterizedTest
@@ -24,6 +25,19 @@ class SilentRequestTest {
             hitNext(world, 1, "Lease/LeaseGrant", Mishap.REQUEST_SWALLOWED);
 
             assertTakes(world, ofMillis(millis), () -> client.kv().exactlyOnce().put("key", "value"));
+        });
+    }
+
+    @Test
+    void slowWrite_whileItsProbeWaitsForALogin_succeeds() {
+        World.run(WorldOptions.of(1).withLogin(true), world -> {
+            EtcdClient client = world.client("a");
+            client.kv().get("key");
+            world.cluster().slowDisk(ofSeconds(3));
+            world.after(ofMillis(100), world.cluster()::expireTokens);
+            hitNext(world, 1, "Auth/Authenticate", Mishap.REQUEST_SWALLOWED);
+
+            assertTakes(world, ofSeconds(3), () -> client.kv().put("key", "value"));
         });
     }
 }
