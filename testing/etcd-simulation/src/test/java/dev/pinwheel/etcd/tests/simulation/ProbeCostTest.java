@@ -81,7 +81,7 @@ class ProbeCostTest {
     @ValueSource(ints = {1, 2, 3})
     void registration_withoutAQuorum_backsOff_andIsSoonBack(int seed) {
         World.run(WorldOptions.of(seed), world -> {
-            world.client("client").leases().register(Put.of("service", "here"), ofSeconds(5));
+            var unused = world.client("client").leases().register(Put.of("service", "here"), ofSeconds(5));
             world.cluster().stop(1);
             world.cluster().stop(2);
             world.sleep(ofSeconds(20));
