@@ -39,6 +39,7 @@ enum Allowance {
     NO_RENEWAL("disturbances have kept a lease from being renewed"),
     GRANTED_AGAIN("a restore or a repeated grant has brought back a lease"),
     LEFT_TO_EXPIRE("the key of a failed register is left to expire"),
+    DEAD_WAITER("the key of a waiter that is gone delays the next one, although enough permits are free"),
     CLOSED_IN_TROUBLE("a client that was closed in trouble has left something behind"),
 
     // Watches.

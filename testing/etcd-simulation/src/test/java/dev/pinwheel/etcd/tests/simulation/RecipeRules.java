@@ -159,11 +159,23 @@ final class RecipeRules {
                             || kind.keys(past, revision, "").stream()
                                     .filter(key -> writerOf(key).equals(call.client)
                                             && !key.key().contains("/held/"))
-                                    .anyMatch(key -> isBlocked(kind, revision, key.createRevision())),
+                                    .anyMatch(key -> isBlocked(kind, revision, key.createRevision())
+                                            || waitsBehindDeadWaiter(kind, revision, key)),
                     EVERYTHING_RETURNS,
                     "a contender of a recipe waits behind no other",
                     call);
         }
+    }
+
+    /** Only the first waiter watches the permits. If it were alive, it would have taken a free one. */
+    private boolean waitsBehindDeadWaiter(Kind kind, long revision, KeyValue own) {
+        return judge.allows(
+                Allowance.DEAD_WAITER,
+                kind == Kind.PERMIT
+                        && kind.keys(past, revision, "waiting/").stream()
+                                .filter(key -> key.createRevision() < own.createRevision())
+                                .anyMatch(key -> journal.wasClosedInTrouble(writerOf(key))
+                                        || past.grantedAgain.contains(key.leaseId())));
     }
 
     private void checkOrderOfPermits(Past.Change change) {
