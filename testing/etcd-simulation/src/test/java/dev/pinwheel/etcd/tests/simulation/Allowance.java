@@ -16,6 +16,7 @@ enum Allowance {
     ALL_ENDPOINTS("a call has met as many disturbances as it has endpoints"),
     ONLY_ENDPOINT("a write waits for its only endpoint until the deadline"),
     NO_TIME_LEFT("several disturbances have used up the time of a call"),
+    SLOW_WORK("the application's own calls have used up the time of a transact"),
     NEVER_SERVED("a wait fails before the cluster has ever answered its client"),
     LATE_WATCH("a mirror misses a deadline while its watch recovers"),
     WRONG_CLUSTER("a refusal comes from another cluster"),

@@ -99,12 +99,27 @@ final class Excuses {
                 .or(() -> when(hasTriedAllEndpoints(), Allowance.ALL_ENDPOINTS))
                 .or(() -> when(waitsForOnlyEndpoint(), Allowance.ONLY_ENDPOINT))
                 .or(() -> when(trouble.costsMoreThan(time().minus(ownTime())), Allowance.NO_TIME_LEFT))
+                .or(() -> when(hasSlowWork(), Allowance.SLOW_WORK))
                 .or(() -> when(
                         needsWatch && !Trouble.isCalm(journal, call.client, call.start.time()), Allowance.LATE_WATCH));
     }
 
     private Duration time() {
         return call.name.startsWith("try") ? TIME_OF_A_TRY : Trouble.min(call.limit, Run.DEADLINE);
+    }
+
+    /** The work of a {@code transact} can make calls of its own, and their time counts for its deadline. */
+    private boolean hasSlowWork() {
+        return call.name.equals("transact")
+                && journal.calls.stream()
+                                .filter(inner -> !inner.equals(call) && inner.client.equals(call.client))
+                                .filter(inner -> inner.usageStart.equals(call.usageStart))
+                                .filter(inner -> !inner.start.isBefore(call.start.time())
+                                        && !call.end.isBefore(inner.end.time()))
+                                .map(inner -> inner.end.time().minus(inner.start.time()))
+                                .reduce(Duration.ZERO, Duration::plus)
+                                .compareTo(time().minus(OWN_TIME))
+                        > 0;
     }
 
     private Duration ownTime() {
