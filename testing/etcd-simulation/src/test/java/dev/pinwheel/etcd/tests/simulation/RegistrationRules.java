@@ -102,13 +102,13 @@ final class RegistrationRules {
         return change.previous().isEmpty()
                 && update.end.isAfter(judge.past.entryOf(change).sentAt())
                 && (wasTakenAway(registered, change.revision())
-                        || isInsideRelease(registered, change)
+                        || isInsideRelease(change)
                         || SessionRules.isExcused(judge, change.entry().orElseThrow(), registered.closing));
     }
 
     /** A leader resigns in two steps: it deletes its key, and revokes its lease. Only the second stops a late write. */
-    private boolean isInsideRelease(Registered registered, Change change) {
-        return !Keys.isService(registered.key)
+    private boolean isInsideRelease(Change change) {
+        return Keys.isQueued(change.entry().orElseThrow())
                 && judge.past
                         .changes()
                         .filter(earlier -> earlier.revision() < change.revision()
