@@ -37,6 +37,9 @@ final class DoubtfulWrites {
 
     private static final List<Fault> ENDINGS = List.of(Fault.CLOSE_CLIENT, Fault.CLOSE_CLIENT, Fault.CANCEL);
 
+    /** The variants of a fault that outlasts a deadline, and so the wait of {@code close()}. */
+    private static final List<Integer> LONG = List.of(3, 4);
+
     private final Place at;
     private final Sequel sequel;
     private final Duration end;
@@ -97,14 +100,21 @@ final class DoubtfulWrites {
     }
 
     private void interruptAfter(Duration delay) {
-        causeAfter(delay, one(RandomScripts.INTERRUPTIONS));
-        if (random.nextInt(3) == 0) {
-            causeAfter(delay.plusMillis(random.nextInt(1000)), one(ENDINGS));
+        switch (random.nextInt(4)) {
+            case 0 -> causeAfter(delay, one(ENDINGS));
+            case 1 -> {
+                causeAfter(delay, new Script.Disturb(one(List.of(Fault.OUTAGE, Fault.CUT_OFF_CLIENT)), one(LONG)));
+                causeAfter(delay.plusMillis(random.nextInt(1000)), one(ENDINGS));
+            }
+            default -> causeAfter(delay, one(RandomScripts.INTERRUPTIONS));
         }
     }
 
     private void causeAfter(Duration delay, Fault fault) {
-        Script.Disturb step = new Script.Disturb(fault, random.nextInt(1000));
+        causeAfter(delay, new Script.Disturb(fault, random.nextInt(1000)));
+    }
+
+    private void causeAfter(Duration delay, Script.Disturb step) {
         at.run().after(delay, () -> at.run().performNow(at.client(), step));
     }
 

@@ -39,7 +39,10 @@ final class LastingFaults {
     }
 
     static void restore(World world, Place at) {
-        world.cluster().restore(Math.max(1, world.history().revision() - at.variant() % 8));
+        long revision = world.history().revision();
+        // The store soon catches up with a recent backup, and then no watch has to notice the restore.
+        boolean isOld = at.variant() % 16 >= 8;
+        world.cluster().restore(Math.max(1, isOld ? revision / 4 : revision - at.variant() % 8));
         at.run().journal.restored = at.run().now();
         at.run().after(TIME_TO_NOTICE_A_RESTORE, () -> {});
     }

@@ -123,7 +123,7 @@ final class LeaseRules {
     /** A lease counts from when a renewal was sent, and is given up a tenth of its time before it can expire (L1). */
     private void checkMargin(Holding held, long id, Duration believed) {
         Granted lease = past.leases.get(id);
-        Duration renewed = lease.renewals().floor(believed);
+        Duration renewed = past.extensions.getOrDefault(id, lease.renewals()).floor(believed);
         if (renewed == null) {
             return;
         }

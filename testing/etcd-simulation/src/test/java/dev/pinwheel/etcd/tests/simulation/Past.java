@@ -98,6 +98,9 @@ public final class Past {
     /** When etcd has last renewed each lease that has then expired. */
     final Map<Long, Duration> lastRenewals = new HashMap<>();
 
+    /** When the grants of each lease were sent, and those of its renewals that have reached a leader. */
+    final Map<Long, NavigableSet<Duration>> extensions = new HashMap<>();
+
     /** The keys below {@link #GUARDS} that exist after all clients were closed. */
     final List<KeyValue> remainingGuards = new ArrayList<>();
 

@@ -162,6 +162,9 @@ final class SimulatedStage implements Stage {
         Past past = new Past(entries, leaseEnds, compactions);
         history.commits().forEach(commit -> addHidden(past, commit));
         world.requests().forEach(request -> addSent(past, request));
+        world.cluster()
+                .renewals()
+                .forEach(request -> addExtension(past, request.message().number(1), request));
         history.current().values().stream()
                 .filter(key -> key.key().toString().startsWith(Past.GUARDS))
                 .forEach(key -> past.remainingGuards.add(convert(key)));
@@ -178,6 +181,7 @@ final class SimulatedStage implements Stage {
                     .computeIfAbsent(request.client(), client -> new ArrayList<>())
                     .add(request.sentAt());
         } else if (request.operation().orElse(null) instanceof LeaseGrant grant) {
+            addExtension(past, grant.id(), request);
             past.leases
                     .computeIfAbsent(
                             grant.id(),
@@ -188,6 +192,10 @@ final class SimulatedStage implements Stage {
             past.lease(request.message().number(1))
                     .ifPresent(lease -> lease.renewals().add(request.sentAt()));
         }
+    }
+
+    private static void addExtension(Past past, long lease, Request request) {
+        past.extensions.computeIfAbsent(lease, id -> new TreeSet<>()).add(request.sentAt());
     }
 
     /** Adds what the entries of the past do not show. */

@@ -35,6 +35,7 @@ public final class Cluster {
     private final Roles roles;
     private final Tokens tokens;
     private final List<Consumer<Member>> stopListeners = new ArrayList<>();
+    private final List<Request> renewals = new ArrayList<>();
     private boolean isDiskFull;
     private boolean hasSlowLogins;
     private Duration syncTime = Duration.ZERO;
@@ -75,6 +76,11 @@ public final class Cluster {
     /** Sets what runs when the leader or the faulty members may have changed. */
     public void onChange(Runnable listener) {
         raft.afterUpdate(listener);
+    }
+
+    /** Returns the renewals that have reached a leader. */
+    public List<Request> renewals() {
+        return List.copyOf(renewals);
     }
 
     /** Kills a member. It keeps its data, and its connections are reset. */
@@ -244,6 +250,10 @@ public final class Cluster {
         } else {
             action.run();
         }
+    }
+
+    void noteRenewal(Request request) {
+        renewals.add(request);
     }
 
     /** Notes that a member has refused a request. */

@@ -59,11 +59,12 @@ final class KeepAliveCall extends ServerCall {
         }
         // A renewal that was forwarded to a lost leader gets no answer.
         if (reachesLeader || member.knownLeader.isEmpty()) {
-            withLeader(() -> renew(id));
+            withLeader(() -> renew(request, id));
         }
     }
 
-    private void renew(long id) {
+    private void renew(Request request, long id) {
+        cluster.noteRenewal(request);
         long ttl = cluster.raft().leases().renew(id);
         after(cluster.dice().latency(), () -> {
             send(
