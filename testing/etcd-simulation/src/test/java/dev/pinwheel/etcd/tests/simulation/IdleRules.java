@@ -32,6 +32,11 @@ final class IdleRules {
     /** A new token, a new stream, and the watches on it. */
     private static final int ONCE = 6;
 
+    /**
+     * An observer of an election reads every 5 s. If its watch is behind that read, it asks for progress a few times.
+     */
+    private static final int FOR_AN_OBSERVER = 8;
+
     private IdleRules() {}
 
     static void check(Judge judge) {
@@ -54,9 +59,15 @@ final class IdleRules {
                 .filter(sent -> sent.time().compareTo(from) >= 0 && sent.time().compareTo(to) < 0)
                 .collect(Collectors.groupingBy(Sent::method, TreeMap::new, Collectors.counting()));
         long count = byMethod.values().stream().mapToLong(Long::longValue).sum();
+        long observers = judge.journal.calls.stream()
+                .filter(call -> call.client.equals(client) && call.name.equals("observe") && call.start.isBefore(to))
+                .count();
         judge.count("idle clients");
         judge.require(
-                count <= ONCE + IN_A_SECOND * to.minus(from).toMillis() / 1000,
+                count
+                        <= ONCE
+                                + FOR_AN_OBSERVER * observers
+                                + IN_A_SECOND * to.minus(from).toMillis() / 1000,
                 EVERYTHING_ENDS,
                 judge.journal.disturbances.isEmpty()
                         ? "an idle client sends many requests"
