@@ -95,7 +95,7 @@ public final class Authorization {
         return asked.handle((credentials, failure) -> Optional.ofNullable(failure))
                 .thenCompose(failure -> failure.isEmpty()
                         ? use(asked.join(), target, send)
-                        : ended(sourceFailed(target, failure.get())));
+                        : ended(sourceFailed(target, Futures.unwrapped(failure.get()))));
     }
 
     private Optional<CallResult> sourceFailed(URI target, Throwable failure) {

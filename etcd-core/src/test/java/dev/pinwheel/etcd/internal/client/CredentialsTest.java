@@ -17,8 +17,10 @@ import dev.pinwheel.etcd.v2.EtcdV2Client;
 import dev.pinwheel.etcd.v2.keys.KeysException;
 import dev.pinwheel.etcd.v2.keys.WatchOptions;
 import dev.pinwheel.etcd.v2.keys.Watcher;
+import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
@@ -153,6 +155,20 @@ class CredentialsTest {
             client.keys().get("/foo");
         }
         assertThat(proofs()).map(Optional::orElseThrow).containsExactly("not-logged-in", "not-logged-in", PROOF);
+    }
+
+    @Test // K4.6
+    void supplierThatJoinsAFailedFuture_showsTheRealCause() {
+        transport.on("a", UNAUTHORIZED);
+        IOException sealed = new IOException("the vault is sealed");
+        CompletableFuture<Credentials> fetched = CompletableFuture.failedFuture(sealed);
+        try (EtcdV2Client client =
+                clientOf(transport, "a").credentialsFrom(fetched::join).build()) {
+            assertThatThrownBy(() -> client.keys().get("/foo"))
+                    .hasMessageContaining("has failed with java.io.IOException")
+                    .cause()
+                    .isSameAs(sealed);
+        }
     }
 
     /** The supplier gives these results in their order, and then stays with the last one. */
