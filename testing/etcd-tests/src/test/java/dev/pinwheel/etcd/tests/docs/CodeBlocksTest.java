@@ -42,6 +42,7 @@ class CodeBlocksTest {
     /** How many Java blocks each page has, so that none loses an example unnoticed. Other pages have none. */
     private static final Map<String, Integer> BLOCKS = Map.ofEntries(
             Map.entry("README.md", 1),
+            Map.entry("docs/migration/from-jetcd.md", 1),
             Map.entry("docs/migration/v2-to-v3.md", 1),
             Map.entry("docs/migration/v2.md", 2),
             Map.entry("docs/production/administration.md", 2),
@@ -49,7 +50,7 @@ class CodeBlocksTest {
             Map.entry("docs/production/tls.md", 3),
             Map.entry("docs/programming/exactly-once.md", 2),
             Map.entry("docs/programming/keys-and-values.md", 2),
-            Map.entry("docs/programming/leases-and-locks.md", 2),
+            Map.entry("docs/programming/leases-and-locks.md", 3),
             Map.entry("docs/programming/recipes.md", 5),
             Map.entry("docs/programming/watches.md", 3),
             Map.entry("docs/start/embedded.md", 3),
