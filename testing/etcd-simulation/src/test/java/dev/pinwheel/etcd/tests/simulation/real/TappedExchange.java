@@ -100,8 +100,12 @@ final class TappedExchange implements SerialExchange.Stack {
     @Override
     public void abort(TransportException reason) {
         far.cancel();
+        instead = Symptom.NONE; // The client reads no response any more, so the exchange has to fail.
+        TransportException aborted = new TransportException(reason.kind(), false, "aborted", null);
         if (isCut || !isConnected || far.end.isDone() || !toClient.isDone()) {
-            fail(new TransportException(reason.kind(), false, "aborted", null));
+            fail(aborted);
+        } else {
+            var unused = far.end.thenRun(() -> traffic.turns.post(() -> fail(aborted))); // The response was quicker.
         }
     }
 
