@@ -204,8 +204,13 @@ final class Recovery {
                 failed, options.environment().pauses().completeAfter(time, new CompletableFuture<>(), next));
     }
 
-    private static Next giveUp(FailoverCall failed, Reason reason) {
-        return new Next.End(new CallFailure(failed, reason, "", ""), failed, failed.changeAfter(reason));
+    /** After an election the pin stays, because the next endpoint may be the leader that has stopped (F5). */
+    private Next giveUp(FailoverCall failed, Reason reason) {
+        boolean staysPinned = options.protocol().showsElection(failed.lastFailure());
+        return new Next.End(
+                new CallFailure(failed, reason, "", ""),
+                failed,
+                failed.changeAfter(staysPinned ? Reason.EXHAUSTED : reason));
     }
 
     private static FailoverCall failedFor(FailoverCall failover, String description) {

@@ -214,6 +214,10 @@ final class ConnectionCheck {
         if (monitor.askAll(others, probe, doubt.since, pauseInDoubt(now), now) && lacksQuorum) {
             probes.ask(Probe.QUORUM, 0, now); // At the end of an election, it then recovers together with the others.
         }
+        if (hasCalls() && evidence.isStopped(now) && !otherResponds.isTrue) {
+            // If this member is the leader, the others answer a quorum probe only after the election.
+            monitor.askAll(others, Probe.LIVENESS, doubt.since, pauseInDoubt(now), now);
+        }
         long recently = doubt.since + Math.max(0, now.nanoTime() - doubt.since - LONG_PAUSE - LEAD);
         Optional<URI> healthy = monitor.firstHealthy(others, recently);
         otherResponds.update(

@@ -220,7 +220,7 @@ public final class V3Protocol implements ClusterProtocol {
 
     @Override
     public boolean showsElection(EndpointFailure failure) {
-        return Stream.of("no leader", "leader changed", "previous leader failure")
+        return Stream.of("no leader", "leader changed", "previous leader failure", "has had an election")
                 .anyMatch(failure.description()::contains);
     }
 

@@ -28,6 +28,11 @@ class StoppedMemberTest {
         return IntStream.range(0, 10).map(step -> 100 * step);
     }
 
+    /** Enough for the usual orders of an election, its probes and the ring. */
+    static IntStream seeds() {
+        return IntStream.range(0, 30);
+    }
+
     @ParameterizedTest
     @MethodSource("phases")
     void read_soonAfterAGoodProbe_movesWithinASecond(int phase) {
@@ -102,12 +107,41 @@ class StoppedMemberTest {
             CompletableFuture<?> event = watch(world, connect(world, true), phase);
 
             world.cluster().freeze(memberOf(world, "Watch/Watch"));
-            while (world.cluster().leader().isEmpty()) {
-                world.sleep(Duration.ofMillis(10));
-            }
+            awaitElection(world);
             world.cluster().put("key", "value");
 
             assertThat(timeUntil(world, event)).isLessThan(Duration.ofMillis(700));
+        });
+    }
+
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void read_ofAStoppedLeader_endsSoonAfterTheElection(int seed) {
+        World.run(WorldOptions.of(seed), world -> {
+            EtcdClient client = connect(world, true);
+
+            world.cluster().freeze(memberOf(world, "KV/Range"));
+            CompletableFuture<?> read = client.async().kv().get(GET);
+            awaitElection(world);
+
+            assertThat(timeUntil(world, read))
+                    .isLessThan(Duration.ofMillis(400)); // A pause between probes, and the lead.
+        });
+    }
+
+    @ParameterizedTest // F5
+    @MethodSource("seeds")
+    void write_afterOneThatAnElectionDropped_staysAtItsMember(int seed) {
+        World.run(WorldOptions.of(seed), world -> {
+            EtcdClient client = connect(world, false);
+            world.cluster().freeze(world.cluster().leader().orElseThrow());
+            CompletableFuture<?> dropped = client.async().kv().put("key", "first");
+            world.sleep(SECOND.dividedBy(2));
+            world.cluster().newTerm();
+            world.await(dropped, LIMIT);
+
+            assertThat(timeUntil(world, client.async().kv().put("key", "second")))
+                    .isLessThan(SECOND.dividedBy(10));
         });
     }
 
@@ -138,6 +172,12 @@ class StoppedMemberTest {
             world.settle();
         }
         return client;
+    }
+
+    private static void awaitElection(World world) {
+        while (world.cluster().leader().isEmpty()) {
+            world.sleep(Duration.ofMillis(10));
+        }
     }
 
     /** Starts a read that the member delays, and returns just after the message of its response has arrived. */
