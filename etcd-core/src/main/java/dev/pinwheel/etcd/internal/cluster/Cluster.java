@@ -7,6 +7,7 @@ import dev.pinwheel.etcd.EndpointHealth;
 import dev.pinwheel.etcd.MemberAddress;
 import dev.pinwheel.etcd.Outcome;
 import dev.pinwheel.etcd.internal.engine.BackgroundWork;
+import dev.pinwheel.etcd.internal.engine.CallOptions;
 import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.engine.Engine;
 import dev.pinwheel.etcd.internal.engine.Steps;
@@ -35,7 +36,7 @@ public final class Cluster {
 
     /** Uses the same engine as the calls of the client. */
     public Cluster(Engine engine, ClusterProtocol protocol, ClusterSettings settings) {
-        Probes probes = new Probes(engine);
+        Probes probes = new Probes(CallOptions.of(engine));
         this.engine = engine;
         this.calls = new Calls(engine).onEngine();
         this.sync = new ClusterSync(calls, protocol, probes, engine.shared().lookups(), settings);

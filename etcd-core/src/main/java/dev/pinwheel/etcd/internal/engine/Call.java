@@ -71,7 +71,7 @@ public final class Call {
     }
 
     /** A call that may have to take one connection, also after another has replaced it. */
-    Call(CallOptions options, Request request, Optional<Connection> only) {
+    public Call(CallOptions options, Request request, Optional<Connection> only) {
         this.only = only;
         this.engine = options.engine();
         this.options = options;
@@ -95,7 +95,7 @@ public final class Call {
     }
 
     /** Starts in the same way. The future never fails, and its stages must not block. */
-    CompletableFuture<CallResult> start() {
+    public CompletableFuture<CallResult> start() {
         CompletableFuture<CallResult> result = new CompletableFuture<>();
         start(result::complete);
         return result;
@@ -193,9 +193,8 @@ public final class Call {
         HighestRevision highest = engine.shared().highest();
         AttemptResult checked = highest.check(request, response, seenBefore);
         if (checked instanceof FailedAttempt) {
-            DirectCalls direct = new DirectCalls(engine);
-            highest.probe(
-                    request, read -> direct.askWithin(Purpose.IDENTITY, target, read, HighestRevision.PROBE_TIMEOUT));
+            CallOptions asUser = options.probing(target, Purpose.IDENTITY, HighestRevision.PROBE_TIMEOUT);
+            highest.probe(request, read -> new Call(asUser, read).start());
         }
         return checked;
     }

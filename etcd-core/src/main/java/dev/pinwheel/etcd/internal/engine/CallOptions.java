@@ -77,6 +77,16 @@ public record CallOptions(
         return to(Purpose.ANY_SERVER, new Rings(EndpointRing.of(endpoint)));
     }
 
+    /** Returns the options of a probe of one target, with the client's response timeout and without credentials. */
+    public CallOptions probing(URI target) {
+        return of(engine).to(Purpose.PROBE, new Rings(EndpointRing.of(target)));
+    }
+
+    /** Returns the options of a probe with a timeout of its own. The purpose says whether it has credentials. */
+    public CallOptions probing(URI target, Purpose why, Duration timeout) {
+        return of(engine).to(why, new Rings(EndpointRing.of(target))).within(timeout, Duration.ZERO);
+    }
+
     CallOptions to(Purpose other, Rings endpoints) {
         return new CallOptions(engine, other, endpoints, responseTimeout, deadline, callbacks, caller, observed);
     }
@@ -128,6 +138,10 @@ public record CallOptions(
         return engine.settings();
     }
 
+    public Connections connections() {
+        return engine.connections();
+    }
+
     public StreamTargets streamTargets() {
         return engine.streamTargets();
     }
@@ -173,11 +187,11 @@ public record CallOptions(
                 : Optional.empty();
     }
 
-    Engine.Checks health() {
+    public Engine.Checks health() {
         return engine.health();
     }
 
-    Engine.Shared shared() {
+    public Engine.Shared shared() {
         return engine.shared();
     }
 

@@ -30,11 +30,10 @@ final class ResponseDiagnosis {
                     InvalidResponse.of(response, unreadable.fault() + hint, unreadable.getCause()));
         }
         Optional<Deadline> deadline = options.deadline().or(() -> Optional.of(Deadline.in(options.runtime(), TIMEOUT)));
-        DirectCalls direct = new DirectCalls(options);
+        CallOptions toServer = options.probing(response.endpoint()).until(deadline);
         return Futures.forAll(
                         diagnosis.requests(),
-                        request -> direct.ask(response.endpoint(), request, deadline)
-                                .thenApply(ResponseDiagnosis::text))
+                        request -> new Call(toServer, request).start().thenApply(ResponseDiagnosis::text))
                 .thenApply(all -> InvalidResponse.refusal(
                         response, diagnosis.explanation().apply(all)));
     }

@@ -100,7 +100,7 @@ final class ClusterProbes {
         targets.stream()
                 .filter(target ->
                         replacement.rounds() > 0 || foreign.idOf(target).isPresent())
-                .forEach(probes.connections()::replace);
+                .forEach(probes.options().connections()::replace);
         Set<Long> seen = new HashSet<>();
         Map<URI, Origin> answers = new HashMap<>();
         ask(
@@ -153,7 +153,11 @@ final class ClusterProbes {
         Probes other = ofSibling;
         if (replacement.isDecided()) {
             // Its open connections may still lead to the client's cluster, if a balancer avoids the members in use.
-            ask(other, other.connections().used(), (target, origin) -> identity.accepts(origin), () -> follow(known));
+            ask(
+                    other,
+                    other.options().connections().used(),
+                    (target, origin) -> identity.accepts(origin),
+                    () -> follow(known));
         } else {
             endRound();
         }

@@ -73,8 +73,8 @@ final class ConnectionCheck {
         this.evidence = connection.evidence();
         this.settings = sender.settings();
         this.callsNeedQuorum = sender.protocol().livenessNeedsQuorum();
-        this.canReplace = sender.ofEngine().replacesSilentConnections();
-        this.first = sender.first();
+        this.canReplace = sender.options().settings().replacesSilentConnections();
+        this.first = sender.options().shared().first();
         this.probes = new ConnectionProbes(
                 connection, sender, timer, (probe, result) -> monitor.probed(connection, probe, result));
         this.createdAt = timer.runtime().nanoTime();

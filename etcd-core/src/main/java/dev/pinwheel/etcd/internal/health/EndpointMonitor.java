@@ -102,7 +102,7 @@ final class EndpointMonitor implements Health.Monitor {
     @Override
     public void unanswered(Connection connection) {
         long endedAt = environment.nanoTime();
-        if (probes.ofEngine().replacesSilentConnections()) {
+        if (probes.options().settings().replacesSilentConnections()) {
             timer.after(probes.settings().livenessAfter(), () -> {
                 if (connection.isCurrent() && connection.evidence().heardAt() - endedAt < 0) {
                     checkOf(connection).probes().ask(Probe.LIVENESS, KEPT_FOR.toNanos(), moment());
@@ -254,13 +254,13 @@ final class EndpointMonitor implements Health.Monitor {
     }
 
     void replace(Connection dead) {
-        probes.connections().replace(dead);
+        probes.options().connections().replace(dead);
         lookSoon(); // Waiters on older connections need a probe of the new one.
     }
 
     /** Returns the probes of the connection that takes the requests for a target. */
     ConnectionProbes probesOf(URI target) {
-        return checkOf(probes.connections().to(target)).probes();
+        return checkOf(probes.options().connections().to(target)).probes();
     }
 
     private ConnectionCheck checkOf(Connection connection) {

@@ -1,5 +1,6 @@
 package dev.pinwheel.etcd.internal.health;
 
+import dev.pinwheel.etcd.internal.engine.CallOptions;
 import dev.pinwheel.etcd.internal.engine.Engine;
 import dev.pinwheel.etcd.internal.health.Availability.Outage;
 import java.util.concurrent.atomic.AtomicReference;
@@ -11,7 +12,7 @@ public record HealthChecks(EndpointMonitor monitor, Availability outages, Foreig
 
     /** Creates the checks of the client's first engine. They send no probe before a call or a stream needs one. */
     public HealthChecks(Engine engine) {
-        this(engine, new Probes(engine), new AtomicReference<>());
+        this(engine, new Probes(CallOptions.of(engine)), new AtomicReference<>());
     }
 
     private HealthChecks(Engine engine, Probes probes, AtomicReference<@Nullable Outage> outage) {
@@ -32,7 +33,7 @@ public record HealthChecks(EndpointMonitor monitor, Availability outages, Foreig
 
     @Override
     public Engine.Checks over(Engine engine) {
-        HealthChecks other = new HealthChecks(engine, new Probes(engine), outages.outage());
+        HealthChecks other = new HealthChecks(engine, new Probes(CallOptions.of(engine)), outages.outage());
         monitor.pairWith(other.monitor);
         membership.pairWith(other.membership);
         return other;

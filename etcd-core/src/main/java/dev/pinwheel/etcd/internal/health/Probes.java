@@ -3,15 +3,10 @@ package dev.pinwheel.etcd.internal.health;
 import dev.pinwheel.etcd.EndpointFailure;
 import dev.pinwheel.etcd.EndpointHealth;
 import dev.pinwheel.etcd.EndpointHealth.Status;
-import dev.pinwheel.etcd.internal.engine.Authorization;
+import dev.pinwheel.etcd.internal.engine.Call;
 import dev.pinwheel.etcd.internal.engine.CallOptions;
 import dev.pinwheel.etcd.internal.engine.CallOptions.Purpose;
 import dev.pinwheel.etcd.internal.engine.Connection;
-import dev.pinwheel.etcd.internal.engine.Connections;
-import dev.pinwheel.etcd.internal.engine.DirectCalls;
-import dev.pinwheel.etcd.internal.engine.Engine;
-import dev.pinwheel.etcd.internal.engine.FirstResponse;
-import dev.pinwheel.etcd.internal.engine.Health;
 import dev.pinwheel.etcd.internal.engine.Settings;
 import dev.pinwheel.etcd.internal.explain.ClientCertificates;
 import dev.pinwheel.etcd.internal.failover.FailoverCall.Reason;
@@ -38,20 +33,16 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Asks given endpoints whether they work. The responses never change the ring. Thread-safe. */
-public record Probes(
-        DirectCalls direct,
-        Connections connections,
-        Protocol protocol,
-        Settings ofEngine,
-        Authorization authorization,
-        FirstResponse first,
-        Supplier<Health.Membership> membership) {
+/**
+ * Asks given endpoints whether they work. The responses never change the ring. Thread-safe.
+ *
+ * @param options the probes take the same connections as calls with these options
+ */
+public record Probes(CallOptions options) {
     /** How long a sync waits for new endpoints to respond. */
     private static final Duration SYNC_TIMEOUT = Duration.ofSeconds(5);
 
@@ -61,42 +52,31 @@ public record Probes(
     /** A member without a quorum says so at once, or after 1.0 s if it has not yet noticed that it lost its leader. */
     private static final Duration QUORUM_TIMEOUT = Duration.ofMillis(1500);
 
-    /** Sends over the connections of an engine. Its membership does not exist yet while it creates its checks. */
-    public Probes(Engine engine) {
-        this(
-                new DirectCalls(engine),
-                engine.connections(),
-                engine.protocol(),
-                engine.settings(),
-                engine.shared().authorization(),
-                engine.shared().first(),
-                () -> engine.health().membership());
+    Protocol protocol() {
+        return options.protocol();
     }
 
-    /** Sends over the same connections as calls with these options. */
-    public Probes(CallOptions options) {
-        this(options.engine());
+    ProbeSettings settings() {
+        return options.settings().probes();
     }
 
     /** Whether the client checks which cluster its targets belong to (C10). */
     boolean checksIdentity() {
-        return !settings().isOff() && protocol.identityProbe().isPresent();
+        return !settings().isOff() && protocol().identityProbe().isPresent();
     }
 
     /** Asks a target of the ring where it belongs. The result is empty if it has not answered. */
     CompletableFuture<Optional<Origin>> origin(URI target, Duration timeout) {
-        Request probe = protocol.identityProbe().orElseThrow();
-        return direct.askWithin(Purpose.IDENTITY, target, probe, timeout).thenApply(result -> {
-            if (result instanceof Response response) {
-                return Optional.of(protocol.origin(response));
-            }
-            boolean hasAnswered = result instanceof RefusedLogin || result instanceof NoCredentials;
-            return hasAnswered ? Optional.of(Origin.UNKNOWN) : Optional.empty();
-        });
-    }
-
-    ProbeSettings settings() {
-        return ofEngine.probes();
+        Request probe = protocol().identityProbe().orElseThrow();
+        return new Call(options.probing(target, Purpose.IDENTITY, timeout), probe)
+                .start()
+                .thenApply(result -> {
+                    if (result instanceof Response response) {
+                        return Optional.of(protocol().origin(response));
+                    }
+                    boolean hasAnswered = result instanceof RefusedLogin || result instanceof NoCredentials;
+                    return hasAnswered ? Optional.of(Origin.UNKNOWN) : Optional.empty();
+                });
     }
 
     /**
@@ -104,37 +84,45 @@ public record Probes(
      * and logs an error if there is no such user.
      */
     boolean needsToken(URI endpoint) {
-        return protocol.livenessNeedsQuorum()
-                && ofEngine.credentials().isPresent()
-                && ofEngine.tls().isPresent()
+        Settings settings = options.settings();
+        return protocol().livenessNeedsQuorum()
+                && settings.credentials().isPresent()
+                && settings.tls().isPresent()
                 && endpoint.getScheme().equalsIgnoreCase("https")
-                && new ClientCertificates(endpoint, ofEngine.serverName(), ofEngine.tls()).mayBeShown()
-                && membership.get().isChecked(endpoint);
+                && new ClientCertificates(endpoint, settings.serverName(), settings.tls()).mayBeShown()
+                && options.health().membership().isChecked(endpoint);
     }
 
     /** Sends a probe of the monitor. */
     CompletableFuture<Probe.Result> send(Connection over, Probe probe, boolean withToken) {
-        Request request = probe == Probe.LIVENESS ? protocol.localProbe() : protocol.probe(probe);
+        Request request =
+                probe == Probe.LIVENESS ? protocol().localProbe() : protocol().probe(probe);
         return check(over, request, withToken).thenApply(result -> read(probe, result));
     }
 
     /** Asks a target for its raft term. The result is 0 if it has not told, or belongs to another cluster. */
     CompletableFuture<Long> askTerm(Connection over) {
         // The call's check of the cluster also tells the client the term, even if all of its writes are slow.
-        return check(over, protocol.termProbe().orElseThrow(), true)
+        return check(over, protocol().termProbe().orElseThrow(), true)
                 .thenApply(result -> result instanceof Response response
-                        ? protocol.origin(response).term()
+                        ? protocol().origin(response).term()
                         : 0L);
     }
 
     private CompletableFuture<CallResult> check(Connection over, Request probe, boolean withToken) {
-        return direct.check(
-                over, probe, withToken, MAX_OPEN.plus(over.evidence().uploadTime()));
+        Purpose purpose = withToken ? Purpose.CHECK_AS_USER : Purpose.CHECK;
+        Duration timeout = MAX_OPEN.plus(over.evidence().uploadTime());
+        return new Call(options.probing(over.target(), purpose, timeout), probe, Optional.of(over)).start();
+    }
+
+    private CompletableFuture<CallResult> ask(URI target, Request probe, Optional<Deadline> deadline) {
+        return new Call(options.probing(target).until(deadline), probe).start();
     }
 
     /** Returns the timeout of a quorum probe whose result is needed by a certain time. */
     private Duration quorumTimeout(URI target) {
-        return Durations.max(QUORUM_TIMEOUT, connections.to(target).evidence().timeForCall());
+        return Durations.max(
+                QUORUM_TIMEOUT, options.connections().to(target).evidence().timeForCall());
     }
 
     private Probe.Result read(Probe probe, CallResult result) {
@@ -153,7 +141,7 @@ public record Probes(
         }
         boolean isHealthy = probe == Probe.LIVENESS
                 || (result instanceof Response response
-                        && protocol.health(response).isHealthy());
+                        && protocol().health(response).isHealthy());
         return isHealthy ? Probe.Result.HEALTHY : Probe.Result.INCONCLUSIVE; // Such as a proxy's 404.
     }
 
@@ -166,10 +154,11 @@ public record Probes(
         if (!settings().hasQuorumProbes()) {
             return CompletableFuture.completedFuture(Probe.Result.INCONCLUSIVE);
         }
-        Request probe = protocol.probe(Probe.QUORUM);
+        Request probe = protocol().probe(Probe.QUORUM);
         return Futures.forAll(
                         endpoints,
-                        endpoint -> direct.askWithin(Purpose.PROBE, endpoint, probe, quorumTimeout(endpoint))
+                        endpoint -> new Call(options.probing(endpoint, Purpose.PROBE, quorumTimeout(endpoint)), probe)
+                                .start()
                                 .thenApply(result -> read(Probe.QUORUM, result)))
                 .thenApply(results -> Stream.of(Probe.Result.HEALTHY, Probe.Result.INCONCLUSIVE)
                         .filter(results::contains)
@@ -179,8 +168,8 @@ public record Probes(
 
     /** Returns which of the endpoints do not respond (C5). */
     public CompletableFuture<Set<URI>> silentOnes(List<URI> endpoints) {
-        Optional<Deadline> deadline = Optional.of(Deadline.in(ofEngine.runtime(), SYNC_TIMEOUT));
-        return Futures.forAll(endpoints, endpoint -> direct.ask(endpoint, protocol.probe(Probe.LIVENESS), deadline))
+        Optional<Deadline> deadline = Optional.of(Deadline.in(options.runtime(), SYNC_TIMEOUT));
+        return Futures.forAll(endpoints, endpoint -> ask(endpoint, protocol().probe(Probe.LIVENESS), deadline))
                 .thenApply(results -> IntStream.range(0, endpoints.size())
                         .filter(i -> !(results.get(i) instanceof Response))
                         .mapToObj(endpoints::get)
@@ -189,10 +178,10 @@ public record Probes(
 
     /** Asks a target for its health, with the client's response timeout. A member of another cluster is unhealthy. */
     public CompletableFuture<EndpointHealth> health(URI target, Optional<Deadline> deadline) {
-        return direct.ask(target, protocol.healthCheck(), deadline).thenCompose(result -> {
+        return ask(target, protocol().healthCheck(), deadline).thenCompose(result -> {
             EndpointHealth health = healthOf(Targets.endpointOf(target), result);
             boolean isAnonymous = result instanceof Response response
-                    && protocol.origin(response).cluster() == 0;
+                    && protocol().origin(response).cluster() == 0;
             return isAnonymous ? unlessForeign(target, health, deadline) : CompletableFuture.completedFuture(health);
         });
     }
@@ -200,23 +189,24 @@ public record Probes(
     /** A member that wants a login has refused the health check without naming its cluster. */
     private CompletableFuture<EndpointHealth> unlessForeign(
             URI target, EndpointHealth health, Optional<Deadline> deadline) {
-        if (!membership.get().isChecked(target)) {
+        if (!options.health().membership().isChecked(target)) {
             return CompletableFuture.completedFuture(health);
         }
         Duration usual = quorumTimeout(target);
         Duration timeout = Durations.min(usual, deadline.map(Deadline::left).orElse(usual));
         return origin(target, timeout)
-                .thenApply(origin -> origin.flatMap(one -> membership.get().check(target, one))
+                .thenApply(origin -> origin.flatMap(
+                                one -> options.health().membership().check(target, one))
                         .map(why -> new EndpointHealth(health.endpoint(), Status.UNHEALTHY, why))
                         .orElse(health));
     }
 
     private EndpointHealth healthOf(URI endpoint, CallResult result) {
         if (result instanceof InternalFailure) {
-            throw CallExceptions.of(protocol.healthCheck(), result);
+            throw CallExceptions.of(protocol().healthCheck(), result);
         }
         if (result instanceof Response response) {
-            return protocol.health(response);
+            return protocol().health(response);
         }
         if (result instanceof InvalidResponse invalid) {
             return new EndpointHealth(endpoint, Status.UNREACHABLE, "answered with " + invalid.fault());

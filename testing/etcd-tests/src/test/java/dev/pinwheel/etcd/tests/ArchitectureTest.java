@@ -193,11 +193,9 @@ class ArchitectureTest {
                         "V3Parts",
                         "Cluster",
                         "HealthChecks",
-                        "Probes",
                         // These start or run calls and streams.
                         "Calls",
                         "CallOptions",
-                        "DirectCalls",
                         "Call",
                         "Attempt",
                         "MessageStream");

@@ -2,7 +2,8 @@ package dev.pinwheel.etcd.internal.v3.watch;
 
 import dev.pinwheel.etcd.EtcdException;
 import dev.pinwheel.etcd.internal.engine.ApiCall;
-import dev.pinwheel.etcd.internal.engine.DirectCalls;
+import dev.pinwheel.etcd.internal.engine.Call;
+import dev.pinwheel.etcd.internal.engine.CallOptions;
 import dev.pinwheel.etcd.internal.failover.CallKind;
 import dev.pinwheel.etcd.internal.protocol.CallResult;
 import dev.pinwheel.etcd.internal.protocol.Response;
@@ -12,7 +13,6 @@ import dev.pinwheel.etcd.internal.v3.GrpcCalls;
 import dev.pinwheel.etcd.internal.v3.MemberCalls;
 import java.net.URI;
 import java.util.Arrays;
-import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -49,8 +49,9 @@ record MemberVersion(boolean losesDeletions, boolean defersReports) {
     }
 
     /** Asks an endpoint for its version, without credentials. Passes on {@link #UNKNOWN} if it does not say. */
-    static void ask(DirectCalls calls, URI endpoint, Consumer<MemberVersion> then) {
-        Futures.onSuccess(calls.ask(endpoint, STATUS.request(), Optional.empty()), result -> then.accept(read(result)));
+    static void ask(CallOptions options, URI endpoint, Consumer<MemberVersion> then) {
+        Futures.onSuccess(
+                new Call(options.probing(endpoint), STATUS.request()).start(), result -> then.accept(read(result)));
     }
 
     private static MemberVersion read(CallResult result) {

@@ -1,7 +1,7 @@
 package dev.pinwheel.etcd.internal.v3.watch;
 
+import dev.pinwheel.etcd.internal.engine.Call;
 import dev.pinwheel.etcd.internal.engine.CallOptions;
-import dev.pinwheel.etcd.internal.engine.DirectCalls;
 import dev.pinwheel.etcd.internal.failover.CallKind;
 import dev.pinwheel.etcd.internal.protocol.Request;
 import dev.pinwheel.etcd.internal.protocol.Response;
@@ -13,7 +13,6 @@ import dev.pinwheel.etcd.internal.v3.wire.WatchResponse;
 import dev.pinwheel.etcd.v3.kv.Get;
 import dev.pinwheel.etcd.v3.kv.KeyRange;
 import java.net.URI;
-import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
@@ -61,7 +60,7 @@ final class ProxyCheck {
         byte[] message = new KvRequests(range.namespace()).get(get);
         Request read = GrpcCalls.request(V3Names.KV_RANGE, message, CallKind.READ, get);
         Futures.onSuccess(
-                new DirectCalls(options).ask(endpoint, read, Optional.empty()),
+                new Call(options.probing(endpoint), read).start(),
                 result -> then.accept(result instanceof Response response && GrpcCalls.isRefusal(response, COMPACTED)));
     }
 }

@@ -1,6 +1,5 @@
 package dev.pinwheel.etcd.internal.v3.watch;
 
-import dev.pinwheel.etcd.internal.engine.DirectCalls;
 import dev.pinwheel.etcd.internal.runtime.Futures;
 import dev.pinwheel.etcd.internal.runtime.Mailbox;
 import dev.pinwheel.etcd.internal.v3.GrpcStream;
@@ -85,7 +84,7 @@ final class WatchStream {
         stream = opened;
         opened.fetch(isOwn ? 1 : Long.MAX_VALUE);
         opened.send(WatchRequests.progress()); // See ProgressReports.received.
-        MemberVersion.ask(new DirectCalls(streams.options()), opened.endpoint(), told -> {
+        MemberVersion.ask(streams.options(), opened.endpoint(), told -> {
             version = told;
             after(Duration.ZERO, this::begin);
         });
