@@ -166,10 +166,10 @@ public record Probes(CallOptions options) {
                         .orElse(Probe.Result.UNHEALTHY));
     }
 
-    /** Returns which of the endpoints do not respond (C5). */
+    /** Returns which of the endpoints do not respond (C5). An election must not make them all look silent. */
     public CompletableFuture<Set<URI>> silentOnes(List<URI> endpoints) {
         Optional<Deadline> deadline = Optional.of(Deadline.in(options.runtime(), SYNC_TIMEOUT));
-        return Futures.forAll(endpoints, endpoint -> ask(endpoint, protocol().probe(Probe.LIVENESS), deadline))
+        return Futures.forAll(endpoints, endpoint -> ask(endpoint, protocol().localProbe(), deadline))
                 .thenApply(results -> IntStream.range(0, endpoints.size())
                         .filter(i -> !(results.get(i) instanceof Response))
                         .mapToObj(endpoints::get)

@@ -20,6 +20,7 @@ enum Allowance {
     NEVER_SERVED("a wait fails before the cluster has ever answered its client"),
     LATE_WATCH("a mirror misses a deadline while its watch recovers"),
     WRONG_CLUSTER("a refusal comes from another cluster"),
+    MOVED_MEMBERS("a sync fails because the members advertise addresses that they have left"),
     ENDED_LEASE("a call is refused for a lease that has ended"),
     COMPACTED_READ("a compaction overtakes a read"),
     LOST_LOCK("a call reports a lock that its usage has lost"),

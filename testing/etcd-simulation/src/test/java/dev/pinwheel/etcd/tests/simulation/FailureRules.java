@@ -6,6 +6,7 @@ import static dev.pinwheel.etcd.tests.simulation.Judge.Promise.OUTCOMES_ARE_TRUE
 import dev.pinwheel.etcd.Bytes;
 import dev.pinwheel.etcd.ClusterException;
 import dev.pinwheel.etcd.DeadlineExceededException;
+import dev.pinwheel.etcd.InvalidResponseException;
 import dev.pinwheel.etcd.LockLostException;
 import dev.pinwheel.etcd.Outcome;
 import dev.pinwheel.etcd.RefusedException;
@@ -101,6 +102,7 @@ final class FailureRules {
         }
         boolean isUnanswered = call.view.isOnce() && trouble.setbacks() > 0 && failure instanceof ClusterException;
         return judge.allows(Allowance.OUTRUN, isOutrun(failure))
+                || judge.allows(Allowance.MOVED_MEMBERS, failure instanceof InvalidResponseException && findsNoMember())
                 || (isUnanswered && call.settled().isEmpty() && judge.excusesLostGuard(call.client, call.end.time()))
                 || judge.allows(
                         Allowance.LOST_RESULT, isUnanswered && call.settled().isPresent() && lacksHistory())
@@ -108,6 +110,13 @@ final class FailureRules {
                         Allowance.LOST_PLACE,
                         call.name.equals("tryAcquire")
                                 && (judge.past.hasLostContender(call.start, call.end) || hasLostLease()));
+    }
+
+    private boolean findsNoMember() {
+        return call.name.equals("sync")
+                && journal.disturbances.stream()
+                        .anyMatch(
+                                one -> one.name().equals(Fault.MOVE_MEMBERS.name()) && !call.end.isBefore(one.from()));
     }
 
     /** The result of an exactly-once write is rebuilt from the history, which shows no states within a transaction. */

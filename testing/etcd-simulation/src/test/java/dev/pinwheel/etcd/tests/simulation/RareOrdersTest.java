@@ -10,6 +10,7 @@ import dev.pinwheel.etcd.tests.simulation.Script.Disturb;
 import dev.pinwheel.etcd.tests.simulation.Script.Hit;
 import dev.pinwheel.etcd.tests.simulation.Script.Step;
 import dev.pinwheel.etcd.tests.simulation.Script.Use;
+import dev.pinwheel.etcd.tests.simulation.world.Access;
 import dev.pinwheel.etcd.tests.simulation.world.Mishap;
 import dev.pinwheel.etcd.tests.simulation.world.WorldOptions;
 import java.util.List;
@@ -67,6 +68,19 @@ class RareOrdersTest {
         assertThat(result.journal().calls.get(1).isDenied()).isFalse();
     }
 
+    @Test
+    void sync_duringAnElection_findsTheMembers() {
+        for (int millis = 200; millis < 500; millis += 30) {
+            Run.Result result = play(
+                    WorldOptions.of(1).withAccess(Access.NAME),
+                    fault(0, Fault.SLOW_NETWORK, 0),
+                    use(100, "sync", 0),
+                    fault(millis, Fault.NEW_TERM, 0));
+
+            assertThat(result.journal().calls.get(0).failure).isEmpty();
+        }
+    }
+
     private static Step use(int millis, String usage, int variant) {
         return new Step(new At(millis), "a", new Use(Usage.named(usage), View.PLAIN, variant));
     }
@@ -76,7 +90,11 @@ class RareOrdersTest {
     }
 
     private static Run.Result play(long seed, Step... steps) {
-        Run.Result result = Run.of(new Script(WorldOptions.of(seed), List.of(steps)));
+        return play(WorldOptions.of(seed), steps);
+    }
+
+    private static Run.Result play(WorldOptions options, Step... steps) {
+        Run.Result result = Run.of(new Script(options, List.of(steps)));
         assertThat(result.violations()).isEmpty();
         return result;
     }
