@@ -1,6 +1,8 @@
 package dev.pinwheel.etcd.internal.health;
 
 import dev.pinwheel.etcd.internal.engine.Authorization;
+import dev.pinwheel.etcd.internal.engine.ClusterIdentity;
+import dev.pinwheel.etcd.internal.engine.ClusterIdentity.Known;
 import dev.pinwheel.etcd.internal.failover.Targets;
 import dev.pinwheel.etcd.internal.protocol.Origin;
 import dev.pinwheel.etcd.internal.runtime.Futures;
@@ -8,7 +10,6 @@ import dev.pinwheel.etcd.internal.runtime.Pauses;
 import dev.pinwheel.etcd.internal.runtime.Timer;
 import java.net.URI;
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -17,8 +18,7 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * Asks the targets of a new client for their cluster, so that the client belongs to that of most of them (C10). Calls
- * wait for that only briefly. If most targets answer later and name another cluster, {@link ClusterProbes} follows
- * them.
+ * wait for that only briefly. If most targets answer later and name another cluster, the client follows them.
  */
 final class FirstProbes {
     private static final int MIN_MAJORITY = 2;
@@ -29,6 +29,8 @@ final class FirstProbes {
     private final Timer timer;
     private final Probes probes;
     private final ForeignMembers foreign;
+    private final ClusterIdentity identity;
+    private final int changesBefore;
     private final List<URI> targets;
     private final CompletableFuture<Boolean> mayCall = new CompletableFuture<>();
 
@@ -36,10 +38,12 @@ final class FirstProbes {
     private final Map<URI, Origin> answers = new LinkedHashMap<>();
     private int ended;
 
-    FirstProbes(Timer timer, Probes probes, ForeignMembers foreign, List<URI> targets) {
+    FirstProbes(Timer timer, Probes probes, ClusterIdentity identity, ForeignMembers foreign, List<URI> targets) {
         this.timer = timer;
         this.probes = probes;
         this.foreign = foreign;
+        this.identity = identity;
+        this.changesBefore = identity.known().changes();
         this.targets = targets;
     }
 
@@ -59,8 +63,9 @@ final class FirstProbes {
     private void probed(URI target, Optional<Origin> origin) {
         ended++;
         origin.filter(one -> one.cluster() != 0).ifPresent(one -> answers.put(target, one));
-        boolean isMajority =
-                answers.values().stream().anyMatch(one -> 2 * votesFor(one) > Targets.serverCount(targets));
+        boolean isMajority = mostNamed()
+                .filter(most -> 2 * votes(most.cluster()) > Targets.serverCount(targets))
+                .isPresent();
         if (mayCall.isDone() || isMajority || ended == targets.size()) {
             decide();
         } else if (origin.isPresent()) {
@@ -81,17 +86,27 @@ final class FirstProbes {
         });
     }
 
-    /** The first answer that is checked names the client's cluster. Of equal ones, that is the first to arrive. */
     private void decide() {
-        answers.entrySet().stream()
-                .sorted(Comparator.comparingLong(answer -> -votesFor(answer.getValue())))
-                .forEach(answer -> foreign.check(answer.getKey(), answer.getValue()));
+        Known known = identity.known();
+        if (known.changes() == changesBefore) {
+            mostNamed()
+                    .filter(most -> !identity.accepts(most))
+                    .filter(most -> votes(most.cluster()) > Math.max(1, votes(known.id())))
+                    .ifPresent(most -> identity.follow(known, most.cluster(), "most endpoints belong to it"));
+            answers.forEach(foreign::check);
+        }
         mayCall.complete(true);
     }
 
-    private long votesFor(Origin origin) {
+    /** Of equal ones, the first to answer. */
+    private Optional<Origin> mostNamed() {
+        return answers.values().stream()
+                .reduce((one, other) -> votes(other.cluster()) > votes(one.cluster()) ? other : one);
+    }
+
+    private long votes(long cluster) {
         return Targets.serverCount(answers.entrySet().stream()
-                .filter(answer -> answer.getValue().cluster() == origin.cluster())
+                .filter(answer -> answer.getValue().cluster() == cluster)
                 .map(Map.Entry::getKey)
                 .toList());
     }

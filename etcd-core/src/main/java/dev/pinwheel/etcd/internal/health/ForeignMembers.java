@@ -77,7 +77,7 @@ final class ForeignMembers implements Health.Membership {
     @Override
     public CompletableFuture<Boolean> askTargets() {
         List<URI> targets = rings.current().fromPin();
-        return new FirstProbes(environment.timer(), probes, this, targets).send(environment.pauses());
+        return new FirstProbes(environment.timer(), probes, identity, this, targets).send(environment.pauses());
     }
 
     private Optional<Mark> markOf(URI target) {

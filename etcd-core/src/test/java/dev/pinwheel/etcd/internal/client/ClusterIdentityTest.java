@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -104,6 +105,45 @@ class ClusterIdentityTest {
             VirtualTime.pass(Duration.ofSeconds(33));
             assertThat(clusterOf(client)).isEqualTo(cluster);
         }
+    }
+
+    @Test
+    void slowMajority_isFollowed() {
+        a.cluster = FakeMember.FOREIGN;
+        b.id = 2;
+        c.id = 3;
+        FakeNetwork slow = new FakeNetwork(Map.of("a", a, "b", after(2_500, b), "c", after(2_500, c))::get);
+        try (EtcdClient client =
+                slow.client(ABC).responseTimeout(Duration.ofSeconds(10)).build()) {
+            assertThat(clusterOf(client)).isEqualTo("f");
+            VirtualTime.pass(Duration.ofMinutes(2));
+
+            assertThat(clusterOf(client)).isEqualTo("a");
+        }
+    }
+
+    @Test
+    void lateMajority_isFollowedAlthoughAnEndpointHangs() {
+        a.cluster = FakeMember.FOREIGN;
+        b.id = 2;
+        c.id = 3;
+        FakeMember d = new FakeMember();
+        d.id = 4;
+        FakeMember e = new FakeMember();
+        e.hangs = true;
+        FakeNetwork five = new FakeNetwork(
+                Map.of("a", a, "b", after(150, b), "c", after(150, c), "d", after(150, d), "e", e)::get);
+        try (EtcdClient client = five.client("http://a:1", "http://b:1", "http://c:1", "http://d:1", "http://e:1")
+                .build()) {
+            assertThat(clusterOf(client)).isEqualTo("f");
+            VirtualTime.pass(Duration.ofMillis(100));
+
+            assertThat(clusterOf(client)).isEqualTo("a");
+        }
+    }
+
+    private static Function<HttpRequest, Reaction> after(long millis, FakeMember member) {
+        return request -> new Reaction.Late(Duration.ofMillis(millis), member.apply(request));
     }
 
     @Test // F18
@@ -219,6 +259,19 @@ class ClusterIdentityTest {
         try (EtcdClient client = network.client("http://a:1").build()) {
             client.kv().get("k");
             client.setEndpoints("http://b:1");
+            assertThat(client.kv().put("k", "v").header().clusterId()).isEqualTo("f");
+        }
+    }
+
+    @Test
+    void setEndpoints_duringFirstProbes_dropsTheirAnswers() {
+        c.hangs = true;
+        try (EtcdClient client = network.client(ABC).build()) {
+            client.kv().get("k");
+            List.of(a, b).forEach(member -> member.cluster = FakeMember.FOREIGN);
+            client.setEndpoints("http://a:1", "http://b:1");
+            VirtualTime.pass(Duration.ofSeconds(30)); // The probe of c ends.
+
             assertThat(client.kv().put("k", "v").header().clusterId()).isEqualTo("f");
         }
     }
