@@ -276,6 +276,9 @@ final class OnceWrite implements PendingWrite {
             client.order().givenUp(this);
             result.stillOpen(client.calls());
         });
+        if (!why.isEmpty()) { // At the deadline, the read ends by itself, with a better message.
+            steps.execute(() -> work.afterInterrupt(() -> result.stopReading(client.calls())));
+        }
     }
 
     /**

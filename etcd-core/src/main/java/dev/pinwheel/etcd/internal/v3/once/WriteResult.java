@@ -24,6 +24,7 @@ final class WriteResult {
     private List<OperationResult> lockReads = List.of(); // Of that answer.
     private boolean isAnswered; // Whether that copy is the one that was applied.
     private boolean isOwnDeletion; // Whether the client may have deleted the guard itself.
+    private CompletableFuture<?> reading = CompletableFuture.completedFuture(true); // Of a lost result.
 
     WriteResult(OnceRequests requests, OnceFailures failures) {
         this.requests = requests;
@@ -67,11 +68,21 @@ final class WriteResult {
             forCaller.complete(failures.withoutResult(revision, settled.join(), null));
             return;
         }
+        CompletableFuture<Txn.Result> started = calls.startInBackground(lost.steps(requests.view()));
+        reading = started;
         Futures.whenDone(
-                calls.startInBackground(lost.steps(requests.view())),
+                started,
                 (read, failure) -> forCaller.complete(
                         failure == null ? () -> read : failures.withoutResult(revision, settled.join(), failure)),
                 this::onInternalError);
+    }
+
+    /** The caller has cancelled the write, and does not wait for a result that is being read from the history. */
+    void stopReading(Calls calls) {
+        if (!reading.isDone()) {
+            stillOpen(calls);
+            reading.cancel(true);
+        }
     }
 
     /** Returns the ending after conditions that did not hold. With locks, only theirs can keep the guard unchanged. */

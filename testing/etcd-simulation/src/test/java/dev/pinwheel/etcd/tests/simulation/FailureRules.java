@@ -102,7 +102,7 @@ final class FailureRules {
         }
         boolean isUnanswered = call.view.isOnce() && trouble.setbacks() > 0 && failure instanceof ClusterException;
         return judge.allows(Allowance.OUTRUN, isOutrun(failure))
-                || judge.allows(Allowance.MOVED_MEMBERS, failure instanceof InvalidResponseException && findsNoMember())
+                || judge.allows(Allowance.MOVED_MEMBERS, findsNoMember(failure))
                 || (isUnanswered && call.settled().isEmpty() && judge.excusesLostGuard(call.client, call.end.time()))
                 || judge.allows(
                         Allowance.LOST_RESULT, isUnanswered && call.settled().isPresent() && lacksHistory())
@@ -112,8 +112,9 @@ final class FailureRules {
                                 && (judge.past.hasLostContender(call.start, call.end) || hasLostLease()));
     }
 
-    private boolean findsNoMember() {
-        return call.name.equals("sync")
+    private boolean findsNoMember(Throwable failure) {
+        return failure instanceof InvalidResponseException
+                && String.valueOf(failure.getMessage()).contains("none answers at the URLs")
                 && journal.disturbances.stream()
                         .anyMatch(
                                 one -> one.name().equals(Fault.MOVE_MEMBERS.name()) && !call.end.isBefore(one.from()));

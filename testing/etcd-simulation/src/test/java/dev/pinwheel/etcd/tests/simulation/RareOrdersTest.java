@@ -2,6 +2,7 @@ package dev.pinwheel.etcd.tests.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pinwheel.etcd.CallCancelledException;
 import dev.pinwheel.etcd.LockLostException;
 import dev.pinwheel.etcd.WatchGapException;
 import dev.pinwheel.etcd.tests.simulation.Script.At;
@@ -79,6 +80,22 @@ class RareOrdersTest {
 
             assertThat(result.journal().calls.get(0).failure).isEmpty();
         }
+    }
+
+    @Test
+    void interrupt_whileALostResultIsRead_endsTheWrite() {
+        Run.Result result = play(
+                1,
+                new Step(
+                        new At(100),
+                        "a",
+                        new Use(Usage.named("delete"), new View(false, false, 0, View.Writes.ONCE), 0)),
+                new Step(new AtRequest(2), "a", new Hit(Mishap.RESPONSE_LOST, 0)),
+                new Step(new AtRequest(4), "a", new Hit(Mishap.RESPONSE_SWALLOWED, 0)),
+                fault(500, Fault.CANCEL, 0));
+
+        assertThat(result.journal().calls.get(0).failure).containsInstanceOf(CallCancelledException.class);
+        assertThat(result.journal().calls.get(0).settled()).contains(true);
     }
 
     private static Step use(int millis, String usage, int variant) {
