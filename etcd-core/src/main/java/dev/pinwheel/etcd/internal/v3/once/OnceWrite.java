@@ -1,6 +1,7 @@
 package dev.pinwheel.etcd.internal.v3.once;
 
 import dev.pinwheel.etcd.CallCancelledException;
+import dev.pinwheel.etcd.DeadlineExceededException;
 import dev.pinwheel.etcd.EtcdException;
 import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.engine.Steps;
@@ -151,6 +152,9 @@ final class OnceWrite implements PendingWrite {
         work.follow(found, () -> {}, (granted, failure) -> {
             if (failure == null) {
                 guard.nameOn(granted);
+                next();
+            } else if (failure instanceof DeadlineExceededException late && !limits.isTimeForTheFence()) {
+                failures.add(Request.MAKE_GUARD, late); // The grant had the deadline of an earlier write.
                 next();
             } else {
                 failed(failure);

@@ -25,6 +25,8 @@ class RareOrdersTest {
     /** The variant of a fault that lasts 7 s. */
     private static final int LONG = 3;
 
+    private static final View ONCE = new View(false, false, 0, View.Writes.ONCE);
+
     @Test
     void watch_afterARestore_reportsAGap() {
         Run.Result result = play(
@@ -86,16 +88,29 @@ class RareOrdersTest {
     void interrupt_whileALostResultIsRead_endsTheWrite() {
         Run.Result result = play(
                 1,
-                new Step(
-                        new At(100),
-                        "a",
-                        new Use(Usage.named("delete"), new View(false, false, 0, View.Writes.ONCE), 0)),
+                new Step(new At(100), "a", new Use(Usage.named("delete"), ONCE, 0)),
                 new Step(new AtRequest(2), "a", new Hit(Mishap.RESPONSE_LOST, 0)),
                 new Step(new AtRequest(4), "a", new Hit(Mishap.RESPONSE_SWALLOWED, 0)),
                 fault(500, Fault.CANCEL, 0));
 
         assertThat(result.journal().calls.get(0).failure).containsInstanceOf(CallCancelledException.class);
         assertThat(result.journal().calls.get(0).settled()).contains(true);
+    }
+
+    @Test
+    void write_thatJoinsAnExpiringGrant_usesItsOwnTime() {
+        Run.Result result = play(
+                WorldOptions.of(1).withLogin(true),
+                new Step(new AtRequest(0), "a", new Hit(Mishap.REQUEST_SWALLOWED, 0)), // The login.
+                new Step(new At(110), "a", new Use(Usage.named("put"), ONCE, 0)),
+                new Step(new At(3_900), "a", new Use(Usage.named("put"), ONCE, 1)),
+                fault(5_500, Fault.RESET_CONNECTIONS, 0));
+
+        List<Call> puts = result.journal().calls.stream()
+                .filter(call -> call.name.equals("put"))
+                .toList();
+        assertThat(puts.get(0).failure).isPresent();
+        assertThat(puts.get(1).failure).isEmpty();
     }
 
     private static Step use(int millis, String usage, int variant) {
