@@ -5,6 +5,7 @@ enum Allowance {
     // Calls that fail.
     LEFT("a call fails that was cancelled, or whose client was closed"),
     UNKNOWN_TROUBLE("a call or a hold fails after a restore, or on a real cluster"),
+    ERASED_CAUSE("a later restore has erased the history that would explain a failure"),
     STALLED("a call fails while its client is paused or cut off"),
     OUTAGE("a call fails while there is no leader for longer than an election"),
     OVERLOAD("a call of a client with two permits fails behind others"),

@@ -123,7 +123,10 @@ final class Excuses {
     }
 
     private Duration ownTime() {
-        return trouble.has(Kind.SLOW_DISK) && !isRead(call) ? OWN_TIME_ON_SLOW_DISK : OWN_TIME;
+        return isRead(call)
+                ? OWN_TIME
+                : (trouble.has(Kind.SLOW_DISK) ? OWN_TIME_ON_SLOW_DISK : OWN_TIME)
+                        .plus(trouble.costOfUnnoticedElections());
     }
 
     private boolean needsSpace() {

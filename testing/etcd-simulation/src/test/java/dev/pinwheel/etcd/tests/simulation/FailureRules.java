@@ -85,7 +85,14 @@ final class FailureRules {
 
     /** Returns whether a working cluster can cause the failure, with the help of other programs. */
     private boolean isAnswer(Throwable failure, Trouble trouble) {
-        if (failure instanceof RefusedException refused) {
+        boolean needsPast = failure instanceof RefusedException
+                || call.name.equals("tryAcquire")
+                || REPEATED.matcher(String.valueOf(failure.getMessage())).lookingAt();
+        if (judge.allows(
+                Allowance.ERASED_CAUSE,
+                needsPast && call.start.isBefore(journal.restored) && !judge.knowsPastOf(call))) {
+            return true;
+        } else if (failure instanceof RefusedException refused) {
             return judge.allows(
                             Allowance.ENDED_LEASE,
                             refused.reason() == RefusedException.Reason.LEASE_NOT_FOUND && lacksLease())

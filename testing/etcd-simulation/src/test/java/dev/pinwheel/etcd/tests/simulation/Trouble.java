@@ -18,6 +18,9 @@ record Trouble(List<Disturbance> disturbances, Duration from, Duration to) {
     private static final Duration FAILURE = Duration.ofSeconds(1);
     private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(2);
 
+    /** By when a waiting write knows the term of its member (F20). */
+    private static final Duration FIRST_PROBE = Duration.ofMillis(500);
+
     /** How long after a disturbance the client may still pause between attempts, or settle an earlier write. */
     private static final Duration AFTER_EFFECTS = Duration.ofSeconds(3);
 
@@ -111,6 +114,15 @@ record Trouble(List<Disturbance> disturbances, Duration from, Duration to) {
         boolean followsFault =
                 ofKind(Kind.FAULTY_MEMBER).anyMatch(one -> one.from().equals(election.from()));
         return followsFault ? FAILURE : max(FAILURE, election.length());
+    }
+
+    /** Returns what elections cost a write beyond their usual cost, if they end before the client asks for the term. */
+    Duration costOfUnnoticedElections() {
+        return RESPONSE_TIMEOUT
+                .minus(FAILURE)
+                .multipliedBy(ofKind(Kind.NO_LEADER)
+                        .filter(one -> one.length().compareTo(FIRST_PROBE) < 0)
+                        .count());
     }
 
     private Stream<Disturbance> ofKind(Kind kind) {

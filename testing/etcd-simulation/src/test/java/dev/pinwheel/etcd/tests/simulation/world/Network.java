@@ -245,7 +245,7 @@ public final class Network {
         return mishap;
     }
 
-    /** Schedules the arrival of something at a member. */
+    /** Schedules the arrival of something at a member or a client. */
     void arriveAt(long time, Runnable arrival) {
         lastArrival = Math.max(lastArrival, time);
         scheduler.at(time, arrival);

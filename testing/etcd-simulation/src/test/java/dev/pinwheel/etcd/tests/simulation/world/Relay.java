@@ -66,7 +66,7 @@ final class Relay implements ServerCall.Output {
 
     /** Tells the member that the client has ended the exchange. Earlier requests still arrive. */
     void close() {
-        if (isSilentLogin) {
+        if (isSilentLogin && exchange.isEnding()) { // A reset can wait behind a late response.
             isSilentLogin = false;
             note(Hindrance.Kind.SILENT_LOGIN, last().sentAt());
         }

@@ -67,6 +67,11 @@ final class SimulatedExchange implements Exchange {
         return path.substring(path.indexOf('.') + 1);
     }
 
+    /** Returns whether the last signal is on its way to the listener, or has reached it. */
+    boolean isEnding() {
+        return isEnding;
+    }
+
     boolean hasEnded() {
         return hasEnded;
     }

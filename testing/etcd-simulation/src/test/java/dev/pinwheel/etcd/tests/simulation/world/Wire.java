@@ -80,7 +80,7 @@ final class Wire {
 
     private void deliver(String description, Runnable arrival) {
         delayResponse(dice.latency().plus(network.latency()));
-        scheduler.at(
+        network.arriveAt(
                 lastToClient,
                 () -> connection.carry(() -> {
                     if (!description.isEmpty() && !exchange.hasEnded()) {

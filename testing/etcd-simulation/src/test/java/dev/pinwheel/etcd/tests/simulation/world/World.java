@@ -211,7 +211,7 @@ public final class World {
         network.heal();
     }
 
-    /** Heals, and waits until all late requests have arrived, a member leads, and all members are current. */
+    /** Heals, and waits until all late messages have arrived, a member leads, and all members are current. */
     public void settle() {
         heal();
         sleep(network.untilLastArrival().plusMillis(5));
