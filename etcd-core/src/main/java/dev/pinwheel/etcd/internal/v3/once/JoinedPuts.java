@@ -169,6 +169,9 @@ final class JoinedPuts {
                 transaction.write().stop(why); // After a deadline, it is time to settle the transaction in any case.
             }
             transaction.write().ifOpen(known -> put.endOpen(known.of(put, put.deadline(), why), client));
+            if (transaction.puts().size() == 1) { // A put that has a result to read shares no transaction.
+                transaction.write().stopReading(why);
+            }
         });
     }
 

@@ -280,6 +280,11 @@ final class OnceWrite implements PendingWrite {
             client.order().givenUp(this);
             result.stillOpen(client.calls());
         });
+        stopReading(why);
+    }
+
+    /** Ends the write if it was applied, and only reads its lost result. Call it after {@link #ifOpen}. */
+    void stopReading(String why) {
         if (!why.isEmpty()) { // At the deadline, the read ends by itself, with a better message.
             steps.execute(() -> work.afterInterrupt(() -> result.stopReading(client.calls())));
         }
