@@ -14,6 +14,7 @@ import dev.pinwheel.etcd.internal.failover.Probe;
 import dev.pinwheel.etcd.internal.failover.Rings;
 import dev.pinwheel.etcd.internal.failover.Targets;
 import dev.pinwheel.etcd.internal.health.Probes;
+import dev.pinwheel.etcd.internal.runtime.Deadline;
 import dev.pinwheel.etcd.internal.runtime.SharedWork;
 import java.net.URI;
 import java.time.Duration;
@@ -28,6 +29,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Makes the cluster's members the endpoints of the client (C1 to C3, C5, C6). Thread-safe. */
 public final class ClusterSync {
+    private static final Duration QUICK_FAILURE = Duration.ofSeconds(1);
+
     private final Calls calls;
     private final ClusterProtocol protocol;
     private final Probes probes;
@@ -90,8 +93,7 @@ public final class ClusterSync {
     /** Probes new endpoints before the client uses them. Those that do not respond become suspect (C5). */
     private Steps<List<URI>> probe(List<MemberAddress> members, SyncPlan plan) {
         long askedAt = calls.runtime().nanoTime();
-        Steps<Set<URI>> probed = options -> probes.silentOnes(plan.endpoints());
-        return probed.then(silent -> {
+        return silentOnes(plan.endpoints()).then(silent -> {
             if (silent.containsAll(plan.endpoints())) {
                 throw useless("members of which none answers at the URLs that it advertises, " + plan.endpoints()
                         + "; map them in the builder with memberEndpoints(…)");
@@ -114,6 +116,14 @@ public final class ClusterSync {
                 return endpoints();
             });
         });
+    }
+
+    /** Asks a second time if all probes have failed quickly, because one reset of the connections can end them all. */
+    private Steps<Set<URI>> silentOnes(List<URI> endpoints) {
+        Deadline quickly = Deadline.in(calls.runtime(), QUICK_FAILURE);
+        Steps<Set<URI>> probed = options -> probes.silentOnes(endpoints);
+        return probed.then(
+                silent -> silent.containsAll(endpoints) && !quickly.left().isZero() ? probed : Steps.done(silent));
     }
 
     private Steps<Optional<URI>> findLeader(List<MemberAddress> members) {
