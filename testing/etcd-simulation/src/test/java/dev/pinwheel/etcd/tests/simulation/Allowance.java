@@ -13,6 +13,7 @@ enum Allowance {
     MANY_ROUND_TRIPS("a call of several requests fails while each takes about half a second"),
     NO_SPACE("a write fails while the database is full"),
     NO_RIGHTS("a call or a hold fails while its user lacks the right"),
+    REFUSED_TOKENS("a call is refused after two logins, because each new token has expired at once"),
     IN_DOUBT("a write is not repeated after a failed attempt"),
     ALL_ENDPOINTS("a call has met as many disturbances as it has endpoints"),
     ONLY_ENDPOINT("a write waits for its only endpoint until the deadline"),

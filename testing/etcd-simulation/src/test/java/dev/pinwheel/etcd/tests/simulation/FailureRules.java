@@ -105,6 +105,7 @@ final class FailureRules {
                     || (!Excuses.isRead(call)
                             && call.parts.isEmpty()
                             && judge.excusesBlockedQueue(call.start, call.end))
+                    || judge.allows(Allowance.REFUSED_TOKENS, hasMetExpiredTokens(refused, trouble))
                     || judge.allows(Allowance.WRONG_CLUSTER, trouble.has(Kind.STRANGER));
         }
         boolean isUnanswered = call.view.isOnce() && trouble.setbacks() > 0 && failure instanceof ClusterException;
@@ -117,6 +118,15 @@ final class FailureRules {
                         Allowance.LOST_PLACE,
                         call.name.equals("tryAcquire")
                                 && (judge.past.hasLostContender(call.start, call.end) || hasLostLease()));
+    }
+
+    /** A call logs in at most twice, or else a server that refuses all tokens would keep it in a loop (K4). */
+    private static boolean hasMetExpiredTokens(RefusedException refused, Trouble trouble) {
+        return String.valueOf(refused.getMessage()).contains("invalid auth token")
+                && trouble.disturbances().stream()
+                                .filter(one -> one.kind() == Kind.EXPIRED_TOKENS)
+                                .count()
+                        >= 2;
     }
 
     private boolean findsNoMember(Throwable failure) {
