@@ -199,8 +199,14 @@ final class Excuses {
                                         .filter(other -> other.client.equals(call.client))
                                         .filter(other ->
                                                 !other.end.isBefore(call.start) && !call.end.isBefore(other.start))
-                                        .count()
+                                        .mapToInt(Excuses::requestsAtOnce)
+                                        .sum()
                                 > MANY_CALLS);
+    }
+
+    /** Each key of a {@code putAll} can need a lease of its own. */
+    private static int requestsAtOnce(Call call) {
+        return call.name.equals("putAll") ? MANY_CALLS : 1;
     }
 
     private static Optional<Allowance> when(boolean applies, Allowance allowance) {

@@ -85,12 +85,9 @@ final class FailureRules {
 
     /** Returns whether a working cluster can cause the failure, with the help of other programs. */
     private boolean isAnswer(Throwable failure, Trouble trouble) {
-        boolean needsPast = failure instanceof RefusedException
-                || call.name.equals("tryAcquire")
-                || REPEATED.matcher(String.valueOf(failure.getMessage())).lookingAt();
         if (judge.allows(
                 Allowance.ERASED_CAUSE,
-                needsPast && call.start.isBefore(journal.restored) && !judge.knowsPastOf(call))) {
+                needsPast(failure) && call.start.isBefore(journal.restored) && !judge.knowsPastOf(call))) {
             return true;
         } else if (failure instanceof RefusedException refused) {
             return judge.allows(
@@ -118,6 +115,14 @@ final class FailureRules {
                         Allowance.LOST_PLACE,
                         call.name.equals("tryAcquire")
                                 && (judge.past.hasLostContender(call.start, call.end) || hasLostLease()));
+    }
+
+    /** Returns whether only the history of the store can show why a call has failed. */
+    private boolean needsPast(Throwable failure) {
+        return failure instanceof RefusedException
+                || call.name.equals("tryAcquire")
+                || (call.view.isOnce() && failure instanceof ClusterException && !call.isDenied())
+                || REPEATED.matcher(String.valueOf(failure.getMessage())).lookingAt();
     }
 
     /** A call logs in at most twice, or else a server that refuses all tokens would keep it in a loop (K4). */
