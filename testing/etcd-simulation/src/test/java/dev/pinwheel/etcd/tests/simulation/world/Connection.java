@@ -17,6 +17,7 @@ final class Connection {
     private final Link downstream;
     private boolean isSilent;
     private boolean isForgotten;
+    private boolean isReset;
     private boolean hasLostMember;
     private boolean acceptsExchanges = true;
 
@@ -70,7 +71,7 @@ final class Connection {
 
     /** Delivers something in either direction, now or when the silence ends. */
     void carry(Runnable delivery) {
-        if (isSilent) {
+        if (isSilent && !isReset) { // The client avoids a connection from its reset on, so it has to learn of that.
             stalled.add(delivery);
         } else {
             delivery.run();
@@ -124,6 +125,7 @@ final class Connection {
 
     /** Ends all exchanges. Requests that are under way may still arrive. */
     void reset() {
+        isReset = true;
         acceptsExchanges = false;
         relays().forEach(Relay::reset);
         deliverStalled();
