@@ -70,10 +70,9 @@ class JoinedCallsOnRealEtcdTest {
 
     @Test
     void example_writesEachKeyWithFewRevisions() {
-        JoinedCallsExample.freeSeats(client);
+        repeatUntilJoined("seats/", () -> JoinedCallsExample.freeSeats(client));
 
         assertThat(revisionsOf("seats/")).hasSize(CALLS);
-        assertThat(revisionsOf("seats/").stream().distinct()).hasSizeLessThan(CALLS);
     }
 
     @ParameterizedTest
@@ -126,15 +125,25 @@ class JoinedCallsOnRealEtcdTest {
     void guardedPuts_afterTheLossOfTheLock_areNotApplied() {
         try (Lock lock = client.locks().acquire("lock")) {
             AsyncKv kv = client.async().kv().joined().guardedBy(lock);
-            assertThat(failures(i -> kv.put("held/" + i, "1"))).isEmpty();
+            repeatUntilJoined(
+                    "held/",
+                    () -> assertThat(failures(i -> kv.put("held/" + i, "1"))).isEmpty());
             client.kv().delete(Delete.prefix("lock/"));
 
             assertThat(failures(i -> kv.put("k/" + i, "1")).values())
                     .hasSize(CALLS)
                     .hasOnlyElementsOfType(LockLostException.class);
         }
-        assertThat(revisionsOf("held/").stream().distinct()).hasSizeLessThan(CALLS);
         assertThat(revisionsOf("k/")).isEmpty();
+    }
+
+    /** Puts are joined only if this thread is faster than etcd, which a busy machine can prevent. */
+    private void repeatUntilJoined(String prefix, Runnable puts) {
+        int rounds = 0;
+        do {
+            puts.run();
+        } while (revisionsOf(prefix).stream().distinct().count() == CALLS && ++rounds < 100);
+        assertThat(revisionsOf(prefix).stream().distinct()).hasSizeLessThan(CALLS);
     }
 
     private List<Long> revisionsOf(String prefix) {

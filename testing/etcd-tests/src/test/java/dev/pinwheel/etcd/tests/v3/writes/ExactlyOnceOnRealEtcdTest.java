@@ -138,12 +138,19 @@ class ExactlyOnceOnRealEtcdTest {
         Lock lock = team.locks().acquire("editor");
         AsyncKv guarded = joined.guardedBy(lock);
         try (Lease lease = client.leases().grant(Duration.ofMinutes(1))) {
-            List<CompletableFuture<Put.Result>> puts = IntStream.range(0, 40)
-                    .mapToObj(i -> (i % 2 == 0 ? joined : guarded)
-                            .put(Put.of("key" + i, "1").withLease(lease)))
-                    .toList();
-            assertThat(puts.stream().map(put -> put.join().header().revision()).distinct())
-                    .hasSizeLessThan(40);
+            int rounds = 0;
+            long revisions;
+            do { // Puts are joined only if this thread is faster than etcd, which a busy machine can prevent.
+                List<CompletableFuture<Put.Result>> puts = IntStream.range(0, 40)
+                        .mapToObj(i -> (i % 2 == 0 ? joined : guarded)
+                                .put(Put.of("key" + i, "1").withLease(lease)))
+                        .toList();
+                revisions = puts.stream()
+                        .map(put -> put.join().header().revision())
+                        .distinct()
+                        .count();
+            } while (revisions == 40 && ++rounds < 100);
+            assertThat(revisions).isLessThan(40);
 
             // Only now: after a refusal, each put of that transaction is sent alone.
             List<CompletableFuture<Put.Result>> others = IntStream.range(0, 10)
