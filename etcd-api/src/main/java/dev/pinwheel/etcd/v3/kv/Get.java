@@ -285,7 +285,7 @@ public final class Get implements Operation {
 
     @Override
     public int hashCode() {
-        return options.range.hashCode(); // Cheap, because joined gets are looked up, and they rarely differ in more.
+        return options.range.hashCode(); // Each joined get is hashed, and gets rarely differ in other options.
     }
 
     /** Returns one line for a log, such as {@code get "config/color"}. */

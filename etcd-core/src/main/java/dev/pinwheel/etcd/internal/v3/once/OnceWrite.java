@@ -283,7 +283,7 @@ final class OnceWrite implements PendingWrite {
         stopReading(why);
     }
 
-    /** Ends the write if it was applied, and only reads its lost result. Call it after {@link #ifOpen}. */
+    /** Ends an applied write that is still reading its lost result. Call this after {@link #ifOpen}. */
     void stopReading(String why) {
         if (!why.isEmpty()) { // At the deadline, the read ends by itself, with a better message.
             steps.execute(() -> work.afterInterrupt(() -> result.stopReading(client.calls())));
