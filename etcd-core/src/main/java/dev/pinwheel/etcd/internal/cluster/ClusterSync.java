@@ -94,6 +94,7 @@ public final class ClusterSync {
     private Steps<List<URI>> probe(List<MemberAddress> members, SyncPlan plan) {
         long askedAt = calls.runtime().nanoTime();
         return silentOnes(plan.endpoints()).then(silent -> {
+            calls.options().requireOpen(); // Closing the client also ends all probes.
             if (silent.containsAll(plan.endpoints())) {
                 throw useless("members of which none answers at the URLs that it advertises, " + plan.endpoints()
                         + "; map them in the builder with memberEndpoints(…)");

@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 
 /**
  * Sends exactly-once puts in shared transactions, as a {@link Joiner} decides. Thread-safe.
@@ -165,13 +166,15 @@ final class JoinedPuts {
                 sendNext();
                 return;
             }
-            if (transaction.puts().size() == 1 || why.isEmpty()) {
+            Consumer<OnceFailures> endOpen = known -> put.endOpen(known.of(put, put.deadline(), why), client);
+            if (transaction.puts().size() == 1) { // A put that has a result to read shares no transaction.
+                transaction.write().giveUp(why, endOpen);
+                return;
+            }
+            if (why.isEmpty()) {
                 transaction.write().stop(why); // After a deadline, it is time to settle the transaction in any case.
             }
-            transaction.write().ifOpen(known -> put.endOpen(known.of(put, put.deadline(), why), client));
-            if (transaction.puts().size() == 1) { // A put that has a result to read shares no transaction.
-                transaction.write().stopReading(why);
-            }
+            transaction.write().ifOpen(endOpen);
         });
     }
 

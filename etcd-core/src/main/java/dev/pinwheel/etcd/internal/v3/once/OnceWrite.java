@@ -275,16 +275,16 @@ final class OnceWrite implements PendingWrite {
 
     @Override
     public void giveUp(String why) {
-        stop(why);
-        ifOpen(known -> {
+        giveUp(why, known -> {
             client.order().givenUp(this);
             result.stillOpen(client.calls());
         });
-        stopReading(why);
     }
 
-    /** Ends an applied write that is still reading its lost result. Call this after {@link #ifOpen}. */
-    void stopReading(String why) {
+    /** The only caller leaves. {@code endOpen} ends its wait if it is not known yet whether the write was applied. */
+    void giveUp(String why, Consumer<OnceFailures> endOpen) {
+        stop(why);
+        ifOpen(endOpen.andThen(known -> result.markUnwanted()));
         if (!why.isEmpty()) { // At the deadline, the read ends by itself, with a better message.
             steps.execute(() -> work.afterInterrupt(() -> result.stopReading(client.calls())));
         }

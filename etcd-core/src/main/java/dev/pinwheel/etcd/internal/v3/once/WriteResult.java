@@ -24,6 +24,7 @@ final class WriteResult {
     private List<OperationResult> lockReads = List.of(); // Of that answer.
     private boolean isAnswered; // Whether that copy is the one that was applied.
     private boolean isOwnDeletion; // Whether the client may have deleted the guard itself.
+    private boolean isWanted = true;
     private CompletableFuture<?> reading = CompletableFuture.completedFuture(true); // Of a lost result.
 
     WriteResult(OnceRequests requests, OnceFailures failures) {
@@ -64,7 +65,7 @@ final class WriteResult {
 
     private void read(LostResult lost, Calls calls) {
         long revision = lost.header().revision();
-        if (!lost.canBeRead()) {
+        if (!isWanted || !lost.canBeRead()) {
             forCaller.complete(failures.withoutResult(revision, settled.join(), null));
             return;
         }
@@ -75,6 +76,11 @@ final class WriteResult {
                 (read, failure) -> forCaller.complete(
                         failure == null ? () -> read : failures.withoutResult(revision, settled.join(), failure)),
                 this::onInternalError);
+    }
+
+    /** The caller has left, so a lost result is not read. Later writes would wait for that read after a joined put. */
+    void markUnwanted() {
+        isWanted = false;
     }
 
     /** The caller has cancelled the write, and does not wait for a result that is being read from the history. */

@@ -2,8 +2,11 @@ package dev.pinwheel.etcd.tests.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import dev.pinwheel.etcd.CallCancelledException;
+import dev.pinwheel.etcd.EtcdException;
+import dev.pinwheel.etcd.Outcome;
 import dev.pinwheel.etcd.tests.simulation.world.Access;
 import dev.pinwheel.etcd.tests.simulation.world.Job;
 import dev.pinwheel.etcd.tests.simulation.world.Mishap;
@@ -13,6 +16,8 @@ import dev.pinwheel.etcd.v3.EtcdClient;
 import dev.pinwheel.etcd.v3.kv.Put;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A call that has time left uses it, unless its caller ends it. */
 class TimeLeftTest {
@@ -41,6 +46,52 @@ class TimeLeftTest {
 
             assertThat(world.await(put.result(), Duration.ofMillis(1))).isTrue();
             assertThat(put.result().join()).isInstanceOf(CallCancelledException.class);
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void joinedPut_afterItsCallerLeft_readsNoLostResult(boolean isInterrupted) {
+        World.run(WorldOptions.of(1), world -> {
+            EtcdClient client = world.client("a", builder -> builder.deadline(Duration.ofSeconds(5)));
+            var kv = client.kv().exactlyOnce().joined();
+            kv.put("key", "first");
+            world.mishaps(request -> request.method().equals("KV/Txn") ? Mishap.RESPONSE_SWALLOWED : Mishap.NONE);
+            Job<EtcdException> put = world.spawn(
+                    "a",
+                    () -> catchThrowableOfType(
+                            EtcdException.class,
+                            () -> kv.put(Put.of("key", "second").returnPrevious())));
+            if (isInterrupted) {
+                world.sleep(Duration.ofMillis(100));
+                put.thread().interrupt();
+            }
+            assertThat(world.await(put.result(), Duration.ofSeconds(6))).isTrue();
+            assertThat(put.result().join().outcome()).isEqualTo(Outcome.UNKNOWN);
+            world.mishaps(request ->
+                    request.method().equals("KV/Txn") && !request.isWrite() ? Mishap.RESPONSE_SWALLOWED : Mishap.NONE);
+
+            kv.put("key", "third"); // Waits until the earlier put is settled.
+
+            assertThat(put.result().join().wasApplied()).isCompletedWithValue(true);
+            assertThat(world.requests()).noneMatch(request -> request.method().equals("KV/Txn") && !request.isWrite());
+        });
+    }
+
+    @Test
+    void sync_closedDuringItsProbes_doesNotBlameTheUrls() {
+        World.run(WorldOptions.of(1).withAccess(Access.NAME), world -> {
+            EtcdClient client = world.client("a");
+            client.kv().get("key");
+            int[] requests = {0};
+            world.mishaps(request -> requests[0]++ == 0 ? Mishap.NONE : Mishap.RESPONSE_SWALLOWED);
+            Job<Throwable> sync = world.spawn("a", () -> catchThrowable(client::sync));
+            world.sleep(Duration.ofMillis(100));
+
+            client.close();
+
+            assertThat(world.await(sync.result(), Duration.ofMillis(1))).isTrue();
+            assertThat(sync.result().join()).hasMessageContaining("the client is closed");
         });
     }
 
