@@ -4,12 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pinwheel.etcd.DeadlineExceededException;
 import dev.pinwheel.etcd.Outcome;
+import dev.pinwheel.etcd.RefusedException;
 import dev.pinwheel.etcd.tests.simulation.Script.At;
 import dev.pinwheel.etcd.tests.simulation.Script.AtRequest;
 import dev.pinwheel.etcd.tests.simulation.Script.Disturb;
 import dev.pinwheel.etcd.tests.simulation.Script.Hit;
 import dev.pinwheel.etcd.tests.simulation.Script.Step;
 import dev.pinwheel.etcd.tests.simulation.Script.Use;
+import dev.pinwheel.etcd.tests.simulation.world.Access;
 import dev.pinwheel.etcd.tests.simulation.world.Mishap;
 import dev.pinwheel.etcd.tests.simulation.world.WorldOptions;
 import java.time.Duration;
@@ -17,10 +19,16 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /** The judge allows what no client can prevent, and objects to the same history without its cause. */
 class AllowancesTest {
+    private static final String FAILS = "a call fails while the cluster works";
+    private static final View ONCE = new View(false, false, 0, View.Writes.ONCE);
+
+    /** A seed with which the client has only two permits. */
+    private static final long FEW_PERMITS = 4;
 
     @Test
     void closedKey_mayComeBackOnlyIfItsFenceWasDeleted() {
@@ -97,7 +105,7 @@ class AllowancesTest {
                     .toList();
             assertThat(Judge.violations(result.journal(), new Past(earlier, Map.of(), 0)))
                     .extracting(Judge.Violation::rule)
-                    .contains("a call fails while the cluster works");
+                    .contains(FAILS);
         }
     }
 
@@ -119,8 +127,113 @@ class AllowancesTest {
         assertThat(result.violations()).extracting(Judge.Violation::rule).doesNotContain(rule);
     }
 
+    @Test
+    void refusal_mayLackItsCauseOnlyBeforeARestore() {
+        Run.Result result = allowed(
+                new Step(new At(100), "a", new Use(Usage.named("scan"), View.PLAIN, 0)),
+                new Step(new AtRequest(0), "a", new Disturb(Fault.OTHERS_PUT, 0)),
+                new Step(new AtRequest(0), "a", new Disturb(Fault.COMPACT, 0)),
+                new Step(new At(5_000), "a", new Disturb(Fault.RESTORE, 7)));
+        result.journal().calls.get(0).failure =
+                Optional.of(new RefusedException(RefusedException.Reason.COMPACTED, "forged"));
+        assertThat(result.violations()).isEmpty();
+        assertUses(result, Allowance.ERASED_CAUSE);
+
+        result.journal().restored = Moment.NEVER;
+
+        assertThat(result.violations()).extracting(Judge.Violation::rule).contains(FAILS);
+    }
+
+    @Test
+    void unsettledWrite_mayLackItsCompactionOnlyBeforeARestore() {
+        Run.Result result = allowed(
+                new Step(new At(100), "a", new Use(Usage.named("put"), ONCE, 0)),
+                new Step(new AtRequest(2), "a", new Hit(Mishap.RESPONSE_LOST, 0)),
+                new Step(new AtRequest(3), "a", new Disturb(Fault.OTHERS_DELETE_ALL, 0)),
+                new Step(new AtRequest(3), "a", new Disturb(Fault.OTHERS_PUT, 0)),
+                new Step(new AtRequest(3), "a", new Disturb(Fault.COMPACT, 0)),
+                new Step(new At(5_000), "a", new Disturb(Fault.RESTORE, 7)));
+        assertUses(result, Allowance.ERASED_CAUSE);
+
+        result.journal().restored = Moment.NEVER;
+
+        assertThat(result.violations()).extracting(Judge.Violation::rule).contains(FAILS);
+    }
+
+    @Test
+    void token_mayBeRefusedOnlyIfTokensHaveExpiredTwice() {
+        Run.Result result = allowed(
+                WorldOptions.of(1).withLogin(true),
+                new Step(new At(100), "a", new Use(Usage.named("get"), View.PLAIN, 0)),
+                // The client logs in before each of these attempts.
+                new Step(new AtRequest(1), "a", new Disturb(Fault.EXPIRE_TOKENS, 0)),
+                new Step(new AtRequest(3), "a", new Disturb(Fault.EXPIRE_TOKENS, 0)),
+                new Step(new AtRequest(5), "a", new Disturb(Fault.EXPIRE_TOKENS, 0)));
+        assertUses(result, Allowance.REFUSED_TOKENS);
+
+        result.journal().disturbances.subList(0, 2).clear();
+
+        assertThat(result.violations()).extracting(Judge.Violation::rule).contains(FAILS);
+    }
+
+    @Test
+    void sync_mayFindNoMemberOnlyIfTheMembersHaveMoved() {
+        Run.Result result = allowed(
+                WorldOptions.of(1).withAccess(Access.BALANCER),
+                new Step(new At(0), "a", new Disturb(Fault.MOVE_MEMBERS, 0)),
+                new Step(new At(5_000), "a", new Use(Usage.named("sync"), View.PLAIN, 0)));
+        assertUses(result, Allowance.MOVED_MEMBERS);
+
+        result.journal().disturbances.clear();
+
+        assertThat(result.violations()).extracting(Judge.Violation::rule).contains(FAILS);
+    }
+
+    @Test
+    void write_mayFailInTwoElectionsOnlyIfTheyAreQuick() {
+        // The seed decides how long an election takes, and whether it drops the write.
+        Run.Result result = LongStream.range(0, 100)
+                .mapToObj(seed -> allowed(
+                        WorldOptions.of(seed),
+                        new Step(new At(0), "a", new Use(Usage.named("put"), ONCE, 0)), // Creates the guard.
+                        new Step(new At(6_000), "a", new Hit(Mishap.NEW_TERM, 0)),
+                        new Step(new At(6_000), "a", new Hit(Mishap.NEW_TERM, 1)),
+                        new Step(new At(6_000), "a", new Use(Usage.named("put"), ONCE, 0))))
+                .filter(run -> run.journal().calls.get(1).failure.isPresent())
+                .findFirst()
+                .orElseThrow();
+        assertUses(result, Allowance.NO_TIME_LEFT);
+
+        result.journal().disturbances.replaceAll(one -> one.until(one.from().plusMillis(500)));
+
+        assertThat(result.violations()).extracting(Judge.Violation::rule).contains(FAILS);
+    }
+
+    @Test
+    void get_mayLackAPermitOnlyBehindTheGrantsOfAPutAll() {
+        Run.Result result = allowed(
+                WorldOptions.of(FEW_PERMITS),
+                new Step(new At(0), "a", new Disturb(Fault.SLOW_NETWORK, 0)),
+                new Step(new At(100), "a", new Use(Usage.named("putAllWithTtl"), View.PLAIN, 0)),
+                new Step(new At(100), "a", new Use(Usage.named("putAllWithTtl"), View.PLAIN, 1)),
+                new Step(new At(150), "a", new Use(Usage.named("get"), View.PLAIN, 0)));
+        assertUses(result, Allowance.OVERLOAD);
+
+        result.journal().calls.removeIf(call -> call.name.equals("putAll"));
+
+        assertThat(result.violations()).extracting(Judge.Violation::rule).contains(FAILS);
+    }
+
+    private static void assertUses(Run.Result result, Allowance allowance) {
+        assertThat(result.judgement().counts()).containsKey("allowed: " + allowance.text);
+    }
+
     private static Run.Result allowed(Step... steps) {
-        Run.Result result = Run.of(new Script(WorldOptions.of(1), List.of(steps)));
+        return allowed(WorldOptions.of(1), steps);
+    }
+
+    private static Run.Result allowed(WorldOptions world, Step... steps) {
+        Run.Result result = Run.of(new Script(world, List.of(steps)));
         assertThat(result.violations()).isEmpty();
         return result;
     }

@@ -116,6 +116,56 @@ class MishapTest {
     }
 
     @Test
+    void settle_withALateResponse_waitsForIt() {
+        World.run(WorldOptions.of(1), world -> {
+            world.mishaps(request -> Mishap.RESPONSE_LATE);
+            RawCall put = RawCall.put(world, 0);
+            world.sleep(Duration.ofMillis(9));
+            assertThat(put.outcome()).isEmpty();
+
+            world.settle();
+
+            assertThat(put.outcome()).isEqualTo("message status 0");
+        });
+    }
+
+    @Test
+    void lateLogin_afterAReset_isSilentUntilItsClientSeesAnEnd() {
+        World.run(WorldOptions.of(1).withLogin(true), world -> {
+            world.mishaps(request -> Mishap.RESPONSE_LATE);
+            RawCall login = RawCall.unary(world, 0, "Auth/Authenticate", request -> request.text(1, "user"));
+            world.sleep(Duration.ofMillis(5));
+
+            world.network().resetConnections("raw");
+            world.sleep(Duration.ofMillis(4));
+            Duration stillSilent = world.now();
+            assertThat(login.outcome()).isEmpty();
+            world.sleep(Duration.ofMinutes(1));
+
+            assertThat(world.trace().hindrances()).singleElement().satisfies(hindrance -> {
+                assertThat(hindrance.kind()).isEqualTo(Hindrance.Kind.SILENT_LOGIN);
+                assertThat(hindrance.to()).isGreaterThan(stillSilent);
+            });
+        });
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, CONNECTION_LOST", "false, ''"})
+    void put_whoseConnectionFallsSilent_getsAnEarlierReset(boolean isReset, String seen) {
+        World.run(WorldOptions.of(1), world -> {
+            RawCall put = RawCall.put(world, 0);
+
+            if (isReset) {
+                world.network().resetConnections("raw");
+            }
+            world.network().silenceConnections("raw");
+            world.sleep(Duration.ofMinutes(1));
+
+            assertThat(put.outcome()).isEqualTo(seen);
+        });
+    }
+
+    @Test
     void heldPut_afterItsTransportClosed_stillArrives() {
         World.run(WorldOptions.of(1), world -> {
             world.mishaps(request -> Mishap.HELD);
