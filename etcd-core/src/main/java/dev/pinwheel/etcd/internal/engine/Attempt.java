@@ -209,8 +209,8 @@ abstract class Attempt implements ResponseListener {
     }
 
     /**
-     * Returns the failure if a response comes from another cluster than the client's (C10). A login still counts,
-     * because the probes that find out more may need it.
+     * Returns the failure if a response comes from another cluster than the client's (C10). The login for one member
+     * still counts, because the probes that find out more may need it.
      */
     Optional<FailedAttempt> checkCluster(Origin origin) {
         boolean isChecked = options.needsOwnCluster() || options.purpose() == CallOptions.Purpose.LOGIN;

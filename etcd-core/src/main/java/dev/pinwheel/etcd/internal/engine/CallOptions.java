@@ -220,9 +220,10 @@ public record CallOptions(
         return purpose == Purpose.CHECK || purpose == Purpose.CHECK_AS_USER;
     }
 
-    /** Whether only a member of the client's cluster may answer (C10). */
+    /** Whether only a member of the client's cluster may answer (C10). Its members would refuse another's token. */
     boolean needsOwnCluster() {
-        return purpose == Purpose.CLUSTER || purpose == Purpose.PROBE || isCheck();
+        boolean isLoginForCluster = purpose == Purpose.LOGIN && rings.equals(engine.rings());
+        return purpose == Purpose.CLUSTER || purpose == Purpose.PROBE || isCheck() || isLoginForCluster;
     }
 
     /** Tells the log, the listeners and the {@link Health.Outages} why an attempt has failed (F17). */

@@ -38,9 +38,8 @@ final class DisturbanceRecorder {
         Duration end = now.plus(at.duration());
         switch (fault) {
             case STOP_MEMBER, FREEZE_MEMBER, CUT_OFF_MEMBER, LAG, LEARNER, OUTAGE, LOSE_MEMBER, NEW_TERM -> {}
-            case RELEASE_HELD_REQUESTS, PAUSE -> {}
+            case RELEASE_HELD_REQUESTS, PAUSE, MOVE_MEMBERS -> {}
             case OTHER_CLUSTER -> add(Kind.STRANGER, fault, ALL, LASTING);
-            case MOVE_MEMBERS -> add(Kind.FAILED_ATTEMPT, fault, ALL, now);
             case RESET_CONNECTIONS -> add(Kind.FAILED_ATTEMPT, fault, at.client(), now);
             case GO_AWAY -> add(Kind.FAILED_ATTEMPT, fault, at.client(), now.plus(END_OF_GOAWAY));
             case SILENCE_CONNECTIONS -> add(Kind.SILENT_CONNECTION, fault, at.client(), LASTING);

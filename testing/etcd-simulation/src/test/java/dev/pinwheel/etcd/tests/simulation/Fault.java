@@ -39,7 +39,7 @@ public enum Fault {
     /** The address of one member of three leads to another cluster, for good. */
     OTHER_CLUSTER(LastingFaults::replaceMember),
     RESTORE(LastingFaults::restore),
-    MOVE_MEMBERS((world, at) -> world.network().moveMembers()),
+    MOVE_MEMBERS(LastingFaults::moveMembers),
     SLOW_DISK(LastingFaults::slowDisk),
     NEW_TERM((world, at) -> world.cluster().newTerm()),
     FULL_DISK((world, at) -> at.member(

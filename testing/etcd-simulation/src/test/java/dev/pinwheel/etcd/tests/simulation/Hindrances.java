@@ -48,6 +48,7 @@ final class Hindrances {
                         ? Optional.empty()
                         : Optional.of(length.compareTo(SATURATED) > 0 ? Kind.UNREACHABLE : Kind.SLOW);
             case CUT_MESSAGE -> Optional.of(Kind.FAILED_ATTEMPT);
+            case FOREIGN_REFUSAL -> Optional.of(Kind.FOREIGN_REFUSAL);
             case EXPIRED_TOKEN, DENIAL -> Optional.empty(); // Only a role that is away excuses a denial.
             case OVERTAKEN_WATCH -> Optional.empty();
         };

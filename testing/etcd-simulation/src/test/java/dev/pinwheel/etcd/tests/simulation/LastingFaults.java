@@ -38,6 +38,19 @@ final class LastingFaults {
         }
     }
 
+    /** Only a client behind a balancer can go on when all members have new addresses. */
+    static void moveMembers(World world, Place at) {
+        if (world.options().access() == Access.BALANCER) {
+            world.network().moveMembers();
+            Duration now = world.now();
+            at.run()
+                    .journal
+                    .disturbances
+                    .add(new Disturbance(
+                            Disturbance.Kind.FAILED_ATTEMPT, Fault.MOVE_MEMBERS.name(), Disturbance.ALL, now, now));
+        }
+    }
+
     static void restore(World world, Place at) {
         long revision = world.history().revision();
         // The store soon catches up with a recent backup, and then no watch has to notice the restore.

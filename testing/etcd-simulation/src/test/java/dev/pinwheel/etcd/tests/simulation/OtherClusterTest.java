@@ -1,7 +1,9 @@
 package dev.pinwheel.etcd.tests.simulation;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.pinwheel.etcd.tests.simulation.world.Request;
 import dev.pinwheel.etcd.tests.simulation.world.World;
 import dev.pinwheel.etcd.tests.simulation.world.WorldOptions;
 import dev.pinwheel.etcd.v3.EtcdClient;
@@ -10,6 +12,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A refusal does not name its cluster (C10). */
 class OtherClusterTest {
@@ -30,6 +33,24 @@ class OtherClusterTest {
             }
 
             assertEquals(List.of(), List.copyOf(world.remains().leases()));
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 2})
+    void login_answeredByOtherCluster_goesOnToOwnCluster(int member) {
+        World.run(WorldOptions.of(1).withLogin(true), world -> {
+            EtcdClient client = world.client("a");
+            client.kv().put("key", "first");
+            world.network().replaceByStranger(member);
+            world.sleep(Duration.ofMillis(5));
+            int before = world.requests().size();
+
+            client.kv().put("key", "second");
+
+            assertThat(world.requests().stream().skip(before).map(Request::method))
+                    .filteredOn("KV/Put"::equals)
+                    .hasSizeLessThanOrEqualTo(2);
         });
     }
 }

@@ -22,6 +22,9 @@ import java.util.stream.IntStream;
 /** The members, what can happen to them, and the writes of other programs. Members are numbered from 0. */
 public final class Cluster {
 
+    /** The id of the cluster to which the address of a member can lead by mistake. */
+    static final long STRANGER = 0xC2;
+
     private static final long MIN_LEASE_SECONDS = 2;
     private static final Duration TIME_OF_A_LOGIN = Duration.ofMillis(800);
 
@@ -51,9 +54,13 @@ public final class Cluster {
                 .toList();
         this.raft = new Raft(scheduler, dice.split(), history, members);
         this.roles = new Roles(history);
-        this.tokens = new Tokens(options, scheduler, roles);
+        this.tokens = new Tokens(id, options, scheduler, roles);
         this.hasSlowLogins = options.has(Day.SLOW_LOGINS);
         raft.splitVotes(options.has(Day.LONG_ELECTIONS) && options.members() > 1);
+    }
+
+    boolean isStranger() {
+        return id == STRANGER;
     }
 
     public int size() {

@@ -113,11 +113,9 @@ public final class Network {
 
     /** Gives the members behind a balancer new addresses, so that only the balancer leads to them. */
     public void moveMembers() {
-        if (cluster.options().access() == Access.BALANCER) {
-            scheduler.trace().add("the members have new addresses");
-            haveMembersMoved = true;
-            change(all -> true, Connection::reset);
-        }
+        scheduler.trace().add("the members have new addresses");
+        haveMembersMoved = true;
+        change(all -> true, Connection::reset);
     }
 
     /** Lets the connections of a client fall silent, and its attempts to connect time out. */
@@ -291,7 +289,7 @@ public final class Network {
 
     private Cluster otherCluster() {
         if (otherCluster.isEmpty()) {
-            Cluster other = new Cluster(0xC2, cluster.options(), scheduler, dice.split());
+            Cluster other = new Cluster(Cluster.STRANGER, cluster.options(), scheduler, dice.split());
             other.onStop(this::resetConnectionsTo);
             other.raft().elect();
             otherCluster = Optional.of(other);

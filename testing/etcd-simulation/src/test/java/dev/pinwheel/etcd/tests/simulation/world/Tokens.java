@@ -15,6 +15,7 @@ final class Tokens {
     private static final Duration MAX_IDLE_TIME = Duration.ofSeconds(3);
     private static final Duration LIFE_OF_A_JWT = Duration.ofSeconds(8);
 
+    private final long cluster;
     private final WorldOptions options;
     private final Scheduler scheduler;
     private final Roles roles;
@@ -24,7 +25,8 @@ final class Tokens {
     /** A token with its last use on each member. */
     private record Token(int number, String user, int revision, Duration time, Map<Integer, Duration> uses) {}
 
-    Tokens(WorldOptions options, Scheduler scheduler, Roles roles) {
+    Tokens(long cluster, WorldOptions options, Scheduler scheduler, Roles roles) {
+        this.cluster = cluster;
         this.options = options;
         this.scheduler = scheduler;
         this.roles = roles;
@@ -32,7 +34,7 @@ final class Tokens {
 
     String issue(String user) {
         Token token = new Token(issued.size() + 1, user, roles.revision(), scheduler.now(), new HashMap<>());
-        String text = "token." + token.number();
+        String text = "token-of-" + cluster + "." + token.number();
         issued.put(text, token);
         return text;
     }

@@ -104,12 +104,15 @@ final class UnaryCall extends ServerCall {
                         cluster.syncTime(),
                         new Cause.Client(request),
                         operation,
-                        commit -> when(() -> member.applied() > commit.index(), () -> respond(commit)));
+                        commit -> when(() -> member.applied() > commit.index(), () -> respond(request, commit)));
     }
 
-    private void respond(Commit commit) {
+    private void respond(Request request, Commit commit) {
         Object result = commit.result().orElse(null);
         if (result == null) {
+            if (cluster.isStranger()) {
+                cluster.noteRefusal(Hindrance.Kind.FOREIGN_REFUSAL, request);
+            }
             fail(cluster.history().refusalOf(commit).orElseThrow());
         } else if (result instanceof TxnOperationResult ofKeys) {
             respond(ofKeys);
