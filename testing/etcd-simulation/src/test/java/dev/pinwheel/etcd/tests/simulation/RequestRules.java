@@ -21,9 +21,7 @@ final class RequestRules {
     /** So does each revocation that a call or a lost lease has left behind. Five such refusals count as one. */
     private static final int REFUSALS_OF_A_REQUEST = 5;
 
-    /**
-     * In an election, each of up to six addresses gets ten probes in a row (F13.8), and a wait for the cluster its own.
-     */
+    /** In an election, each of up to six addresses gets ten probes in a row (F13.8). */
     private static final int PROBES = 300;
 
     private RequestRules() {}
@@ -32,7 +30,7 @@ final class RequestRules {
         judge.past.probes.forEach((client, times) -> times.stream()
                 .collect(Collectors.groupingBy(Duration::toSeconds, TreeMap::new, Collectors.counting()))
                 .forEach((second, count) -> judge.require(
-                        count <= PROBES,
+                        count <= PROBES + FOR_A_CALL * waitsForCluster(judge.journal, client, second),
                         EVERYTHING_ENDS,
                         "a client probes without a pause",
                         client + " sends " + count + " in second " + second)));
@@ -43,6 +41,15 @@ final class RequestRules {
                         check(judge, client, Duration.ofSeconds(second), count);
                     }
                 }));
+    }
+
+    /** The requests of {@code awaitAvailable} look like probes, but each of these calls sends its own. */
+    private static long waitsForCluster(Journal journal, String client, long second) {
+        return journal.calls.stream()
+                .filter(call -> call.client.equals(client) && call.name.equals("awaitAvailable"))
+                .filter(call -> call.start.time().toSeconds() <= second
+                        && call.end.time().toSeconds() >= second)
+                .count();
     }
 
     /** Returns how many things can send requests without a call. A worker looks after each of its shards. */
