@@ -48,8 +48,16 @@ final class IdleRules {
         Duration to = journal.healed.time();
         Duration from = lastActivity(judge, to).plus(AFTER_EFFECTS);
         if (to.minus(from).compareTo(SHORTEST_REST) >= 0) {
-            journal.requests.keySet().stream().sorted().forEach(client -> check(judge, client, from, to));
+            journal.requests.keySet().stream()
+                    .filter(client -> !mayHaveBacklog(journal, client))
+                    .sorted()
+                    .forEach(client -> check(judge, client, from, to));
         }
+    }
+
+    /** With two permits and slow responses, the work that calls have left behind takes many seconds. */
+    private static boolean mayHaveBacklog(Journal journal, String client) {
+        return journal.settings.get(client).hasFewPermits() && !journal.disturbances.isEmpty();
     }
 
     /** Renewals and the removal of unused leases are left out, because their number depends on the leases. */
