@@ -245,6 +245,19 @@ class AllowancesTest {
                 .contains("a session is lost while the cluster works");
     }
 
+    @Test
+    void putAll_mayFailOnSilentConnectionsOnlyIfItsRequestIsLarge() {
+        Run.Result result = allowed(
+                WorldOptions.random(752),
+                new Step(new At(1_000), "a", new Use(Usage.named("longScan"), ONCE, 752)),
+                new Step(new AtRequest(10), "a", new Disturb(Fault.SILENCE_CONNECTIONS, 0)));
+        assertUses(result, Allowance.NO_TIME_LEFT);
+
+        result.journal().disturbances.removeIf(one -> one.kind() == Disturbance.Kind.SLOW);
+
+        assertThat(result.violations()).extracting(Judge.Violation::rule).contains(FAILS);
+    }
+
     private static void assertUses(Run.Result result, Allowance allowance) {
         assertThat(result.judgement().counts()).containsKey("allowed: " + allowance.text);
     }

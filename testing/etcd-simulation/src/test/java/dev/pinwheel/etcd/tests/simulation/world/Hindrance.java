@@ -13,6 +13,8 @@ public record Hindrance(Kind kind, String client, Duration from, Duration to) {
         SILENT_LOGIN,
         /** One direction of a connection has carried data without a break. */
         BUSY_LINK,
+        /** It has given up a large request, which may have been on its way for all that it could tell. */
+        UNANSWERED_UPLOAD,
         /** A connection has broken within a large message. */
         CUT_MESSAGE,
         /** A member has refused a token that was too old. */

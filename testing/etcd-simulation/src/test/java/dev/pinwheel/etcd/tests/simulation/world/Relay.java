@@ -9,10 +9,16 @@ import dev.pinwheel.etcd.tests.simulation.world.Mishap.Symptom;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 
 /** Carries one exchange between a client and a member, and applies the mishaps of its requests. */
 final class Relay implements ServerCall.Output {
+
+    /** A client cannot tell a silent member from a line of 2 Mbit/s until its request would have passed that line. */
+    private static final Duration TIME_FOR_A_BYTE = Duration.ofNanos(4_000);
+
+    private static final int LARGE_REQUEST = 16 * 1024;
 
     private final Network network;
     private final Scheduler scheduler;
@@ -27,6 +33,7 @@ final class Relay implements ServerCall.Output {
     private final List<Request> requests = new ArrayList<>();
     private Symptom instead = Symptom.NONE;
 
+    private Duration uploadTime = Duration.ZERO;
     private boolean isSilentLogin;
     private boolean isCut;
     private boolean isSilent;
@@ -81,6 +88,11 @@ final class Relay implements ServerCall.Output {
 
     /** The client has aborted the exchange. Its transport may not have written the request yet. */
     void abort() {
+        if (!uploadTime.isZero() && !exchange.request().hasOpenBody()) {
+            Duration sentAt = last().sentAt();
+            Duration end = Collections.min(List.of(scheduler.now(), sentAt.plus(uploadTime)));
+            scheduler.trace().add(new Hindrance(Hindrance.Kind.UNANSWERED_UPLOAD, connection.client(), sentAt, end));
+        }
         losesRequests |= network.losesAbortedRequests() && dice.oneIn(2);
     }
 
@@ -119,6 +131,7 @@ final class Relay implements ServerCall.Output {
 
     private void send(Request request, int bytes) {
         requests.add(request);
+        uploadTime = bytes > LARGE_REQUEST ? TIME_FOR_A_BYTE.multipliedBy(bytes) : Duration.ZERO;
         wire.name("#" + requests.get(0).number());
         Mishap mishap = network.mishapOf(request);
         isSilentLogin = method.equals("Auth/Authenticate") && mishap.silencesExchange();
