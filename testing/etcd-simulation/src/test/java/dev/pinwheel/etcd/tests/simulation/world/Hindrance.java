@@ -9,7 +9,7 @@ public record Hindrance(Kind kind, String client, Duration from, Duration to) {
     public enum Kind {
         /** A member has worked on its login, or on those before it. */
         SLOW_LOGIN,
-        /** A mishap has delayed or swallowed its login, and it has waited for the response. */
+        /** Its login was delayed or swallowed, or has got no connection, and it has waited for the response. */
         SILENT_LOGIN,
         /** One direction of a connection has carried data without a break. */
         BUSY_LINK,

@@ -123,8 +123,17 @@ final class SimulatedTransports implements TransportFactory {
         }
 
         private void failAfter(Duration delay, SimulatedExchange exchange, Kind kind) {
-            network.scheduler().after(delay, () -> {
-                network.scheduler()
+            Scheduler scheduler = network.scheduler();
+            Duration since = scheduler.now();
+            scheduler.after(delay, () -> {
+                if (kind == Kind.CONNECT_TIMEOUT
+                        && exchange.method().equals("Auth/Authenticate")
+                        && !exchange.isEnding()) {
+                    scheduler
+                            .trace()
+                            .add(new Hindrance(Hindrance.Kind.SILENT_LOGIN, owner.name(), since, scheduler.now()));
+                }
+                scheduler
                         .trace()
                         .add(owner.name() + " gets " + kind + " for "
                                 + exchange.request().uri());
