@@ -15,6 +15,7 @@ enum Allowance {
     NO_RIGHTS("a call or a hold fails while its user lacks the right"),
     REFUSED_TOKENS("a call is refused after two logins, because each new token has expired at once"),
     IN_DOUBT("a write is not repeated after a failed attempt"),
+    BEHIND_SAME_KEY("a joined put waits for an unanswered put of the same key"),
     ALL_ENDPOINTS("a call has met as many disturbances as it has endpoints"),
     ONLY_ENDPOINT("a write waits for its only endpoint until the deadline"),
     NO_TIME_LEFT("several disturbances have used up the time of a call"),

@@ -258,6 +258,26 @@ class AllowancesTest {
         assertThat(result.violations()).extracting(Judge.Violation::rule).contains(FAILS);
     }
 
+    @Test
+    void joinedPut_mayStayUnsentOnlyBehindAnUnansweredOne() {
+        View joined = new View(false, false, 0, View.PLAIN.writes(), true);
+        Run.Result result = IntStream.range(0, 30)
+                .mapToObj(variant -> allowed(
+                        new Step(new At(100), "a", new Use(Usage.named("joinedPuts"), joined, variant)),
+                        new Step(new AtRequest(0), "a", new Disturb(Fault.LAG, 4 + 5 * variant))))
+                .filter(run -> uses(run, Allowance.BEHIND_SAME_KEY))
+                .findFirst()
+                .orElseThrow();
+
+        result.journal().calls.removeIf(call -> call.failure.isPresent() && !call.isDenied());
+
+        assertThat(result.violations()).extracting(Judge.Violation::rule).contains(FAILS);
+    }
+
+    private static boolean uses(Run.Result result, Allowance allowance) {
+        return result.judgement().counts().containsKey("allowed: " + allowance.text);
+    }
+
     private static void assertUses(Run.Result result, Allowance allowance) {
         assertThat(result.judgement().counts()).containsKey("allowed: " + allowance.text);
     }

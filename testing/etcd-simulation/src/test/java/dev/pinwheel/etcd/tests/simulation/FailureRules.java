@@ -13,6 +13,7 @@ import dev.pinwheel.etcd.RefusedException;
 import dev.pinwheel.etcd.tests.simulation.Disturbance.Kind;
 import dev.pinwheel.etcd.v3.kv.Put;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -107,6 +108,7 @@ final class FailureRules {
         }
         boolean isUnanswered = call.view.isOnce() && trouble.setbacks() > 0 && failure instanceof ClusterException;
         return judge.allows(Allowance.OUTRUN, isOutrun(failure))
+                || judge.allows(Allowance.BEHIND_SAME_KEY, trouble.setbacks() > 0 && isBehindSameKey(failure))
                 || judge.allows(Allowance.MOVED_MEMBERS, findsNoMember(failure))
                 || (isUnanswered && call.settled().isEmpty() && judge.excusesLostGuard(call.client, call.end.time()))
                 || judge.allows(
@@ -132,6 +134,25 @@ final class FailureRules {
                                 .filter(one -> one.kind() == Kind.EXPIRED_TOKENS)
                                 .count()
                         >= 2;
+    }
+
+    /** Joined puts of one key keep their order, also if the earlier one waits until its deadline. */
+    private boolean isBehindSameKey(Throwable failure) {
+        Duration earliest = call.start.time().minus(Run.DEADLINE);
+        return String.valueOf(failure.getMessage()).contains("behind other joined calls")
+                && journal.calls.stream()
+                        .filter(other -> other.client.equals(call.client) && other.view.joinsPuts())
+                        .filter(other -> other.start.isAfter(earliest) && !other.start.isAfter(call.start.time()))
+                        .filter(other -> !other.hasReturned() && !other.isDenied())
+                        .anyMatch(other -> !Collections.disjoint(keysPutBy(other), keysPutBy(call)));
+    }
+
+    private static List<Bytes> keysPutBy(Call call) {
+        return call.parts.stream()
+                .flatMap(part -> part.thenBranch().stream())
+                .filter(Put.class::isInstance)
+                .map(put -> ((Put) put).keyBytes())
+                .toList();
     }
 
     private boolean findsNoMember(Throwable failure) {
