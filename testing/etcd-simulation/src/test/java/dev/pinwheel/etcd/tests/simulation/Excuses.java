@@ -5,6 +5,7 @@ import dev.pinwheel.etcd.tests.simulation.Disturbance.Kind;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** Decides whether the disturbances that a call has met leave it a chance to succeed. */
 final class Excuses {
@@ -143,14 +144,21 @@ final class Excuses {
         return call.view.isOnce() && !call.parts.isEmpty() && !isRead(call);
     }
 
-    /** Returns whether the call is an exactly-once write that has not had to wait for a lease. */
+    /** Returns whether the call is an exactly-once write that has not had to wait for a lease or a login. */
     private boolean isRepeatedUntilDeadline() {
+        if (!isOnce()) {
+            return false;
+        }
         Duration earliest = call.start.time().minus(Run.DEADLINE);
-        return isOnce()
-                && past.leases.values().stream()
-                        .filter(lease -> lease.client().equals(call.client))
-                        .map(lease -> lease.renewals().first())
-                        .noneMatch(asked -> asked.compareTo(earliest) >= 0 && !call.end.isBefore(asked));
+        Stream<Duration> grants = past.leases.values().stream()
+                .filter(lease -> lease.client().equals(call.client))
+                .map(lease -> lease.renewals().first());
+        Stream<Duration> logins = journal.notes(IdleRules.Sent.class).stream()
+                .filter(sent ->
+                        sent.client().equals(call.client) && sent.method().equals("Auth/Authenticate"))
+                .map(IdleRules.Sent::time);
+        return Stream.concat(grants, logins)
+                .noneMatch(asked -> asked.compareTo(earliest) >= 0 && !call.end.isBefore(asked));
     }
 
     /** A slow write keeps a part of its time only for another endpoint (F15, F20). */
