@@ -32,6 +32,7 @@ final class FollowedKey {
     private volatile @Nullable WatchPosition position;
     private KeyState state;
     private boolean mayRead = true;
+    private boolean wasJustDenied; // A write with a condition, so that a plain put follows.
     private boolean isAttaching; // A write is under way that would attach the key to the lease.
     private boolean isAttachingInDoubt;
     private @Nullable Write lastWrite;
@@ -55,6 +56,7 @@ final class FollowedKey {
     void granted(long leaseId) {
         state = state.granted(leaseId);
         isAttachingInDoubt = false;
+        wasJustDenied = false;
     }
 
     void leaseLost(String reason) {
@@ -63,13 +65,16 @@ final class FollowedKey {
     }
 
     /**
-     * Writes the key.
+     * Writes the key. Without a caller, it tries the condition first in any case: the right to read may be back, and
+     * another process may have the key (L8.1).
      *
      * @param calls for a plain put for which no caller waits
      */
     CompletableFuture<Answer> write(Put put, KeptLease lease, Optional<Calls> caller, Calls calls) {
         isAttaching =
                 state.seen().filter(entry -> entry.leaseId() == lease.id()).isEmpty();
+        mayRead |= caller.isEmpty() && !wasJustDenied;
+        wasJustDenied = false;
         CompletableFuture<Answer> answer = mayRead
                 ? host.write(state, put, lease, caller)
                 : caller.orElse(calls).startInBackground(host.writes().put(put));
@@ -136,8 +141,9 @@ final class FollowedKey {
         if (host.isShared() || !Refusals.is(failure, Reason.PERMISSION_DENIED)) {
             return false;
         }
+        wasJustDenied = mayRead;
         mayRead = !mayRead;
-        return !mayRead;
+        return wasJustDenied;
     }
 
     void read(Answer answer) {

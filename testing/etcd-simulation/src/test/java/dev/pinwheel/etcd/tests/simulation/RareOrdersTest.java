@@ -12,9 +12,11 @@ import dev.pinwheel.etcd.tests.simulation.Script.Hit;
 import dev.pinwheel.etcd.tests.simulation.Script.Step;
 import dev.pinwheel.etcd.tests.simulation.Script.Use;
 import dev.pinwheel.etcd.tests.simulation.world.Access;
+import dev.pinwheel.etcd.tests.simulation.world.Day;
 import dev.pinwheel.etcd.tests.simulation.world.Mishap;
 import dev.pinwheel.etcd.tests.simulation.world.WorldOptions;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** Histories that a random search meets only rarely, and that each leave one rule something to check. */
@@ -111,6 +113,19 @@ class RareOrdersTest {
                 .toList();
         assertThat(puts.get(0).failure).isPresent();
         assertThat(puts.get(1).failure).isEmpty();
+    }
+
+    @Test
+    void registration_afterItsRoleWasAway_leavesAForeignKeyAlone() {
+        Run.Result result = play(
+                WorldOptions.of(1).withLogin(true).withDays(Set.of(Day.LEAST_RIGHTS)),
+                use(100, "register", 1),
+                fault(400, Fault.ROLE_AWAY, 0),
+                fault(500, Fault.OTHERS_REGISTER, 0),
+                fault(500, Fault.OTHERS_REGISTER, 1),
+                fault(1_000, Fault.OTHERS_REVOKE, 0));
+
+        assertThat(result.journal().notes(Journal.LostLease.class)).isNotEmpty();
     }
 
     private static Step use(int millis, String usage, int variant) {
