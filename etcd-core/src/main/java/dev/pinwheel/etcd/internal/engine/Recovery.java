@@ -66,6 +66,7 @@ final class Recovery {
     private int replacements; // Rounds that began because a dead connection was replaced.
     private boolean isAnyReplaced; // In this round.
     private boolean wasRefusedBefore;
+    private boolean hasRepeatedLogin;
 
     Recovery(CallOptions options, Request request, long startedAt) {
         this.options = options;
@@ -165,13 +166,27 @@ final class Recovery {
     }
 
     private Next logIn(FailoverCall failover, RefusedToken refused, String token) {
-        Supplier<Next> renewed = () -> options.authorization().orElseThrow().isSamePassword(token)
+        Authorization authorization = options.authorization().orElseThrow();
+        boolean mayRepeat = authorization.isLoggingIn() && !hasRepeatedLogin;
+        Supplier<Next> renewed = () -> authorization.isSamePassword(token)
                 ? new Next.Respond(failover, refused.response())
                 : new Next.Retry(failover);
-        CompletableFuture<Supplier<Next>> then = Call.renewToken(token, options)
-                .thenApply(failure -> failure.isEmpty() ? renewed : () -> loginFailed(failover, failure.get()));
+        CompletableFuture<Supplier<Next>> then = Call.renewToken(token, options).thenApply(failure -> {
+            if (failure.isEmpty()) {
+                return renewed;
+            }
+            return mayRepeat && failure.get() instanceof CallFailure
+                    ? () -> logInAgain(failover, refused, token)
+                    : () -> loginFailed(failover, failure.get());
+        });
         return new Next.Pause(
                 failedFor(failover, "the server wanted a login, which has not ended (see deadline)"), then);
+    }
+
+    /** What has ended another call's login may be over, because that login began up to a minute earlier (K4.7). */
+    private Next logInAgain(FailoverCall failover, RefusedToken refused, String token) {
+        hasRepeatedLogin = true;
+        return logIn(failover, refused, token);
     }
 
     /** An earlier attempt may have been applied, whatever the login says. The login's deadline is not the call's. */

@@ -57,6 +57,19 @@ class SlowMemberTest {
     }
 
     @Test
+    void call_thatJoinsAFailingLogin_getsItsOwn() {
+        servers = (host, request) -> withLogin(request, elapsed().toSeconds() > 1 ? Duration.ZERO : ofSeconds(90));
+        try (EtcdClient client =
+                builder("http://a:1").credentials("ann", "secret").build()) {
+            assertThatThrownBy(() -> client.withDeadline(ofSeconds(58)).kv().get("k"))
+                    .isInstanceOf(DeadlineExceededException.class);
+
+            assertTakes(2_000, () -> client.kv().get("k"));
+        }
+        assertThat(sent("Authenticate")).isEqualTo(2);
+    }
+
+    @Test
     void login_atAStoppedMember_movesOn() {
         servers = (host, request) -> {
             if (FakeMember.is(request, "Authenticate")) {
