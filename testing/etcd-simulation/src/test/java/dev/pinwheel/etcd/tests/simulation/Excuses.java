@@ -169,12 +169,23 @@ final class Excuses {
                 && !isRepeatedUntilDeadline();
     }
 
-    /** A member that is cut off drops a write. If it is back before the probes show that, the write only looks slow. */
+    /**
+     * A member that is cut off drops a write, and so does a leader. The write only looks slow if the member is back
+     * before the probes show that, or the leader before an election.
+     */
     private boolean mayBeDroppedUnnoticed() {
         Duration start = call.start.time();
         return trouble.disturbances().stream()
                 .filter(one -> one.kind() == Kind.FAULTY_MEMBER && one.to().compareTo(start) >= 0)
-                .anyMatch(one -> one.to().minus(Trouble.max(start, one.from())).compareTo(UNNOTICED) < 0);
+                .anyMatch(one -> one.to().minus(Trouble.max(start, one.from())).compareTo(UNNOTICED) < 0
+                        || isLeaderThatReturns(one));
+    }
+
+    private boolean isLeaderThatReturns(Disturbance fault) {
+        return trouble.disturbances().stream()
+                .anyMatch(one -> one.kind() == Kind.NO_LEADER
+                        && one.from().equals(fault.from())
+                        && one.to().equals(fault.to()));
     }
 
     private boolean mayBeInDoubt() {

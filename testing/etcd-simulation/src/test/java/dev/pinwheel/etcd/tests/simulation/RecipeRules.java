@@ -14,6 +14,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Checks the recipes. No two holders overlap if each had a key of its own that no older one blocked, and stops
@@ -204,12 +205,14 @@ final class RecipeRules {
                 .count();
         long revision = journal.current.revision();
         List<KeyValue> workers = Kind.SHARD.keys(past, revision, "workers/");
+        List<KeyValue> owners = Kind.SHARD.keys(past, revision, "owners/");
         if (open == 0
                 || !isSteady(Kind.SHARD)
-                || workers.stream().map(this::writerOf).anyMatch(journal::wasClosedInTrouble)) {
+                || Stream.concat(workers.stream(), owners.stream())
+                        .map(this::writerOf)
+                        .anyMatch(journal::wasClosedInTrouble)) {
             return;
         }
-        List<KeyValue> owners = Kind.SHARD.keys(past, revision, "owners/");
         boolean isFair = workers.stream()
                 .mapToLong(worker -> owners.stream()
                         .filter(key -> key.leaseId() == worker.leaseId())

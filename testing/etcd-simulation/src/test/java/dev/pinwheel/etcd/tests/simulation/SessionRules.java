@@ -19,6 +19,8 @@ import java.util.Optional;
 
 /** Checks what sessions add to {@link RegistrationRules}: their state, and keys that end before their lease. */
 final class SessionRules {
+    /** How long a refused key can wait before it is written again. */
+    private static final Duration LONGEST_PAUSE = Duration.ofSeconds(4);
 
     private final Judge judge;
     private final Journal journal;
@@ -137,14 +139,22 @@ final class SessionRules {
                                 .filter(sample -> sample.state() == State.ALIVE)
                                 .map(Sample::moment)
                                 .filter(moment -> key.opening().end.isBefore(moment) && moment.isBefore(key.closing))
-                                .noneMatch(
-                                        moment -> moment.revision() >= change.revision() && moment.revision() < next),
+                                .filter(moment -> moment.revision() >= change.revision() && moment.revision() < next)
+                                .allMatch(moment -> lacksRights(session, moment)),
                         BELIEFS_ARE_TRUE,
                         "a session counts as alive without its key",
                         session,
                         change);
             }
         }
+    }
+
+    /** A session does not wait for a key that its user may not write. */
+    private boolean lacksRights(Opened session, Moment moment) {
+        return judge.allows(
+                Allowance.NO_RIGHTS,
+                Trouble.of(journal, session.opening.client, moment.time().minus(LONGEST_PAUSE), moment.time())
+                        .has(Disturbance.Kind.NO_RIGHTS));
     }
 
     private void checkEnd(Opened session, Registered key, List<Change> changes) {

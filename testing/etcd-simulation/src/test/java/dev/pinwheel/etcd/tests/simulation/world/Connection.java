@@ -19,7 +19,7 @@ final class Connection {
     private boolean isForgotten;
     private boolean isReset;
     private boolean hasLostMember;
-    private boolean acceptsExchanges = true;
+    private boolean hasGoAway;
 
     Connection(Network network, String client, Cluster cluster, Member member) {
         this.cluster = cluster;
@@ -50,7 +50,12 @@ final class Connection {
     }
 
     boolean acceptsExchanges() {
-        return acceptsExchanges;
+        return !hasGoAway && !isReset;
+    }
+
+    /** Returns whether it is silent, and no probe can show that, because probes use a new connection. */
+    boolean isBeyondProbes() {
+        return isSilent && hasGoAway;
     }
 
     boolean isSilent() {
@@ -120,13 +125,12 @@ final class Connection {
     }
 
     void goAway() {
-        acceptsExchanges = false;
+        hasGoAway = true;
     }
 
     /** Ends all exchanges. Requests that are under way may still arrive. */
     void reset() {
         isReset = true;
-        acceptsExchanges = false;
         relays().forEach(Relay::reset);
         deliverStalled();
     }

@@ -280,6 +280,7 @@ public final class Network {
                 connection -> !connection.isForgotten(),
                 connection ->
                         connection.relays().stream().filter(Relay::isSilent).forEach(Relay::reset));
+        change(connection -> connection.relays().stream().anyMatch(Relay::isLoginBeyondProbes), Connection::reset);
         releaseHeld();
     }
 

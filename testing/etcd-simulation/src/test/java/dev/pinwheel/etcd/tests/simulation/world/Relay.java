@@ -19,6 +19,7 @@ final class Relay implements ServerCall.Output {
     private static final Duration TIME_FOR_A_BYTE = Duration.ofNanos(4_000);
 
     private static final int LARGE_REQUEST = 16 * 1024;
+    private static final String LOGIN = "Auth/Authenticate";
 
     private final Network network;
     private final Scheduler scheduler;
@@ -73,6 +74,7 @@ final class Relay implements ServerCall.Output {
 
     /** Tells the member that the client has ended the exchange. Earlier requests still arrive. */
     void close() {
+        isSilentLogin |= isLoginBeyondProbes();
         if (isSilentLogin && exchange.isEnding()) { // A reset can wait behind a late response.
             isSilentLogin = false;
             note(Hindrance.Kind.SILENT_LOGIN, last().sentAt());
@@ -108,6 +110,13 @@ final class Relay implements ServerCall.Output {
         return isSilent;
     }
 
+    /** Returns whether this is an open login on a connection whose silence its client cannot notice. */
+    boolean isLoginBeyondProbes() {
+        return method.equals(LOGIN)
+                && connection.isBeyondProbes()
+                && connection.relays().contains(this);
+    }
+
     @Override
     public void message(byte[] message, String description) {
         if (!isCut && network.cuts(message)) {
@@ -134,7 +143,7 @@ final class Relay implements ServerCall.Output {
         uploadTime = bytes > LARGE_REQUEST ? TIME_FOR_A_BYTE.multipliedBy(bytes) : Duration.ZERO;
         wire.name("#" + requests.get(0).number());
         Mishap mishap = network.mishapOf(request);
-        isSilentLogin = method.equals("Auth/Authenticate") && mishap.silencesExchange();
+        isSilentLogin = method.equals(LOGIN) && mishap.silencesExchange();
         if (isCut) {
             return;
         }
@@ -191,10 +200,7 @@ final class Relay implements ServerCall.Output {
             case LATE_RESPONSE -> wire.delayResponse(dice.lateness());
             case RESET, HALF_RESPONSE -> resetConnection();
             case NOT_SENT -> refuse(new TransportException(Kind.CONNECT_FAILED, true, "connection refused", null));
-            case GOAWAY -> {
-                connection.goAway();
-                refuse(TransportException.afterGoAway("GOAWAY", null));
-            }
+            case GOAWAY -> refuse(TransportException.afterGoAway("GOAWAY", null));
             case REFUSED_STREAM -> refuse(new TransportException(Kind.UNPROCESSED, true, "REFUSED_STREAM", null));
             case SILENT_EXCHANGE -> {
                 isCut = true;
@@ -249,7 +255,12 @@ final class Relay implements ServerCall.Output {
 
     private void fail(TransportException failure) {
         close();
-        wire.toClient(failure.getMessage(), () -> exchange.fail(failure));
+        wire.toClient(failure.getMessage(), () -> {
+            if (failure.followsGoAway()) { // Until now the client has not known it, and has used the connection.
+                connection.goAway();
+            }
+            exchange.fail(failure);
+        });
     }
 
     private void endWith(GrpcStatus status) {
