@@ -6,7 +6,6 @@ import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.runtime.Futures;
 import dev.pinwheel.etcd.internal.runtime.Mailbox;
 import dev.pinwheel.etcd.internal.runtime.OrderedSet;
-import dev.pinwheel.etcd.internal.v3.Refusals;
 import dev.pinwheel.etcd.internal.v3.Retries;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -30,12 +29,12 @@ final class Revocations {
     private static final Duration GRANT_UNDER_WAY = Duration.ofSeconds(2);
 
     /** About five minutes. A user without any right is denied even after the end of the lease. */
-    private static final int MAX_DENIALS = 100;
+    private static final int MAX_REFUSALS = 100;
 
     private final Calls calls;
     private final Mailbox steps = new Mailbox(this::onInternalError);
 
-    /** The leases that still have to be revoked, and how often etcd has denied that. */
+    /** The leases that still have to be revoked, and how often etcd has refused that. */
     private final Map<Long, Integer> open = new ConcurrentHashMap<>();
 
     private final Set<Future<?>> requests = new OrderedSet<>();
@@ -181,22 +180,26 @@ final class Revocations {
         if (failure instanceof EtcdException && !(failure instanceof RefusedException)) {
             return !open.containsKey(id);
         }
-        boolean isDenied = failure != null && Refusals.is(failure, RefusedException.Reason.PERMISSION_DENIED);
-        Integer denials = isDenied ? open.get(id) : open.remove(id);
-        if (denials == null || failure == null) {
-            return true;
-        } else if (!(failure instanceof RefusedException)) {
+        if (failure instanceof RefusedException refused) {
+            repeatLater(id, refused);
+        } else if (open.remove(id) != null && failure != null) {
             Futures.log(failure);
-        } else if (denials == 0) {
+        }
+        return true;
+    }
+
+    /** A right or a valid token may come back, and until then the keys of the lease block others. */
+    private void repeatLater(long id, RefusedException refused) {
+        Integer refusals = open.get(id);
+        if (refusals == null) {
+            return;
+        } else if (refusals == 0) {
             LOG.log(
                     Level.WARNING,
                     LeaseOperations.name(id) + " cannot be revoked now, and may have to end by itself: "
-                            + failure.getMessage());
+                            + refused.getMessage());
         }
-        if (isDenied) { // The right may come back, and until then the keys of the lease block others.
-            open.computeIfPresent(id, (unused, count) -> count < MAX_DENIALS ? count + 1 : null);
-            calls.timer().after(Retries.pause(denials + 1, calls.random()), () -> enqueue(id));
-        }
-        return true;
+        open.computeIfPresent(id, (unused, count) -> count < MAX_REFUSALS ? count + 1 : null);
+        calls.timer().after(Retries.pause(refusals + 1, calls.random()), () -> enqueue(id));
     }
 }

@@ -369,6 +369,25 @@ class OneHolderTest {
     }
 
     @Test
+    void release_whoseNewTokensAreRefused_isRepeated() {
+        World.run(WorldOptions.of(1).withLogin(true), world -> {
+            Lock lock = world.client("a").locks().acquire("it");
+            world.mishaps(request -> {
+                world.cluster().expireTokens();
+                return Mishap.NONE;
+            });
+            lock.close();
+            world.sleep(ofSeconds(2));
+            assertThat(keysOf(world)).hasSize(1);
+
+            world.mishaps(request -> Mishap.NONE);
+
+            assertThat(world.awaitUntil(() -> keysOf(world).isEmpty(), ofSeconds(5)))
+                    .isTrue();
+        });
+    }
+
+    @Test
     @Tag("slow")
     void largeSessionOfAUser_isWarnedOfOnce() {
         World.run(WorldOptions.of(1).withLogin(true), world -> {
