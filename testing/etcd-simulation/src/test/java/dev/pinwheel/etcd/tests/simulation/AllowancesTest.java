@@ -12,6 +12,7 @@ import dev.pinwheel.etcd.tests.simulation.Script.Hit;
 import dev.pinwheel.etcd.tests.simulation.Script.Step;
 import dev.pinwheel.etcd.tests.simulation.Script.Use;
 import dev.pinwheel.etcd.tests.simulation.world.Access;
+import dev.pinwheel.etcd.tests.simulation.world.Day;
 import dev.pinwheel.etcd.tests.simulation.world.Mishap;
 import dev.pinwheel.etcd.tests.simulation.world.WorldOptions;
 import java.time.Duration;
@@ -19,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
@@ -272,6 +274,47 @@ class AllowancesTest {
         result.journal().calls.removeIf(call -> call.failure.isPresent() && !call.isDenied());
 
         assertThat(result.violations()).extracting(Judge.Violation::rule).contains(FAILS);
+    }
+
+    @Test
+    void write_mayWaitInVainOnlyIfItsLeaderReturns() {
+        // With this seed, the leader stands still for 1.2 s, and drops the grant of the second client.
+        Usage keepAlive = Usage.named("keepAlive");
+        Run.Result result = allowed(
+                WorldOptions.random(737),
+                new Step(new At(0), "a", new Disturb(Fault.OTHERS_PUT, 0)),
+                new Step(new At(0), "a", new Disturb(Fault.OTHERS_PUT, 2)),
+                new Step(new At(1_000), "a", new Use(keepAlive, keepAlive.views().get(1), 737)),
+                new Step(new At(1_100), "b", new Use(keepAlive, View.PLAIN, 738)),
+                new Step(new AtRequest(2), "a", new Hit(Mishap.MEMBER_FREEZES, 0)));
+        assertUses(result, Allowance.ONLY_ENDPOINT);
+
+        result.journal()
+                .disturbances
+                .replaceAll(one -> one.kind() == Disturbance.Kind.NO_LEADER
+                        ? one.until(one.to().minusMillis(1))
+                        : one);
+
+        assertThat(result.violations()).extracting(Judge.Violation::rule).contains(FAILS);
+    }
+
+    @Test
+    void session_mayBeAliveWithoutItsKeyOnlyIfItsRoleIsAway() {
+        Run.Result result = IntStream.range(0, 30)
+                .mapToObj(variant -> allowed(
+                        WorldOptions.of(1).withDays(Set.of(Day.LEAST_RIGHTS)),
+                        new Step(new At(100), "a", new Use(Usage.named("session"), View.PLAIN, variant)),
+                        new Step(new At(400), "a", new Disturb(Fault.ROLE_AWAY, 3))))
+                .filter(run -> !run.journal().notes(Journal.LostLease.class).isEmpty())
+                .findFirst()
+                .orElseThrow();
+        assertUses(result, Allowance.NO_RIGHTS);
+
+        result.journal().disturbances.clear();
+
+        assertThat(result.violations())
+                .extracting(Judge.Violation::rule)
+                .contains("a session counts as alive without its key");
     }
 
     private static boolean uses(Run.Result result, Allowance allowance) {

@@ -150,6 +150,58 @@ class MishapTest {
     }
 
     @ParameterizedTest
+    @CsvSource({
+        "Auth/Authenticate, true,  true,  CONNECTION_LOST,  1",
+        "Auth/Authenticate, true,  false, message status 0, 0",
+        "Auth/Authenticate, false, true,  '',               0",
+        "KV/Put,            true,  true,  '',               0"
+    })
+    void login_isBeyondProbesOnlyIfSilentAfterGoAway(
+            String method, boolean hasGoAway, boolean isSilent, String seen, int hindrances) {
+        World.run(WorldOptions.of(1).withLogin(true), world -> {
+            try (Transport transport = RawCall.transport(world)) {
+                RawCall call = RawCall.unary(transport, 0, method, request -> request.text(1, "user"));
+                if (isSilent) {
+                    world.network().silenceConnections("raw");
+                }
+                if (hasGoAway) {
+                    world.network().goAway("raw");
+                }
+                world.sleep(Duration.ofSeconds(1));
+
+                world.heal();
+
+                world.sleep(Duration.ofSeconds(1));
+                assertThat(call.outcome()).isEqualTo(seen);
+            }
+            world.sleep(Duration.ofSeconds(1));
+            assertThat(silentLogins(world)).isEqualTo(hindrances);
+        });
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "Auth/Authenticate, true,  CONNECT_TIMEOUT proved, 1",
+        "Auth/Authenticate, false, CONNECT_FAILED proved,  0",
+        "KV/Put,            true,  CONNECT_TIMEOUT proved, 0"
+    })
+    void login_withoutConnection_isSilentOnlyIfItHasWaited(
+            String method, boolean isCutOff, String seen, int hindrances) {
+        World.run(WorldOptions.of(1).withLogin(true), world -> {
+            if (isCutOff) {
+                world.network().cutOff("raw");
+            } else {
+                world.cluster().stop(0);
+            }
+            RawCall call = RawCall.unary(world, 0, method, request -> request.text(1, "user"));
+            world.sleep(Duration.ofMinutes(1));
+
+            assertThat(call.outcome()).isEqualTo(seen);
+            assertThat(silentLogins(world)).isEqualTo(hindrances);
+        });
+    }
+
+    @ParameterizedTest
     @CsvSource({"true, CONNECTION_LOST", "false, ''"})
     void put_whoseConnectionFallsSilent_getsAnEarlierReset(boolean isReset, String seen) {
         World.run(WorldOptions.of(1), world -> {
@@ -180,5 +232,11 @@ class MishapTest {
             assertThat(world.awaitUntil(() -> world.history().revision() == 2, Duration.ofSeconds(1)))
                     .isTrue();
         });
+    }
+
+    private static long silentLogins(World world) {
+        return world.trace().hindrances().stream()
+                .filter(one -> one.kind() == Hindrance.Kind.SILENT_LOGIN)
+                .count();
     }
 }
