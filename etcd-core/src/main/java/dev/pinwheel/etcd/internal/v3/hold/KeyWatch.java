@@ -31,6 +31,7 @@ public final class KeyWatch {
     private long known; // The revision of the last response.
     private long changed; // That of the last event, which can come before the response to the same write.
     private boolean isDue;
+    private boolean isRefused; // Until the next read begins, or a response shows the key.
     private int failures;
 
     /**
@@ -58,6 +59,7 @@ public final class KeyWatch {
     /** Returns whether a read is due. It has to begin now, and so sees all changes that were reported until now. */
     public boolean beginRead() {
         boolean wasDue = isDue || changed > known;
+        isRefused &= !wasDue;
         isDue = false;
         changed = 0;
         return wasDue;
@@ -66,6 +68,7 @@ public final class KeyWatch {
     /** A response has shown the key at this position. */
     public void seenAt(WatchPosition position) {
         known = position.revision();
+        isRefused = false;
         readRegularly();
         if (watch == null) {
             watch = new Changes(position);
@@ -77,8 +80,12 @@ public final class KeyWatch {
         readAfter(Retries.pause(++failures, services.environment().random()), false);
     }
 
-    /** The user may not read the key. That can change. */
+    /** The user may not read the key. That can change, so more calls do not put off the next read. */
     public void refused() {
+        if (isRefused) {
+            return;
+        }
+        isRefused = true;
         stop();
         isDue = false;
         changed = 0;

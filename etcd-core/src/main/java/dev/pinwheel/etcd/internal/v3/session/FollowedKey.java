@@ -32,7 +32,7 @@ final class FollowedKey {
     private volatile @Nullable WatchPosition position;
     private KeyState state;
     private boolean mayRead = true;
-    private boolean wasJustDenied; // A write with a condition, so that a plain put follows.
+    private boolean mayWrite; // Checked just now, so that a denied condition shows a user who may only write.
     private boolean isAttaching; // A write is under way that would attach the key to the lease.
     private boolean isAttachingInDoubt;
     private @Nullable Write lastWrite;
@@ -56,7 +56,7 @@ final class FollowedKey {
     void granted(long leaseId) {
         state = state.granted(leaseId);
         isAttachingInDoubt = false;
-        wasJustDenied = false;
+        mayWrite = false;
     }
 
     void leaseLost(String reason) {
@@ -65,16 +65,27 @@ final class FollowedKey {
     }
 
     /**
-     * Writes the key. Without a caller, it tries the condition first in any case: the right to read may be back, and
-     * another process may have the key (L8.1).
+     * Whether to check the right to write before a write without a caller. A denial may come from a role that was away
+     * and is back now, and then a plain put could take the key of another process (L8.1).
+     */
+    boolean needsWriteCheck() {
+        return !mayRead && !mayWrite;
+    }
+
+    /** The user may write, so the next write tries its condition again. */
+    void writeAllowed() {
+        mayWrite = true;
+        mayRead = true;
+    }
+
+    /**
+     * Writes the key.
      *
      * @param calls for a plain put for which no caller waits
      */
     CompletableFuture<Answer> write(Put put, KeptLease lease, Optional<Calls> caller, Calls calls) {
         isAttaching =
                 state.seen().filter(entry -> entry.leaseId() == lease.id()).isEmpty();
-        mayRead |= caller.isEmpty() && !wasJustDenied;
-        wasJustDenied = false;
         CompletableFuture<Answer> answer = mayRead
                 ? host.write(state, put, lease, caller)
                 : caller.orElse(calls).startInBackground(host.writes().put(put));
@@ -121,6 +132,7 @@ final class FollowedKey {
     /** etcd has answered a write. Returns whether it has the value now. */
     boolean answered(Put put, Answer answer) {
         writeEnded(answer.isRepeated());
+        mayWrite = false;
         if (answer.isWritten()) {
             see(state.written(put, answer.position().revision()), answer);
             return true;
@@ -132,18 +144,19 @@ final class FollowedKey {
         return state.has(put.valueBytes());
     }
 
-    /** A write has failed. Returns whether to try a plain put now, which shows whether only reading is denied. */
+    /** A write has failed. Returns whether to go on at once, to find out whether only reading is denied. */
     boolean writeFailed(Put put, Throwable failure) {
         writeEnded(WorkFailures.mayBeApplied(failure));
         if (WorkFailures.mayBeApplied(failure)) {
             state = state.perhapsWritten(put.valueBytes());
         }
         if (host.isShared() || !Refusals.is(failure, Reason.PERMISSION_DENIED)) {
+            mayWrite = false;
             return false;
         }
-        wasJustDenied = mayRead;
+        mayWrite &= mayRead;
         mayRead = !mayRead;
-        return wasJustDenied;
+        return !mayRead;
     }
 
     void read(Answer answer) {

@@ -192,6 +192,12 @@ final class KeptKey {
                 .withLease(with.id());
         if (change != null) {
             change.sending();
+        } else if (key.needsWriteCheck()) {
+            send(
+                    calls.startInBackground(host.writes().checkWrite(put)),
+                    allowed -> key.writeAllowed(),
+                    failure -> writeFailed(put, with, failure, null));
+            return;
         }
         send(
                 key.write(put, with, caller, calls),

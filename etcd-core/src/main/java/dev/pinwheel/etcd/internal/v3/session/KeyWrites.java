@@ -50,6 +50,11 @@ record KeyWrites(KvOperations operations, Bytes key) {
                 .mapWithResponse((result, response) -> Answer.of(result, result.position(), response.isRepeated()));
     }
 
+    /** Changes nothing, but needs the right to write: etcd also checks the branch that it does not take. */
+    ApiCall<Txn.Result> checkWrite(Put put) {
+        return operations.commitRepeatably(Txn.when().otherwise(put));
+    }
+
     /** Writes without a condition, which would need the right to read. */
     ApiCall<Answer> put(Put put) {
         return operations.put(put).map(result -> new Answer(true, Optional.empty(), result.position(), false));
