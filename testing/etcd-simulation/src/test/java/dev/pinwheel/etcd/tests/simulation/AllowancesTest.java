@@ -284,7 +284,8 @@ class AllowancesTest {
                 WorldOptions.random(737),
                 new Step(new At(0), "a", new Disturb(Fault.OTHERS_PUT, 0)),
                 new Step(new At(0), "a", new Disturb(Fault.OTHERS_PUT, 2)),
-                new Step(new At(1_000), "a", new Use(keepAlive, keepAlive.views().get(1), 737)),
+                new Step(
+                        new At(1_000), "a", new Use(keepAlive, keepAlive.views().get(1), 737)),
                 new Step(new At(1_100), "b", new Use(keepAlive, View.PLAIN, 738)),
                 new Step(new AtRequest(2), "a", new Hit(Mishap.MEMBER_FREEZES, 0)));
         assertUses(result, Allowance.ONLY_ENDPOINT);
@@ -315,6 +316,26 @@ class AllowancesTest {
         assertThat(result.violations())
                 .extracting(Judge.Violation::rule)
                 .contains("a session counts as alive without its key");
+    }
+
+    @Test
+    void watch_mayMeetACompactionAgainAfterItsSnapshot() {
+        View inNamespace = new View(false, true, 0, View.Writes.PLAIN);
+        Usage watches = Usage.named("watchesOfOneRange");
+        View once = new View(false, true, 0, View.Writes.ONCE);
+        View futures = new View(true, true, 0, View.Writes.PLAIN);
+
+        Run.Result result = allowed(
+                WorldOptions.random(1798423395),
+                new Step(new At(9_388), "b", new Use(watches, inNamespace, 619)),
+                new Step(new At(9_389), "c", new Use(Usage.named("mirror"), View.PLAIN, 56)),
+                new Step(new AtRequest(27), "b", new Disturb(Fault.COMPACT_EAGERLY, 484)),
+                new Step(new At(12_200), "b", new Disturb(Fault.SLOW_NETWORK, 0)),
+                new Step(new At(12_200), "b", new Use(Usage.named("manyPutsAtOnce"), once, 195)),
+                new Step(new At(12_203), "a", new Use(Usage.named("mirror"), futures, 986)),
+                new Step(new At(12_206), "c", new Use(watches, inNamespace, 526)));
+
+        assertUses(result, Allowance.COMPACTED_POSITION);
     }
 
     private static boolean uses(Run.Result result, Allowance allowance) {

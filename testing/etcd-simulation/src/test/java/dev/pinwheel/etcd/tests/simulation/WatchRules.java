@@ -29,6 +29,9 @@ final class WatchRules {
     /** A member has ended a watch of a client, because it was too busy to keep that watch ahead of a compaction. */
     record Overtaken(String client, Duration time) {}
 
+    /** How long a watch can wait after several gaps in a row (V4.1). */
+    private static final Duration LONGEST_PAUSE = Duration.ofMillis(6_400);
+
     private final Judge judge;
 
     private WatchRules(Judge judge) {
@@ -81,9 +84,13 @@ final class WatchRules {
         /** The revision up to which the application has everything. */
         private long complete;
 
+        /** By when a member has created the watch. After a gap, it has to create the watch again. */
+        private Duration created;
+
         Replay(Watched watch) {
             this.watch = watch;
             this.past = judge.pastOf(watch.opening);
+            this.created = watch.opening.end.time().plus(Trouble.SOON);
             this.changes = past.changes()
                     .filter(change -> watch.range.contains(Bytes.utf8(change.key())))
                     .filter(change -> change.entry().isPresent() ? watch.options.hasPuts() : watch.options.hasDeletes())
@@ -165,6 +172,9 @@ final class WatchRules {
                     "a snapshot comes without a gap",
                     snapshot);
             skipTo(revision);
+            if (snapshot.afterGap()) {
+                created = moment.time().plus(LONGEST_PAUSE).plus(Trouble.SOON);
+            }
         }
 
         private boolean checkChange(WatchEvent event, Moment moment) {
@@ -265,8 +275,7 @@ final class WatchRules {
             if (compacted <= reached) {
                 return false;
             }
-            Duration opened = watch.opening.end.time().plus(Trouble.SOON);
-            boolean mayHaveResumed = past.compactedAt(new Moment(opened, Long.MAX_VALUE)) > reached
+            boolean mayHaveResumed = past.compactedAt(new Moment(created, Long.MAX_VALUE)) > reached
                     || judge.journal.disturbances.stream()
                             .anyMatch(one -> one.meets(watch.opening.client, Duration.ZERO, moment.time()));
             return judge.allows(Allowance.COMPACTED_CHANGE, nextRevision() <= compacted)
