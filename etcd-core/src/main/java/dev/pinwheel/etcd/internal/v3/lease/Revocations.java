@@ -2,6 +2,7 @@ package dev.pinwheel.etcd.internal.v3.lease;
 
 import dev.pinwheel.etcd.EtcdException;
 import dev.pinwheel.etcd.RefusedException;
+import dev.pinwheel.etcd.RefusedException.Reason;
 import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.runtime.Futures;
 import dev.pinwheel.etcd.internal.runtime.Mailbox;
@@ -28,7 +29,7 @@ final class Revocations {
     private static final int MAX_AT_ONCE = 16;
     private static final Duration GRANT_UNDER_WAY = Duration.ofSeconds(2);
 
-    /** About five minutes. A user without any right is denied even after the end of the lease. */
+    /** At least five minutes. A user without any right is denied even after the end of the lease. */
     private static final int MAX_REFUSALS = 100;
 
     private final Calls calls;
@@ -175,31 +176,37 @@ final class Revocations {
         return request;
     }
 
-    /** Returns false if no member has answered, so that the revocation has to wait with the others. */
+    /** Returns false if the failure concerns all leases, so that the revocation has to wait with the others. */
     private boolean settle(long id, @Nullable Throwable failure) {
-        if (failure instanceof EtcdException && !(failure instanceof RefusedException)) {
+        if (failure instanceof RefusedException refused) {
+            int refusals = countRefusal(id, refused);
+            if (refused.reason() == Reason.PERMISSION_DENIED) {
+                // The user may have the rights for the keys of other leases.
+                calls.timer().after(Retries.pause(refusals, calls.random()), () -> enqueue(id));
+                return true;
+            }
+        }
+        if (failure instanceof EtcdException) {
             return !open.containsKey(id);
         }
-        if (failure instanceof RefusedException refused) {
-            repeatLater(id, refused);
-        } else if (open.remove(id) != null && failure != null) {
+        if (open.remove(id) != null && failure != null) {
             Futures.log(failure);
         }
         return true;
     }
 
     /** A right or a valid token may come back, and until then the keys of the lease block others. */
-    private void repeatLater(long id, RefusedException refused) {
-        Integer refusals = open.get(id);
+    private int countRefusal(long id, RefusedException refused) {
+        Integer refusals = open.computeIfPresent(id, (unused, count) -> count < MAX_REFUSALS ? count + 1 : null);
         if (refusals == null) {
-            return;
-        } else if (refusals == 0) {
+            return MAX_REFUSALS;
+        }
+        if (refusals == 1) {
             LOG.log(
                     Level.WARNING,
                     LeaseOperations.name(id) + " cannot be revoked now, and may have to end by itself: "
                             + refused.getMessage());
         }
-        open.computeIfPresent(id, (unused, count) -> count < MAX_REFUSALS ? count + 1 : null);
-        calls.timer().after(Retries.pause(refusals + 1, calls.random()), () -> enqueue(id));
+        return refusals;
     }
 }

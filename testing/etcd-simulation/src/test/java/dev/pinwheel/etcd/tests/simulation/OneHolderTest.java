@@ -22,11 +22,13 @@ import dev.pinwheel.etcd.v3.lease.Lease;
 import dev.pinwheel.etcd.v3.lease.Session;
 import dev.pinwheel.etcd.v3.lock.Elections;
 import dev.pinwheel.etcd.v3.lock.Lock;
+import dev.pinwheel.etcd.v3.lock.Locks;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -384,6 +386,29 @@ class OneHolderTest {
 
             assertThat(world.awaitUntil(() -> keysOf(world).isEmpty(), ofSeconds(5)))
                     .isTrue();
+        });
+    }
+
+    @Test
+    void releases_whoseNewTokensAreRefused_takeTurns() {
+        World.run(WorldOptions.of(1).withLogin(true), world -> {
+            Locks locks = world.client("a").locks();
+            List<Lock> held = IntStream.range(0, 20)
+                    .mapToObj(i -> locks.acquire("it" + i))
+                    .toList();
+            AtomicInteger revocations = new AtomicInteger();
+            world.mishaps(request -> {
+                world.cluster().expireTokens();
+                revocations.addAndGet(request.method().equals("Lease/LeaseRevoke") ? 1 : 0);
+                return Mishap.NONE;
+            });
+            held.forEach(Lock::close);
+            world.sleep(ofSeconds(5));
+            revocations.set(0);
+
+            world.sleep(ofSeconds(4));
+
+            assertThat(revocations).hasValueBetween(1, 12);
         });
     }
 
