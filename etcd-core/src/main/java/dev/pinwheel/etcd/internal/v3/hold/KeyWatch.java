@@ -32,6 +32,7 @@ public final class KeyWatch {
     private long changed; // That of the last event, which can come before the response to the same write.
     private boolean isDue;
     private boolean isRefused; // Until the next read begins, or a response shows the key.
+    private boolean wasRefused;
     private int failures;
 
     /**
@@ -80,7 +81,10 @@ public final class KeyWatch {
         readAfter(Retries.pause(++failures, services.environment().random()), false);
     }
 
-    /** The user may not read the key. That can change, so more calls do not put off the next read. */
+    /**
+     * The user may not read the key. More calls do not put off the next read, which comes soon if the user's role may
+     * only be away for a while.
+     */
     public void refused() {
         if (isRefused) {
             return;
@@ -89,7 +93,12 @@ public final class KeyWatch {
         stop();
         isDue = false;
         changed = 0;
-        readRegularly();
+        if (known == 0 && wasRefused) {
+            readRegularly();
+        } else {
+            failed();
+        }
+        wasRefused = true;
     }
 
     public void stop() {

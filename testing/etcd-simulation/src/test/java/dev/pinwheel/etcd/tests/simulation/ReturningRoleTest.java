@@ -30,7 +30,8 @@ class ReturningRoleTest {
         World.run(LEAST_RIGHTS, world -> {
             register(world, ofSeconds(6));
             world.cluster().setRole("a", false);
-            world.cluster().revoke(world.history().current().values().iterator().next().lease());
+            world.cluster()
+                    .revoke(world.history().current().values().iterator().next().lease());
             world.sleep(ofSeconds(5));
             world.cluster().put(KEY, "foreign");
             long revision = world.history().revision();
@@ -63,7 +64,8 @@ class ReturningRoleTest {
                 return Mishap.NONE;
             });
 
-            world.cluster().revoke(world.history().current().values().iterator().next().lease());
+            world.cluster()
+                    .revoke(world.history().current().values().iterator().next().lease());
 
             assertThat(world.awaitUntil(() -> !world.history().current().isEmpty(), ofSeconds(5)))
                     .isTrue();
@@ -82,6 +84,40 @@ class ReturningRoleTest {
                 world.sleep(ofSeconds(10));
                 registration.update(Bytes.utf8("value " + i));
             }
+
+            world.cluster().delete(KEY);
+
+            assertThat(world.awaitUntil(() -> !world.history().current().isEmpty(), ofSeconds(1)))
+                    .isTrue();
+        });
+    }
+
+    @Test
+    void registration_afterADeniedRead_watchesAgainSoon() {
+        World.run(LEAST_RIGHTS, world -> {
+            register(world, ofSeconds(60));
+            world.sleep(ofSeconds(29));
+            world.cluster().setRole("a", false);
+            world.sleep(ofSeconds(2));
+            world.cluster().setRole("a", true);
+
+            world.cluster().delete(KEY);
+
+            assertThat(world.awaitUntil(() -> !world.history().current().isEmpty(), ofSeconds(5)))
+                    .isTrue();
+        });
+    }
+
+    @Test
+    void registration_whoseRoleReturnsDuringRegister_watches() {
+        World.run(LEAST_RIGHTS, world -> {
+            world.mishaps(request -> {
+                world.cluster().setRole("a", !request.method().equals("KV/Txn"));
+                return Mishap.NONE;
+            });
+            register(world, ofSeconds(60));
+            world.mishaps(request -> Mishap.NONE);
+            world.cluster().setRole("a", true);
 
             world.cluster().delete(KEY);
 
