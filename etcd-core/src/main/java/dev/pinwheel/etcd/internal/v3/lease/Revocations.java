@@ -29,7 +29,7 @@ final class Revocations {
     private static final int MAX_AT_ONCE = 16;
     private static final Duration GRANT_UNDER_WAY = Duration.ofSeconds(2);
 
-    /** At least five minutes. A user without any right is denied even after the end of the lease. */
+    /** About five minutes for one lease. A user without any right is denied even after the end of the lease. */
     private static final int MAX_REFUSALS = 100;
 
     private final Calls calls;
