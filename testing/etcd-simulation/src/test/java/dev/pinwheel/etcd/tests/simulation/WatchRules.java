@@ -29,8 +29,10 @@ final class WatchRules {
     /** A member has ended a watch of a client, because it was too busy to keep that watch ahead of a compaction. */
     record Overtaken(String client, Duration time) {}
 
-    /** How long a watch can wait after several gaps in a row (V4.1). */
-    private static final Duration LONGEST_PAUSE = Duration.ofMillis(6_400);
+    /** A watch waits after a gap, and twice as long after each further one (V4.1). */
+    private static final Duration FIRST_PAUSE = Duration.ofMillis(50);
+
+    private static final int MAX_DOUBLINGS = 7;
 
     private final Judge judge;
 
@@ -77,6 +79,7 @@ final class WatchRules {
         private final Past past;
         private final List<Change> changes;
         private int next;
+        private int gaps;
 
         /** Until its first delivery, a watch from now on may have started earlier than {@link #start} says. */
         private boolean isStartOpen;
@@ -173,7 +176,8 @@ final class WatchRules {
                     snapshot);
             skipTo(revision);
             if (snapshot.afterGap()) {
-                created = moment.time().plus(LONGEST_PAUSE).plus(Trouble.SOON);
+                Duration pause = FIRST_PAUSE.multipliedBy(1L << Math.min(gaps++, MAX_DOUBLINGS));
+                created = moment.time().plus(pause).plus(Trouble.SOON);
             }
         }
 
