@@ -19,6 +19,9 @@ public final class KeyWatch {
     /** A watch can miss a restore, and some versions of etcd lose a deletion after a compaction. */
     private static final Duration MAX_WAIT = Duration.ofSeconds(30);
 
+    /** For how many refusals in a row a role may only be away: about five minutes. */
+    private static final int MAX_QUICK_READS = 100;
+
     private final LeaseServices services;
     private final WatchedRange range;
     private final boolean isAligned;
@@ -32,7 +35,7 @@ public final class KeyWatch {
     private long changed; // That of the last event, which can come before the response to the same write.
     private boolean isDue;
     private boolean isRefused; // Until the next read begins, or a response shows the key.
-    private boolean wasRefused;
+    private int refusals; // Since a response has shown the key.
     private int failures;
 
     /**
@@ -70,6 +73,7 @@ public final class KeyWatch {
     public void seenAt(WatchPosition position) {
         known = position.revision();
         isRefused = false;
+        refusals = 0;
         readRegularly();
         if (watch == null) {
             watch = new Changes(position);
@@ -93,12 +97,21 @@ public final class KeyWatch {
         stop();
         isDue = false;
         changed = 0;
-        if (known == 0 && wasRefused) {
-            readRegularly();
-        } else {
+        int quickReads = known == 0 ? 1 : MAX_QUICK_READS;
+        if (++refusals <= quickReads) {
             failed();
+        } else {
+            readRegularly();
         }
-        wasRefused = true;
+    }
+
+    /**
+     * Returns whether it is time to check again that the user may not read the key. The read stays due until the check
+     * is {@link #refused}.
+     */
+    public boolean beginCheck() {
+        isRefused &= !isDue;
+        return isDue;
     }
 
     public void stop() {

@@ -72,6 +72,11 @@ final class FollowedKey {
         return !mayRead && !mayWrite;
     }
 
+    /** An update begins. Updates can leave no time for a read, so its condition shows whether the user may read. */
+    void updateBegins() {
+        mayRead = mayRead || watch.beginCheck();
+    }
+
     /** The user may write, so the next write tries its condition again. */
     void writeAllowed() {
         mayWrite = true;

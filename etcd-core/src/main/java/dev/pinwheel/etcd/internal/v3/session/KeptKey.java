@@ -142,6 +142,9 @@ final class KeptKey {
         if (change == null && !wasWritten) {
             return; // The first write was cancelled.
         }
+        if (change != null && !change.hasBegun()) {
+            key.updateBegins();
+        }
         Optional<Calls> caller = Optional.ofNullable(change).map(KeyChange::begin);
         if (lease == null) {
             send(host.lease(caller), this::granted, failure -> fail(failure, change));

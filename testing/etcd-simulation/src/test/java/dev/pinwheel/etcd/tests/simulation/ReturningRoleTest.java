@@ -126,6 +126,55 @@ class ReturningRoleTest {
         });
     }
 
+    @Test
+    void registration_withOverlappingUpdates_usesConditionsAgain() {
+        World.run(LEAST_RIGHTS, world -> {
+            Registration registration = register(world, ofSeconds(60));
+            world.cluster().slowDisk(Duration.ofMillis(50));
+            world.sleep(ofSeconds(29));
+            world.cluster().setRole("a", false);
+            world.sleep(ofSeconds(2));
+            world.cluster().setRole("a", true);
+            Duration end = world.now().plusSeconds(10);
+            for (int i = 0; i < 2; i++) {
+                world.spawn("a", () -> {
+                    while (world.now().compareTo(end) < 0) {
+                        registration.update(Bytes.utf8("value " + world.now()));
+                    }
+                    return true;
+                });
+            }
+            world.sleep(ofSeconds(5));
+
+            AtomicInteger plainPuts = new AtomicInteger();
+            world.mishaps(request -> {
+                plainPuts.addAndGet(request.method().equals("KV/Put") ? 1 : 0);
+                return Mishap.NONE;
+            });
+            world.sleep(ofSeconds(6));
+
+            assertThat(plainPuts).hasValue(0);
+        });
+    }
+
+    @Test
+    void registration_whoseRoleStaysAway_readsOnlyEvery30Seconds() {
+        World.run(LEAST_RIGHTS, world -> {
+            register(world, Duration.ofHours(1));
+            world.cluster().setRole("a", false);
+            world.sleep(Duration.ofMinutes(8));
+            AtomicInteger reads = new AtomicInteger();
+            world.mishaps(request -> {
+                reads.addAndGet(Set.of("KV/Txn", "KV/Range").contains(request.method()) ? 1 : 0);
+                return Mishap.NONE;
+            });
+
+            world.sleep(Duration.ofMinutes(1));
+
+            assertThat(reads).hasValue(2);
+        });
+    }
+
     private static Registration register(World world, Duration ttl) {
         return world.keep(world.client("a").leases().register(Put.of(KEY, "own"), ttl));
     }
