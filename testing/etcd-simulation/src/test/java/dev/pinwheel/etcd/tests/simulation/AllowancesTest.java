@@ -7,6 +7,7 @@ import dev.pinwheel.etcd.Outcome;
 import dev.pinwheel.etcd.RefusedException;
 import dev.pinwheel.etcd.tests.simulation.Script.At;
 import dev.pinwheel.etcd.tests.simulation.Script.AtRequest;
+import dev.pinwheel.etcd.tests.simulation.Script.AtRequestAfter;
 import dev.pinwheel.etcd.tests.simulation.Script.Disturb;
 import dev.pinwheel.etcd.tests.simulation.Script.Hit;
 import dev.pinwheel.etcd.tests.simulation.Script.Step;
@@ -29,6 +30,9 @@ import org.junit.jupiter.api.Test;
 class AllowancesTest {
     private static final String FAILS = "a call fails while the cluster works";
     private static final View ONCE = new View(false, false, 0, View.Writes.ONCE);
+    private static final View FUTURES = new View(true, false, 0, View.Writes.PLAIN);
+    private static final View IN_NAMESPACE = new View(false, true, 0, View.Writes.PLAIN);
+    private static final View FUTURES_IN_NAMESPACE = new View(true, true, 0, View.Writes.PLAIN);
 
     /** A seed with which the client has only two permits. */
     private static final long FEW_PERMITS = 4;
@@ -320,22 +324,68 @@ class AllowancesTest {
 
     @Test
     void watch_mayMeetACompactionAgainAfterItsSnapshot() {
-        View inNamespace = new View(false, true, 0, View.Writes.PLAIN);
         Usage watches = Usage.named("watchesOfOneRange");
         View once = new View(false, true, 0, View.Writes.ONCE);
-        View futures = new View(true, true, 0, View.Writes.PLAIN);
 
         Run.Result result = allowed(
                 WorldOptions.random(1798423395),
-                new Step(new At(9_388), "b", new Use(watches, inNamespace, 619)),
+                new Step(new At(9_388), "b", new Use(watches, IN_NAMESPACE, 619)),
                 new Step(new At(9_389), "c", new Use(Usage.named("mirror"), View.PLAIN, 56)),
                 new Step(new AtRequest(27), "b", new Disturb(Fault.COMPACT_EAGERLY, 484)),
                 new Step(new At(12_200), "b", new Disturb(Fault.SLOW_NETWORK, 0)),
                 new Step(new At(12_200), "b", new Use(Usage.named("manyPutsAtOnce"), once, 195)),
-                new Step(new At(12_203), "a", new Use(Usage.named("mirror"), futures, 986)),
-                new Step(new At(12_206), "c", new Use(watches, inNamespace, 526)));
+                new Step(new At(12_203), "a", new Use(Usage.named("mirror"), FUTURES_IN_NAMESPACE, 986)),
+                new Step(new At(12_206), "c", new Use(watches, IN_NAMESPACE, 526)));
 
         assertUses(result, Allowance.COMPACTED_POSITION);
+    }
+
+    @Test
+    void lease_mayCountFromTheReadThatSettlesItsGrant() {
+        Usage grant = Usage.named("grant");
+
+        Run.Result result = allowed(
+                WorldOptions.random(1798437490),
+                new Step(new At(1), "a", new Use(grant, FUTURES, 37)),
+                new Step(new At(33), "b", new Hit(Mishap.HELD, 1)),
+                new Step(new AtRequestAfter(34, 2), "b", new Disturb(Fault.CUT_OFF_MEMBER, 496)),
+                new Step(new At(35), "b", new Use(grant, FUTURES, 594)),
+                new Step(new At(36), "b", new Use(grant, View.PLAIN, 276)),
+                new Step(new At(44), "b", new Disturb(Fault.STOP_MEMBER, 954)),
+                new Step(new AtRequest(31), "b", new Disturb(Fault.PAUSE, 429)),
+                new Step(new At(172), "b", new Hit(Mishap.HELD, 0)),
+                new Step(new At(172), "b", new Use(Usage.named("watchesOfOneRange"), FUTURES_IN_NAMESPACE, 782)),
+                new Step(new At(205), "a", new Use(grant, IN_NAMESPACE, 567)),
+                new Step(new At(208), "a", new Use(grant, View.PLAIN, 16)));
+
+        result.past().extensions.clear();
+
+        assertThat(result.violations())
+                .extracting(Judge.Violation::rule)
+                .contains("a holder has less than its margin to stop");
+    }
+
+    @Test
+    void idleClient_mayOpenTheWatchesOfItsWaitersAgain() {
+        Usage campaign = Usage.named("campaign");
+
+        Run.Result result = allowed(
+                WorldOptions.random(1798443483).withDays(Set.of(Day.SIGNED_TOKENS, Day.SLOW_RESPONSES)),
+                new Step(new At(5_068), "c", new Disturb(Fault.SLOW_NETWORK, 552)),
+                new Step(new At(5_582), "c", new Use(campaign, FUTURES, 835)),
+                new Step(new At(6_293), "c", new Use(campaign, FUTURES, 4)),
+                new Step(new At(19_281), "c", new Use(campaign, FUTURES_IN_NAMESPACE, 804)),
+                new Step(new At(19_281), "c", new Use(campaign, FUTURES, 186)));
+
+        assertThat(result.judgement().counts()).containsKey("idle clients");
+    }
+
+    @Test
+    void waiter_mayWaitBehindAKeyThatARestoreHasBroughtBack() {
+        Run.Result result = Run.of(RandomScripts.of(1798441831));
+
+        assertThat(result.violations()).isEmpty();
+        assertUses(result, Allowance.DEAD_WAITER);
     }
 
     private static boolean uses(Run.Result result, Allowance allowance) {

@@ -32,6 +32,9 @@ final class IdleRules {
     /** A new token, a new stream, and the watches on it. */
     private static final int ONCE = 6;
 
+    /** A contender watches its own key and the one before it, and has to create these watches on that stream, too. */
+    private static final int FOR_A_CONTENDER = 2;
+
     /**
      * An observer of an election reads every 5 s. If its watch is behind that read, it asks for progress a few times.
      */
@@ -70,11 +73,16 @@ final class IdleRules {
         long observers = judge.journal.calls.stream()
                 .filter(call -> call.client.equals(client) && call.name.equals("observe") && call.start.isBefore(to))
                 .count();
+        long waiting = judge.journal.calls.stream()
+                .filter(call -> call.client.equals(client) && call.contendsFor.isPresent())
+                .filter(call -> call.start.isBefore(to) && !call.end.isBefore(to))
+                .count();
         judge.count("idle clients");
         judge.require(
                 count
                         <= ONCE
                                 + FOR_AN_OBSERVER * observers
+                                + FOR_A_CONTENDER * waiting
                                 + IN_A_SECOND * to.minus(from).toMillis() / 1000,
                 EVERYTHING_ENDS,
                 judge.journal.disturbances.isEmpty()

@@ -176,7 +176,12 @@ final class RecipeRules {
                         && kind.keys(past, revision, "waiting/").stream()
                                 .filter(key -> key.createRevision() < own.createRevision())
                                 .anyMatch(key -> journal.wasClosedInTrouble(writerOf(key))
-                                        || past.grantedAgain.contains(key.leaseId())));
+                                        || past.grantedAgain.contains(key.leaseId())
+                                        || isFromBackup(key)));
+    }
+
+    private boolean isFromBackup(KeyValue key) {
+        return journal.restored.hasCome() && key.createRevision() <= journal.restored.revision();
     }
 
     private void checkOrderOfPermits(Past.Change change) {
