@@ -40,7 +40,7 @@ record SearchOptions(
             }
         }
         long minutes = numbers.isEmpty() ? DEFAULT_MINUTES : numbers.get(0);
-        long firstSeed = numbers.size() < 2 ? Instant.now().getEpochSecond() : numbers.get(1);
+        long firstSeed = numbers.size() < 2 ? Instant.now().toEpochMilli() : numbers.get(1);
         return new SearchOptions(
                 Duration.ofSeconds(count(values, "--seconds").orElse(minutes * 60)),
                 values.containsKey("--seed") ? Long.parseLong(values.get("--seed")) : firstSeed,
