@@ -388,6 +388,45 @@ class AllowancesTest {
         assertUses(result, Allowance.DEAD_WAITER);
     }
 
+    @Test
+    void onceWrite_mayFailIfNoEndpointTakesIt() {
+        Run.Result result = allowed(
+                WorldOptions.of(1).withMembers(1),
+                new Step(new At(100), "a", new Use(Usage.named("putsInARow"), ONCE, 658)),
+                new Step(new At(20_000), "a", new Hit(Mishap.NOT_SENT, 1)),
+                new Step(new At(20_000), "a", new Use(Usage.named("putsInARow"), ONCE, 203)));
+
+        assertUses(result, Allowance.ALL_ENDPOINTS);
+    }
+
+    @Test
+    void read_mayWaitInVainBehindManyWritesOnASlowDisk() {
+        Run.Result result = allowed(
+                WorldOptions.random(1798441522146L),
+                new Step(new AtRequestAfter(21_742, 2), "a", new Disturb(Fault.SLOW_DISK, 78)),
+                new Step(new At(21_742), "a", new Use(Usage.named("semaphore"), IN_NAMESPACE, 498)),
+                new Step(new At(21_747), "c", new Use(Usage.named("watchesOfOneRange"), FUTURES_IN_NAMESPACE, 916)),
+                new Step(new At(21_750), "c", new Use(Usage.named("manyPutsAtOnce"), FUTURES_IN_NAMESPACE, 681)));
+
+        assertUses(result, Allowance.OVERLOAD);
+    }
+
+    @Test
+    void joinedPut_mayRunOutOfTimeWhileItsTransactionIsHalved() {
+        Usage puts = Usage.named("joinedPuts");
+        View futures = new View(true, true, 0, View.Writes.ONCE, true);
+
+        Run.Result result = allowed(
+                WorldOptions.random(1798441522781L).withDays(Set.of(Day.LEAST_RIGHTS, Day.SLOW_LOGINS)),
+                new Step(new At(372), "a", new Disturb(Fault.ROTATE_CONNECTIONS, 964)),
+                new Step(new At(468), "a", new Use(puts, futures, 563)),
+                new Step(new At(469), "a", new Use(puts, futures, 502)),
+                new Step(new AtRequestAfter(636, 4), "b", new Disturb(Fault.SLOW_NETWORK, 952)),
+                new Step(new At(638), "b", new Use(puts, new View(false, true, 0, View.Writes.ONCE, true), 258)));
+
+        assertUses(result, Allowance.HALVED_TRANSACTION);
+    }
+
     private static boolean uses(Run.Result result, Allowance allowance) {
         return result.judgement().counts().containsKey("allowed: " + allowance.text);
     }

@@ -1,6 +1,8 @@
 package dev.pinwheel.etcd.tests.simulation;
 
+import dev.pinwheel.etcd.ClusterException;
 import dev.pinwheel.etcd.Outcome;
+import dev.pinwheel.etcd.RefusedException;
 import dev.pinwheel.etcd.tests.simulation.Disturbance.Kind;
 import java.time.Duration;
 import java.util.Optional;
@@ -100,6 +102,7 @@ final class Excuses {
                 .or(() -> when(hasTriedAllEndpoints(), Allowance.ALL_ENDPOINTS))
                 .or(() -> when(waitsForOnlyEndpoint(), Allowance.ONLY_ENDPOINT))
                 .or(() -> when(trouble.costsMoreThan(time().minus(ownTime())), Allowance.NO_TIME_LEFT))
+                .or(() -> when(trouble.has(Kind.GOAWAYS) && isJoinedWithRefusedPut(), Allowance.HALVED_TRANSACTION))
                 .or(() -> when(hasSlowWork(), Allowance.SLOW_WORK))
                 .or(() -> when(
                         needsWatch && !Trouble.isCalm(journal, call.client, call.start.time()), Allowance.LATE_WATCH));
@@ -121,6 +124,21 @@ final class Excuses {
                                 .reduce(Duration.ZERO, Duration::plus)
                                 .compareTo(time().minus(OWN_TIME))
                         > 0;
+    }
+
+    /** The halves of a refused transaction are sent one after the other, and each can meet a closing connection. */
+    private boolean isJoinedWithRefusedPut() {
+        return call.view.joinsPuts()
+                && call.name.equals("put")
+                && callsAtTheSameTime()
+                        .filter(other -> other.view.joinsPuts())
+                        .anyMatch(other -> other.failure.orElse(null) instanceof RefusedException);
+    }
+
+    private Stream<Call> callsAtTheSameTime() {
+        return journal.calls.stream()
+                .filter(other -> other.client.equals(call.client))
+                .filter(other -> !other.end.isBefore(call.start) && !call.end.isBefore(other.start));
     }
 
     private Duration ownTime() {
@@ -206,18 +224,21 @@ final class Excuses {
     private boolean hasTriedAllEndpoints() {
         boolean areAllTried =
                 trouble.setbacks() >= journal.targets || (trouble.setbacks() > 0 && trouble.has(Kind.GOAWAYS));
-        return (journal.targets == 1 && trouble.has(Kind.FAULTY_MEMBER)) || (areAllTried && !isRepeatedUntilDeadline());
+        boolean wasNotSent = call.failure.orElse(null) instanceof ClusterException failure
+                && failure.outcome() == Outcome.NOT_APPLIED;
+        return (journal.targets == 1 && trouble.has(Kind.FAULTY_MEMBER))
+                || (areAllTried && (wasNotSent || !isRepeatedUntilDeadline()));
     }
 
-    /** A client with two permits has none left while two of its requests are slow. */
+    /** A client has no permit left while its requests are slow: two if it has few permits, or else hundreds. */
     private boolean waitsForPermit() {
+        if (trouble.has(Kind.OVERLOAD) && trouble.has(Kind.SLOW_DISK)) {
+            return true;
+        }
         return journal.settings.get(call.client).hasFewPermits()
                 && call.start.isBefore(journal.recovered)
                 && (!trouble.isEmpty()
-                        || journal.calls.stream()
-                                        .filter(other -> other.client.equals(call.client))
-                                        .filter(other ->
-                                                !other.end.isBefore(call.start) && !call.end.isBefore(other.start))
+                        || callsAtTheSameTime()
                                         .mapToInt(Excuses::requestsAtOnce)
                                         .sum()
                                 > MANY_CALLS);
