@@ -25,6 +25,9 @@ import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The judge allows what no client can prevent, and objects to the same history without its cause. */
 class AllowancesTest {
@@ -425,6 +428,35 @@ class AllowancesTest {
                 new Step(new At(638), "b", new Use(puts, new View(false, true, 0, View.Writes.ONCE, true), 258)));
 
         assertUses(result, Allowance.HALVED_TRANSACTION);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "1798441529657, BEHIND_UNSETTLED", // The watch that reads a guard's history is on a silent stream.
+        "1798441531364, NO_TIME_LEFT" // The first login is at a member that is cut off.
+    })
+    void rareHistory_needsItsAllowance(long seed, Allowance allowance) {
+        Run.Result result = Run.of(RandomScripts.of(seed));
+
+        assertThat(result.violations()).isEmpty();
+        assertUses(result, allowance);
+    }
+
+    @Test
+    void login_atALostMemberAfterAGoAway_isSilent() {
+        Run.Result result = Run.of(RandomScripts.of(1798441530383L));
+
+        assertThat(result.violations()).isEmpty();
+        assertThat(result.journal().disturbances).anyMatch(one -> one.kind() == Disturbance.Kind.SILENT_LOGIN);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {1798441529591L, 1798441532385L})
+    void idleClient_mayCheckItsSessionsAndMirrors(long seed) {
+        Run.Result result = Run.of(RandomScripts.of(seed));
+
+        assertThat(result.violations()).isEmpty();
+        assertThat(result.judgement().counts()).containsKey("idle clients");
     }
 
     private static boolean uses(Run.Result result, Allowance allowance) {

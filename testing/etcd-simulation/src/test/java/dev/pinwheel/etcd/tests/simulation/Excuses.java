@@ -23,6 +23,9 @@ final class Excuses {
     /** A call leaves a member that is cut off only after this time. */
     private static final Duration UNNOTICED = Duration.ofSeconds(1);
 
+    /** A login may only be slow, so the client waits this long before it asks whether the member has a quorum. */
+    private static final Duration LOGIN_BEFORE_PROBE = Duration.ofSeconds(2);
+
     /** With two permits on a slow network, more calls at once do not fit into a deadline. */
     private static final int MANY_CALLS = 10;
 
@@ -142,6 +145,22 @@ final class Excuses {
     }
 
     private Duration ownTime() {
+        return timeForRequests().plus(logsInAtFaultyMember() ? LOGIN_BEFORE_PROBE : Duration.ZERO);
+    }
+
+    private boolean logsInAtFaultyMember() {
+        return trouble.has(Kind.FAULTY_MEMBER)
+                && logins().anyMatch(sent -> !call.start.isAfter(sent) && !call.end.isBefore(sent));
+    }
+
+    private Stream<Duration> logins() {
+        return journal.notes(IdleRules.Sent.class).stream()
+                .filter(sent ->
+                        sent.client().equals(call.client) && sent.method().equals("Auth/Authenticate"))
+                .map(IdleRules.Sent::time);
+    }
+
+    private Duration timeForRequests() {
         return isRead(call)
                 ? OWN_TIME
                 : (trouble.has(Kind.SLOW_DISK) ? OWN_TIME_ON_SLOW_DISK : OWN_TIME)
@@ -171,11 +190,7 @@ final class Excuses {
         Stream<Duration> grants = past.leases.values().stream()
                 .filter(lease -> lease.client().equals(call.client))
                 .map(lease -> lease.renewals().first());
-        Stream<Duration> logins = journal.notes(IdleRules.Sent.class).stream()
-                .filter(sent ->
-                        sent.client().equals(call.client) && sent.method().equals("Auth/Authenticate"))
-                .map(IdleRules.Sent::time);
-        return Stream.concat(grants, logins)
+        return Stream.concat(grants, logins())
                 .noneMatch(asked -> asked.compareTo(earliest) >= 0 && !call.end.isBefore(asked));
     }
 

@@ -109,6 +109,7 @@ final class FailureRules {
         boolean isUnanswered = call.view.isOnce() && trouble.setbacks() > 0 && failure instanceof ClusterException;
         return judge.allows(Allowance.OUTRUN, isOutrun(failure))
                 || judge.allows(Allowance.BEHIND_SAME_KEY, trouble.setbacks() > 0 && isBehindSameKey(failure))
+                || judge.allows(Allowance.BEHIND_UNSETTLED, isBehindUnsettled(failure))
                 || judge.allows(Allowance.MOVED_MEMBERS, findsNoMember(failure))
                 || (isUnanswered && call.settled().isEmpty() && judge.excusesLostGuard(call.client, call.end.time()))
                 || judge.allows(
@@ -145,6 +146,18 @@ final class FailureRules {
                         .filter(other -> other.start.isAfter(earliest) && !other.start.isAfter(call.start.time()))
                         .filter(other -> !other.hasReturned() && !other.isDenied())
                         .anyMatch(other -> !Collections.disjoint(keysPutBy(other), keysPutBy(call)));
+    }
+
+    /** The client reads the history of a deleted guard with a watch, and leaves a silent stream only late. */
+    private boolean isBehindUnsettled(Throwable failure) {
+        Duration earliest = call.start.time().minus(Trouble.SILENT_STREAM);
+        return String.valueOf(failure.getMessage()).contains("whether earlier writes of this client were applied")
+                && !judge.past.guardDeletions.isEmpty()
+                && journal.calls.stream()
+                        .filter(other -> other.client.equals(call.client) && other.view.isOnce())
+                        .filter(other -> other.end.isAfter(earliest) && !call.end.isBefore(other.end))
+                        .filter(other -> other.outcome().equals(Optional.of(Outcome.UNKNOWN)))
+                        .anyMatch(other -> Trouble.of(journal, other).has(Kind.SILENT_ATTEMPT));
     }
 
     private static List<Bytes> keysPutBy(Call call) {

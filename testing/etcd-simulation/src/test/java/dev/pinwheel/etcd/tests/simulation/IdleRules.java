@@ -40,6 +40,9 @@ final class IdleRules {
      */
     private static final int FOR_AN_OBSERVER = 8;
 
+    /** So does a mirror, but the watches of a stream share their requests for progress. */
+    private static final int FOR_A_MIRROR = 2;
+
     private IdleRules() {}
 
     static void check(Judge judge) {
@@ -77,12 +80,20 @@ final class IdleRules {
                 .filter(call -> call.client.equals(client) && call.contendsFor.isPresent())
                 .filter(call -> call.start.isBefore(to) && !call.end.isBefore(to))
                 .count();
+        long mirrors = judge.journal.calls.stream()
+                .filter(call -> call.client.equals(client) && call.name.equals("mirror") && call.start.isBefore(to))
+                .count();
+        long keys = judge.journal.registrations.stream() // Each is read every 30 s.
+                .filter(key -> key.opening().client.equals(client) && key.closing.isAfter(from))
+                .count();
         judge.count("idle clients");
         judge.require(
                 count
                         <= ONCE
                                 + FOR_AN_OBSERVER * observers
                                 + FOR_A_CONTENDER * waiting
+                                + FOR_A_MIRROR * mirrors
+                                + keys
                                 + IN_A_SECOND * to.minus(from).toMillis() / 1000,
                 EVERYTHING_ENDS,
                 judge.journal.disturbances.isEmpty()

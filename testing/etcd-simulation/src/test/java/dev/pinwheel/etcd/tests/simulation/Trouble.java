@@ -28,7 +28,7 @@ record Trouble(List<Disturbance> disturbances, Duration from, Duration to) {
     private static final Duration COMEBACK = Duration.ofSeconds(10);
 
     /** How long a stream can be silent before its client replaces it, if that has happened before (V2.4). */
-    private static final Duration SILENT_STREAM = Duration.ofSeconds(35);
+    static final Duration SILENT_STREAM = Duration.ofSeconds(35);
 
     /** Returns the trouble of a client. After the recovery it has none, although some faults stay. */
     static Trouble of(Journal journal, String client, Duration from, Duration to) {

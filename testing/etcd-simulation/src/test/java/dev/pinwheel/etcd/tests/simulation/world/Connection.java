@@ -55,7 +55,7 @@ final class Connection {
 
     /** Returns whether it is silent, and no probe can show that, because probes use a new connection. */
     boolean isBeyondProbes() {
-        return isSilent && hasGoAway;
+        return hasGoAway && (isSilent || (member.isGivenUp && (member.isFrozen() || member.isCutOff)));
     }
 
     boolean isSilent() {
