@@ -148,8 +148,10 @@ final class Excuses {
         return timeForRequests().plus(logsInAtFaultyMember() ? LOGIN_BEFORE_PROBE : Duration.ZERO);
     }
 
+    /** Other calls have the time for that. An exactly-once write keeps a third of it for its fence. */
     private boolean logsInAtFaultyMember() {
-        return trouble.has(Kind.FAULTY_MEMBER)
+        return isOnce()
+                && trouble.has(Kind.FAULTY_MEMBER)
                 && logins().anyMatch(sent -> !call.start.isAfter(sent) && !call.end.isBefore(sent));
     }
 
