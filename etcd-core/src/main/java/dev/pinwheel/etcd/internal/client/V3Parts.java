@@ -82,7 +82,9 @@ record V3Parts(
         calls.events().closing();
         leases.notices().close(); // The application knows that it closes the client.
         Calls together = last.asOne();
-        once.close(together);
+        once.close(together.newDeadline()
+                .map(until -> together.within(until.left().dividedBy(3).multipliedBy(2))) // The leases need the rest.
+                .orElse(together));
         leases.leases().close(together); // Also keeps writes from being applied that are not settled.
         kv.watches().close(); // Before the engine, so that the watches report the right reason.
         engine.close();

@@ -56,4 +56,22 @@ class ClosingTimeTest {
             assertThat(world.remains().leases()).containsExactly(id);
         });
     }
+
+    @Test
+    void close_writeThatStaysUnsettled_releasesLocksInTime() {
+        World.run(WorldOptions.of(1).withMembers(1), world -> {
+            EtcdClient client = world.client("a");
+            world.keep(client.locks().acquire("it"));
+            client.kv().exactlyOnce().put("key", "first");
+            world.network().slowDown(Duration.ofMillis(50));
+            world.mishaps(request -> request.method().equals("KV/Txn") ? Mishap.REQUEST_LOST : Mishap.NONE);
+            world.spawn(
+                    "a", () -> catchThrowable(() -> client.kv().exactlyOnce().put("key", "second")));
+            world.sleep(Duration.ofSeconds(1));
+
+            client.close();
+
+            assertThat(world.history().current()).hasSize(1);
+        });
+    }
 }
