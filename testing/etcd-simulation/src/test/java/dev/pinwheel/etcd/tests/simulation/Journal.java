@@ -125,7 +125,10 @@ final class Journal {
     /** Returns whether the client was closed while the cluster may not have worked, so that it could not clean up. */
     boolean wasClosedInTrouble(String client) {
         Duration closing = closingOf(client).time();
-        return hadTrouble
+        boolean hasTooFewPermits = settings.containsKey(client) // For all its revocations within one deadline.
+                && settings.get(client).hasFewPermits()
+                && Trouble.of(this, client, closing, closing).hasSlowResponses();
+        return (hadTrouble || hasTooFewPermits)
                 && recovered.isAfter(closing)
                 && disturbances.stream().anyMatch(one -> one.meets(client, Duration.ZERO, closing.plus(Run.DEADLINE)));
     }
