@@ -82,13 +82,20 @@ record V3Parts(
         calls.events().closing();
         leases.notices().close(); // The application knows that it closes the client.
         Calls together = last.asOne();
-        once.close(together.newDeadline()
-                .map(until -> together.within(until.left().dividedBy(3).multipliedBy(2))) // The leases need the rest.
-                .orElse(together));
+        once.close(timeForWrites(together));
         leases.leases().close(together); // Also keeps writes from being applied that are not settled.
         kv.watches().close(); // Before the engine, so that the watches report the right reason.
         engine.close();
         streamTransport.close();
+    }
+
+    /** A write in doubt can take all the time. If the application has leases, their revocations need a third of it. */
+    private Calls timeForWrites(Calls together) {
+        boolean hasOtherLeases = leases.leases().count() > 1; // One is that of the guards.
+        return together.newDeadline()
+                .filter(until -> hasOtherLeases)
+                .map(until -> together.within(until.left().dividedBy(3).multipliedBy(2)))
+                .orElse(together);
     }
 
     ClientStats clientStats() {

@@ -58,6 +58,22 @@ class ClosingTimeTest {
     }
 
     @Test
+    void close_withoutLocks_waitsForASlowWrite() {
+        World.run(WorldOptions.of(1).withMembers(1), world -> {
+            EtcdClient client = world.client("a");
+            client.kv().exactlyOnce().put("key", "first");
+            world.cluster().slowDisk(Duration.ofMillis(3_600));
+            Job<?> put = world.spawn("a", () -> client.kv().exactlyOnce().put("key", "second"));
+            world.sleep(Duration.ofMillis(50));
+
+            client.close();
+
+            world.sleep(Duration.ofSeconds(10));
+            assertThat(put.result()).isCompleted();
+        });
+    }
+
+    @Test
     void close_writeThatStaysUnsettled_releasesLocksInTime() {
         World.run(WorldOptions.of(1).withMembers(1), world -> {
             EtcdClient client = world.client("a");
