@@ -19,7 +19,7 @@ public final class KeyWatch {
     /** A watch can miss a restore, and some versions of etcd lose a deletion after a compaction. */
     private static final Duration MAX_WAIT = Duration.ofSeconds(30);
 
-    /** For how many refusals in a row a role may only be away: about five minutes. */
+    /** How many refused reads are repeated soon, in case the user's role comes back. They take about five minutes. */
     private static final int MAX_QUICK_READS = 100;
 
     private final LeaseServices services;
@@ -86,8 +86,8 @@ public final class KeyWatch {
     }
 
     /**
-     * The user may not read the key. More calls do not put off the next read, which comes soon if the user's role may
-     * only be away for a while.
+     * Schedules the next read after etcd has denied one. Further calls do not put it off. A user who has never seen the
+     * key probably may only write, and gets only one quick read.
      */
     public void refused() {
         if (isRefused) {
@@ -106,8 +106,8 @@ public final class KeyWatch {
     }
 
     /**
-     * Returns whether it is time to check again that the user may not read the key. The read stays due until the check
-     * is {@link #refused}.
+     * Returns whether a read is due, so that a write with a condition can test the right to read. The read stays due,
+     * unless the caller reports a denial with {@link #refused}.
      */
     public boolean beginCheck() {
         isRefused &= !isDue;

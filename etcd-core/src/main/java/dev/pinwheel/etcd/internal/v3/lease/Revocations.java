@@ -195,7 +195,7 @@ final class Revocations {
         return true;
     }
 
-    /** A right or a valid token may come back, and until then the keys of the lease block others. */
+    /** Returns how often etcd has refused this revocation. Warns the first time, and gives up after the last. */
     private int countRefusal(long id, RefusedException refused) {
         Integer refusals = open.computeIfPresent(id, (unused, count) -> count < MAX_REFUSALS ? count + 1 : null);
         if (refusals == null) {
