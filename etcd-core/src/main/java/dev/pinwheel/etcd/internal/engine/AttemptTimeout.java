@@ -35,6 +35,9 @@ final class AttemptTimeout {
     /** Without evidence, an attempt keeps its place for this time, however small its share of the deadline is (F15). */
     private static final Duration MIN_SHARE = Duration.ofSeconds(2);
 
+    /** A login's attempt that begins later than this is never taken for lost, so a slow one is repeated only once. */
+    private static final Duration FIRST_TRY_OF_LOGIN = Duration.ofSeconds(5);
+
     /** The monitor's usual steps would take more than a share below this. */
     private static final Duration HURRIED_SHARE = Duration.ofSeconds(1);
 
@@ -185,6 +188,7 @@ final class AttemptTimeout {
         if (isWatchedWrite() && hasNewTerm(now)) {
             abort.accept(Abort.NEW_TERM);
         } else if (isInBody ? isBodyOverdue(since, now) : isHeadOverdue(now) && !hasHead) {
+            hasBetterWay = hasBetterWay || isLostLogin();
             abort.accept(isInBody ? Abort.BODY_STALLED : Abort.RESPONSE_TIMEOUT);
         } else {
             checkAfter(now.untilNext(), time);
@@ -233,12 +237,22 @@ final class AttemptTimeout {
             return mayBeSameTerm && hasTime(inAll, isRepeated, now);
         }
         boolean isLastRead = options.purpose() == Purpose.CLUSTER && !kind.isWrite() && !mayMove;
-        return (isLastRead || options.purpose() == Purpose.LOGIN) && hasTime(inAll, false, now);
+        return (isLastRead || (options.purpose() == Purpose.LOGIN && !isLostLogin())) && hasTime(inAll, false, now);
     }
 
     private boolean hasTime(Duration inAll, boolean isHalved, Moment now) {
         return (options.deadline().isPresent() && !isHalved)
                 || !now.hasPassed(inAll.toNanos() / (isHalved ? 2 : 1), startedAt);
+    }
+
+    /** The logins of others would delay the probes, too. A proxy may have lost this one, or its connection (F11.7). */
+    private boolean isLostLogin() {
+        if (options.purpose() != Purpose.LOGIN || !isFlexible()) {
+            return false;
+        }
+        Deadline deadline = options.deadline().orElseThrow();
+        Duration before = deadline.allowed().minusNanos(deadline.endsAt() - startedAt);
+        return before.compareTo(FIRST_TRY_OF_LOGIN) < 0 && connection.evidence().hasOvertaken(startedAt);
     }
 
     /** The member would have applied the write before anything of a newer term. */

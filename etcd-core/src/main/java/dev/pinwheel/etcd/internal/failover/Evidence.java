@@ -23,6 +23,9 @@ public final class Evidence {
     /** A new process loads classes and makes its first TLS handshake, so its first connections get this much more. */
     private static final int COLD_START = 3;
 
+    /** The probe times for which a member must answer quickly before a request without a response counts as lost. */
+    private static final int OVERTAKEN = 20;
+
     private static final long RESOLUTION = Duration.ofMillis(1).toNanos();
     private static final long MAX_LATENESS = Duration.ofMillis(250).toNanos();
     private static final long TIME_PER_BYTE = 4_000; // 2 Mbit/s
@@ -45,6 +48,7 @@ public final class Evidence {
     private final Wait forTerm = new Wait();
     private long term;
     private long termAskedAt;
+    private long lateProbeAt; // When the last late probe ended.
 
     /** The wait for one kind of response. It begins with the first probe, and lasts through all that follow. */
     private final class Wait {
@@ -86,6 +90,7 @@ public final class Evidence {
         this.heardAt = now - Duration.ofSeconds(1).toNanos();
         this.servedAt = heardAt;
         this.readAt = now;
+        this.lateProbeAt = now;
     }
 
     /** Returns the evidence for the connection that replaces this one. Both learn the usual times together. */
@@ -151,6 +156,9 @@ public final class Evidence {
 
     /** A probe has ended, however late. */
     public void probed(Probe probe, Probe.Result result, long sentAt, long now) {
+        if (now - sentAt > probeTime(probe)) {
+            lateProbeAt = now;
+        }
         if (result != Probe.Result.SILENT) {
             heardAt = now;
         }
@@ -248,6 +256,11 @@ public final class Evidence {
      */
     public boolean lacksQuorumFor(long time, Moment now) {
         return forQuorum.lasts(time, now) && now.hasPassed(time, servedAt);
+    }
+
+    /** Whether the member has responded without delay for so long that a request from that time is probably lost. */
+    public boolean hasOvertaken(long sentAt) {
+        return Math.min(heardAt - sentAt, heardAt - lateProbeAt) >= OVERTAKEN * probeTime(Probe.QUORUM);
     }
 
     /** Returns the raft term that the member has now, if it was asked after the given time; otherwise 0. */

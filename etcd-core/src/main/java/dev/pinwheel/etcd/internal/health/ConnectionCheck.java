@@ -139,13 +139,13 @@ final class ConnectionCheck {
 
     private void askForQuorum(boolean isAwaited, long pause, Moment now) {
         probes.dropLateToken(now);
-        if (isAwaited && callsNeedQuorum && now.hasPassed(step(SHORT_PAUSE), evidence.servedAt())) {
+        boolean needsQuorum = callsNeedQuorum && (isAwaited || waiters.has(Waiting.LOGIN));
+        if (needsQuorum && now.hasPassed(step(SHORT_PAUSE), evidence.servedAt())) {
             probes.ask(Probe.QUORUM, pause, now);
         }
         long interval = settings.intervalNanos();
-        boolean waitsLong = hasStreams() || waiters.has(Waiting.LOGIN);
         if (settings.hasQuorumProbes()
-                && (waiters.has(Waiting.LOCAL_READ) || (waitsLong && now.hasPassed(interval, createdAt)))) {
+                && (waiters.has(Waiting.LOCAL_READ) || (hasStreams() && now.hasPassed(interval, createdAt)))) {
             probes.askRegularly(interval, now);
         }
     }

@@ -21,6 +21,7 @@ import dev.pinwheel.etcd.spi.HttpRequest;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
@@ -44,21 +45,55 @@ class SlowMemberTest {
     private final FakeNetwork network = new FakeNetwork(host -> request -> servers.apply(host, request));
     private Duration lineIsFreeAt = Duration.ZERO;
 
+    @ParameterizedTest
+    @CsvSource({"300", "1000", "4000"})
+    void slowLogin_atABusyMember_isSentOnce(int millisOfAProbe) {
+        servers = (host, request) -> {
+            boolean isBusy = sent("Authenticate") > 0 && elapsed().toSeconds() < 30;
+            return isBusy && !FakeMember.is(request, "Authenticate")
+                    ? new Reaction.Late(ofMillis(millisOfAProbe), member.apply(request))
+                    : withLogin(request, ofSeconds(10));
+        };
+        try (EtcdClient client = builder("http://a:1")
+                .credentials("ann", "secret")
+                .deadline(ofSeconds(40))
+                .build()) {
+            client.kv().get("k");
+        }
+        assertThat(sent("Authenticate")).isEqualTo(1);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1", "3"})
+    void lostLogin_whileProbesAreQuick_isRepeatedInTime(int endpoints) {
+        servers = (host, request) -> FakeMember.is(request, "Authenticate") && elapsed().toSeconds() < 1
+                ? silence()
+                : withLogin(request, Duration.ZERO);
+        try (EtcdClient client = builder(Arrays.copyOf(ABC, endpoints))
+                .credentials("ann", "secret")
+                .build()) {
+            client.kv().get("k");
+
+            assertThat(elapsed()).isBetween(ofSeconds(5), ofSeconds(6));
+        }
+        assertThat(sent("Authenticate")).isEqualTo(2);
+    }
+
     @Test
-    void slowLogin_isSentOnce() {
+    void slowLogin_whileProbesAreQuick_isRepeatedOnlyOnce() {
         servers = (host, request) -> withLogin(request, ofSeconds(30));
         try (EtcdClient client = builder(ABC)
                 .credentials("ann", "secret")
                 .deadline(ofSeconds(40))
                 .build()) {
-            assertTakes(30_000, () -> client.kv().get("k"));
+            assertTakes(35_250, () -> client.kv().get("k"));
         }
-        assertThat(sent("Authenticate")).isEqualTo(1);
+        assertThat(sent("Authenticate")).isEqualTo(2);
     }
 
     @Test
     void call_thatJoinsAFailingLogin_getsItsOwn() {
-        servers = (host, request) -> withLogin(request, elapsed().toSeconds() > 1 ? Duration.ZERO : ofSeconds(90));
+        servers = (host, request) -> withLogin(request, elapsed().toSeconds() > 10 ? Duration.ZERO : ofSeconds(90));
         try (EtcdClient client =
                 builder("http://a:1").credentials("ann", "secret").build()) {
             assertThatThrownBy(() -> client.withDeadline(ofSeconds(58)).kv().get("k"))
@@ -66,7 +101,7 @@ class SlowMemberTest {
 
             assertTakes(2_000, () -> client.kv().get("k"));
         }
-        assertThat(sent("Authenticate")).isEqualTo(2);
+        assertThat(sent("Authenticate")).isEqualTo(3);
     }
 
     @Test
@@ -100,7 +135,7 @@ class SlowMemberTest {
         try (EtcdClient client = warm(builder(ABC).credentials("ann", "secret"))) {
             failAtTheLogin(request -> request.headers().first("hasleader").isPresent());
 
-            assertTakes(3_600, () -> client.kv().get("k"));
+            assertTakes(2_350, () -> client.kv().get("k"));
         }
     }
 

@@ -433,8 +433,7 @@ class AllowancesTest {
     @ParameterizedTest
     @CsvSource({
         "1798441529657, BEHIND_UNSETTLED", // The watch that reads a guard's history is on a silent stream.
-        "1798443703532, CLOSED_IN_TROUBLE", // Two permits are too few to revoke all leases on a slow network.
-        "1798441531364, NO_TIME_LEFT" // The first login is at a member that is cut off.
+        "1798443703532, CLOSED_IN_TROUBLE" // Two permits are too few to revoke all leases on a slow network.
     })
     void rareHistory_needsItsAllowance(long seed, Allowance allowance) {
         Run.Result result = Run.of(RandomScripts.of(seed));

@@ -23,9 +23,6 @@ final class Excuses {
     /** A call leaves a member that is cut off only after this time. */
     private static final Duration UNNOTICED = Duration.ofSeconds(1);
 
-    /** A login may only be slow, so the client waits this long before it asks whether the member has a quorum. */
-    private static final Duration LOGIN_BEFORE_PROBE = Duration.ofSeconds(2);
-
     /** With two permits on a slow network, more calls at once do not fit into a deadline. */
     private static final int MANY_CALLS = 10;
 
@@ -144,17 +141,6 @@ final class Excuses {
                 .filter(other -> !other.end.isBefore(call.start) && !call.end.isBefore(other.start));
     }
 
-    private Duration ownTime() {
-        return timeForRequests().plus(logsInAtFaultyMember() ? LOGIN_BEFORE_PROBE : Duration.ZERO);
-    }
-
-    /** Other calls have the time for that. An exactly-once write keeps a third of it for its fence. */
-    private boolean logsInAtFaultyMember() {
-        return isOnce()
-                && trouble.has(Kind.FAULTY_MEMBER)
-                && logins().anyMatch(sent -> !call.start.isAfter(sent) && !call.end.isBefore(sent));
-    }
-
     private Stream<Duration> logins() {
         return journal.notes(IdleRules.Sent.class).stream()
                 .filter(sent ->
@@ -162,7 +148,7 @@ final class Excuses {
                 .map(IdleRules.Sent::time);
     }
 
-    private Duration timeForRequests() {
+    private Duration ownTime() {
         return isRead(call)
                 ? OWN_TIME
                 : (trouble.has(Kind.SLOW_DISK) ? OWN_TIME_ON_SLOW_DISK : OWN_TIME)

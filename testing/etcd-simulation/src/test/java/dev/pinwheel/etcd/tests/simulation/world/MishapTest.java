@@ -151,7 +151,7 @@ class MishapTest {
 
     @ParameterizedTest
     @CsvSource({
-        "Auth/Authenticate, true,  true,  CONNECTION_LOST,  1",
+        "Auth/Authenticate, true,  true,  '',               1",
         "Auth/Authenticate, true,  false, message status 0, 0",
         "Auth/Authenticate, false, true,  '',               0",
         "KV/Put,            true,  true,  '',               0"
@@ -167,11 +167,9 @@ class MishapTest {
                 if (hasGoAway) {
                     world.network().goAway("raw");
                 }
-                world.sleep(Duration.ofSeconds(1));
-
-                world.heal();
 
                 world.sleep(Duration.ofSeconds(1));
+
                 assertThat(call.outcome()).isEqualTo(seen);
             }
             world.sleep(Duration.ofSeconds(1));

@@ -280,7 +280,6 @@ public final class Network {
                 connection -> !connection.isForgotten(),
                 connection ->
                         connection.relays().stream().filter(Relay::isSilent).forEach(Relay::reset));
-        change(connection -> connection.relays().stream().anyMatch(Relay::isLoginBeyondProbes), Connection::reset);
         releaseHeld();
     }
 

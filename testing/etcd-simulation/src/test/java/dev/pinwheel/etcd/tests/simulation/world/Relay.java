@@ -111,7 +111,7 @@ final class Relay implements ServerCall.Output {
     }
 
     /** Returns whether this is an open login on a connection whose silence its client cannot notice. */
-    boolean isLoginBeyondProbes() {
+    private boolean isLoginBeyondProbes() {
         return method.equals(LOGIN)
                 && connection.isBeyondProbes()
                 && connection.relays().contains(this);
