@@ -66,9 +66,10 @@ class SlowMemberTest {
     @ParameterizedTest
     @CsvSource({"1", "3"})
     void lostLogin_whileProbesAreQuick_isRepeatedInTime(int endpoints) {
-        servers = (host, request) -> FakeMember.is(request, "Authenticate") && elapsed().toSeconds() < 1
-                ? silence()
-                : withLogin(request, Duration.ZERO);
+        servers = (host, request) ->
+                FakeMember.is(request, "Authenticate") && elapsed().toSeconds() < 1
+                        ? silence()
+                        : withLogin(request, Duration.ZERO);
         try (EtcdClient client = builder(Arrays.copyOf(ABC, endpoints))
                 .credentials("ann", "secret")
                 .build()) {

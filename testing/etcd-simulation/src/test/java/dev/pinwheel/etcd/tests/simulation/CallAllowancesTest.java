@@ -2,8 +2,6 @@ package dev.pinwheel.etcd.tests.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.pinwheel.etcd.DeadlineExceededException;
-import dev.pinwheel.etcd.Outcome;
 import dev.pinwheel.etcd.RefusedException;
 import dev.pinwheel.etcd.tests.simulation.Script.At;
 import dev.pinwheel.etcd.tests.simulation.Script.AtRequest;
@@ -27,58 +25,11 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
-/** The judge allows what no client can prevent, and objects to the same history without its cause. */
-class AllowancesTest {
-    private static final String FAILS = "a call fails while the cluster works";
-    private static final View ONCE = new View(false, false, 0, View.Writes.ONCE);
-    private static final View FUTURES = new View(true, false, 0, View.Writes.PLAIN);
-    private static final View IN_NAMESPACE = new View(false, true, 0, View.Writes.PLAIN);
-    private static final View FUTURES_IN_NAMESPACE = new View(true, true, 0, View.Writes.PLAIN);
-
+/** The failures and results of calls that no client can prevent. */
+class CallAllowancesTest extends AllowanceScenarios {
     /** A seed with which the client has only two permits. */
     private static final long FEW_PERMITS = 4;
-
-    @Test
-    void closedKey_mayComeBackOnlyIfItsFenceWasDeleted() {
-        Run.Result result = allowed(
-                new Step(new At(100), "a", new Hit(Mishap.HELD, 1)),
-                new Step(new At(100), "a", new Use(Usage.named("session"), View.PLAIN, 711)),
-                new Step(new At(2700), "a", new Disturb(Fault.OTHERS_DELETE_ALL, 0)));
-
-        result.past().guardDeletions.clear();
-
-        assertThat(result.violations())
-                .extracting(Judge.Violation::rule)
-                .contains("an older value came back", "a closed key came back");
-    }
-
-    @Test
-    void releasedKey_mayComeBackOnlyIfItsLeaseWasGrantedAgain() {
-        Run.Result result = allowed(
-                new Step(new At(100), "a", new Hit(Mishap.HELD, 0)),
-                new Step(new At(100), "a", new Hit(Mishap.HELD, 2)),
-                new Step(new At(100), "a", new Use(Usage.named("campaign"), View.PLAIN, 0)));
-
-        result.past().grantedAgain.clear();
-
-        assertThat(result.violations()).extracting(Judge.Violation::rule).contains("an older value came back");
-    }
-
-    @Test
-    void revokedLease_mayBeBelievedOnlyIfItWasGrantedAgain() {
-        Run.Result result = allowed(
-                new Step(new At(100), "a", new Hit(Mishap.RESPONSE_LOST, 0)),
-                new Step(new At(100), "a", new Use(Usage.named("grant"), View.PLAIN, 2)),
-                new Step(new AtRequest(1), "a", new Disturb(Fault.OTHERS_REVOKE, 0)));
-
-        result.past().grantedAgain.clear();
-
-        assertThat(result.violations())
-                .extracting(Judge.Violation::rule)
-                .contains("something that has ended was believed to exist");
-    }
 
     @Test
     void putIfAbsent_mayMissItsCopyOnlyIfTheKeyWasCreatedAgain() {
@@ -117,24 +68,6 @@ class AllowancesTest {
                     .extracting(Judge.Violation::rule)
                     .contains(FAILS);
         }
-    }
-
-    @Test
-    void failedRegister_mayRevokeOnlyALeaseThatItHadLostBefore() {
-        Run.Result result = allowed(new Step(new At(100), "a", new Use(Usage.named("register"), View.PLAIN, 0)));
-        Journal journal = result.journal();
-        Journal.Registered registered = journal.registrations.get(0);
-        Moment revoked = registered.closing;
-        long lease = result.past().at(revoked.revision()).get(registered.key).leaseId();
-        registered.opening().failure = Optional.of(new DeadlineExceededException("forged", Outcome.UNKNOWN));
-        registered.closing = Moment.NEVER;
-        String rule = "a client has deleted a registered key";
-
-        journal.note(new Journal.LostLease(lease, new Moment(revoked.time().plusSeconds(2), revoked.revision() + 1)));
-        assertThat(result.violations()).extracting(Judge.Violation::rule).contains(rule);
-
-        journal.note(new Journal.LostLease(lease, revoked));
-        assertThat(result.violations()).extracting(Judge.Violation::rule).doesNotContain(rule);
     }
 
     @Test
@@ -235,26 +168,6 @@ class AllowancesTest {
     }
 
     @Test
-    void session_mayBeLostOnlyIfAnotherClusterHasRefusedItsWrite() {
-        Run.Result result = IntStream.range(0, 3)
-                .mapToObj(member -> allowed(
-                        new Step(new At(0), "a", new Use(Usage.named("get"), View.PLAIN, 0)),
-                        new Step(new At(100), "a", new Disturb(Fault.OTHER_CLUSTER, member)),
-                        new Step(new At(200), "a", new Hit(Mishap.RESPONSE_LOST, 1)),
-                        new Step(new At(200), "a", new Use(Usage.named("claim"), View.PLAIN, 791))))
-                .filter(run -> !run.journal().notes(Journal.LostLease.class).isEmpty())
-                .findFirst()
-                .orElseThrow();
-        assertUses(result, Allowance.WRONG_CLUSTER);
-
-        result.journal().disturbances.removeIf(one -> one.kind() == Disturbance.Kind.FOREIGN_REFUSAL);
-
-        assertThat(result.violations())
-                .extracting(Judge.Violation::rule)
-                .contains("a session is lost while the cluster works");
-    }
-
-    @Test
     void putAll_mayFailOnSilentConnectionsOnlyIfItsRequestIsLarge() {
         Run.Result result = allowed(
                 WorldOptions.random(752),
@@ -304,91 +217,6 @@ class AllowancesTest {
                         : one);
 
         assertThat(result.violations()).extracting(Judge.Violation::rule).contains(FAILS);
-    }
-
-    @Test
-    void session_mayBeAliveWithoutItsKeyOnlyIfItsRoleIsAway() {
-        Run.Result result = IntStream.range(0, 30)
-                .mapToObj(variant -> allowed(
-                        WorldOptions.of(1).withDays(Set.of(Day.LEAST_RIGHTS)),
-                        new Step(new At(100), "a", new Use(Usage.named("session"), View.PLAIN, variant)),
-                        new Step(new At(400), "a", new Disturb(Fault.ROLE_AWAY, 3))))
-                .filter(run -> !run.journal().notes(Journal.LostLease.class).isEmpty())
-                .findFirst()
-                .orElseThrow();
-        assertUses(result, Allowance.NO_RIGHTS);
-
-        result.journal().disturbances.clear();
-
-        assertThat(result.violations())
-                .extracting(Judge.Violation::rule)
-                .contains("a session counts as alive without its key");
-    }
-
-    @Test
-    void watch_mayMeetACompactionAgainAfterItsSnapshot() {
-        Usage watches = Usage.named("watchesOfOneRange");
-        View once = new View(false, true, 0, View.Writes.ONCE);
-
-        Run.Result result = allowed(
-                WorldOptions.random(1798423395),
-                new Step(new At(9_388), "b", new Use(watches, IN_NAMESPACE, 619)),
-                new Step(new At(9_389), "c", new Use(Usage.named("mirror"), View.PLAIN, 56)),
-                new Step(new AtRequest(27), "b", new Disturb(Fault.COMPACT_EAGERLY, 484)),
-                new Step(new At(12_200), "b", new Disturb(Fault.SLOW_NETWORK, 0)),
-                new Step(new At(12_200), "b", new Use(Usage.named("manyPutsAtOnce"), once, 195)),
-                new Step(new At(12_203), "a", new Use(Usage.named("mirror"), FUTURES_IN_NAMESPACE, 986)),
-                new Step(new At(12_206), "c", new Use(watches, IN_NAMESPACE, 526)));
-
-        assertUses(result, Allowance.COMPACTED_POSITION);
-    }
-
-    @Test
-    void lease_mayCountFromTheReadThatSettlesItsGrant() {
-        Usage grant = Usage.named("grant");
-
-        Run.Result result = allowed(
-                WorldOptions.random(1798437490),
-                new Step(new At(1), "a", new Use(grant, FUTURES, 37)),
-                new Step(new At(33), "b", new Hit(Mishap.HELD, 1)),
-                new Step(new AtRequestAfter(34, 2), "b", new Disturb(Fault.CUT_OFF_MEMBER, 496)),
-                new Step(new At(35), "b", new Use(grant, FUTURES, 594)),
-                new Step(new At(36), "b", new Use(grant, View.PLAIN, 276)),
-                new Step(new At(44), "b", new Disturb(Fault.STOP_MEMBER, 954)),
-                new Step(new AtRequest(31), "b", new Disturb(Fault.PAUSE, 429)),
-                new Step(new At(172), "b", new Hit(Mishap.HELD, 0)),
-                new Step(new At(172), "b", new Use(Usage.named("watchesOfOneRange"), FUTURES_IN_NAMESPACE, 782)),
-                new Step(new At(205), "a", new Use(grant, IN_NAMESPACE, 567)),
-                new Step(new At(208), "a", new Use(grant, View.PLAIN, 16)));
-
-        result.past().extensions.clear();
-
-        assertThat(result.violations())
-                .extracting(Judge.Violation::rule)
-                .contains("a holder has less than its margin to stop");
-    }
-
-    @Test
-    void idleClient_mayOpenTheWatchesOfItsWaitersAgain() {
-        Usage campaign = Usage.named("campaign");
-
-        Run.Result result = allowed(
-                WorldOptions.random(1798443483).withDays(Set.of(Day.SIGNED_TOKENS, Day.SLOW_RESPONSES)),
-                new Step(new At(5_068), "c", new Disturb(Fault.SLOW_NETWORK, 552)),
-                new Step(new At(5_582), "c", new Use(campaign, FUTURES, 835)),
-                new Step(new At(6_293), "c", new Use(campaign, FUTURES, 4)),
-                new Step(new At(19_281), "c", new Use(campaign, FUTURES_IN_NAMESPACE, 804)),
-                new Step(new At(19_281), "c", new Use(campaign, FUTURES, 186)));
-
-        assertThat(result.judgement().counts()).containsKey("idle clients");
-    }
-
-    @Test
-    void waiter_mayWaitBehindAKeyThatARestoreHasBroughtBack() {
-        Run.Result result = Run.of(RandomScripts.of(1798441831));
-
-        assertThat(result.violations()).isEmpty();
-        assertUses(result, Allowance.DEAD_WAITER);
     }
 
     @Test
@@ -448,32 +276,5 @@ class AllowancesTest {
 
         assertThat(result.violations()).isEmpty();
         assertThat(result.journal().disturbances).anyMatch(one -> one.kind() == Disturbance.Kind.SILENT_LOGIN);
-    }
-
-    @ParameterizedTest
-    @ValueSource(longs = {1798441529591L, 1798441532385L})
-    void idleClient_mayCheckItsSessionsAndMirrors(long seed) {
-        Run.Result result = Run.of(RandomScripts.of(seed));
-
-        assertThat(result.violations()).isEmpty();
-        assertThat(result.judgement().counts()).containsKey("idle clients");
-    }
-
-    private static boolean uses(Run.Result result, Allowance allowance) {
-        return result.judgement().counts().containsKey("allowed: " + allowance.text);
-    }
-
-    private static void assertUses(Run.Result result, Allowance allowance) {
-        assertThat(result.judgement().counts()).containsKey("allowed: " + allowance.text);
-    }
-
-    private static Run.Result allowed(Step... steps) {
-        return allowed(WorldOptions.of(1), steps);
-    }
-
-    private static Run.Result allowed(WorldOptions world, Step... steps) {
-        Run.Result result = Run.of(new Script(world, List.of(steps)));
-        assertThat(result.violations()).isEmpty();
-        return result;
     }
 }

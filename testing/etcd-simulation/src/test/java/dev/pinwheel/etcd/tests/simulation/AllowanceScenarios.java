@@ -1,0 +1,34 @@
+package dev.pinwheel.etcd.tests.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pinwheel.etcd.tests.simulation.Script.Step;
+import dev.pinwheel.etcd.tests.simulation.world.WorldOptions;
+import java.util.List;
+
+/** Tests of an allowance run a history that needs it, and then expect an objection without its cause. */
+abstract class AllowanceScenarios {
+    static final String FAILS = "a call fails while the cluster works";
+    static final View ONCE = new View(false, false, 0, View.Writes.ONCE);
+    static final View FUTURES = new View(true, false, 0, View.Writes.PLAIN);
+    static final View IN_NAMESPACE = new View(false, true, 0, View.Writes.PLAIN);
+    static final View FUTURES_IN_NAMESPACE = new View(true, true, 0, View.Writes.PLAIN);
+
+    static boolean uses(Run.Result result, Allowance allowance) {
+        return result.judgement().counts().containsKey("allowed: " + allowance.text);
+    }
+
+    static void assertUses(Run.Result result, Allowance allowance) {
+        assertThat(result.judgement().counts()).containsKey("allowed: " + allowance.text);
+    }
+
+    static Run.Result allowed(Step... steps) {
+        return allowed(WorldOptions.of(1), steps);
+    }
+
+    static Run.Result allowed(WorldOptions world, Step... steps) {
+        Run.Result result = Run.of(new Script(world, List.of(steps)));
+        assertThat(result.violations()).isEmpty();
+        return result;
+    }
+}
