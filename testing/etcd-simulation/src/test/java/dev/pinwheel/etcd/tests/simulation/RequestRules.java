@@ -4,6 +4,7 @@ import static dev.pinwheel.etcd.tests.simulation.Judge.Promise.EVERYTHING_ENDS;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
@@ -23,6 +24,9 @@ final class RequestRules {
 
     /** In an election, each of up to six addresses gets ten probes in a row (F13.8). */
     private static final int PROBES = 300;
+
+    /** The calls whose results go on reading by themselves. */
+    private static final Set<String> FOLLOWERS = Set.of("mirror", "observe");
 
     private RequestRules() {}
 
@@ -53,10 +57,11 @@ final class RequestRules {
     }
 
     /** Returns how many things can send requests without a call. A worker looks after each of its shards. */
-    private static int openThings(Journal journal) {
+    private static long openThings(Journal journal) {
         return journal.holdings.size()
                 + journal.watches.size()
                 + journal.registrations.size()
+                + journal.calls.stream().filter(call -> FOLLOWERS.contains(call.name)).count()
                 + journal.notes(RecipeHold.class).size()
                 + journal.notes(RecipeHold.Joined.class).size() * RecipeHold.SHARDS;
     }
@@ -70,12 +75,13 @@ final class RequestRules {
         long work = calls.stream()
                 .mapToLong(call -> Math.max(call.size, call.parts.size()))
                 .sum();
-        int open = openThings(judge.journal);
+        long open = openThings(judge.journal);
         long refused = judge.past.withoutLeader.getOrDefault(client, List.of()).stream()
                 .filter(time -> time.toSeconds() == from.toSeconds())
                 .count();
+        long ofRevocations = Math.max(0, refused - FOR_A_CALL * open); // Each open thing may have begun a read.
         judge.require(
-                count - refused + refused / REFUSALS_OF_A_REQUEST <= FOR_THE_CLIENT + FOR_A_CALL * work + 3L * open,
+                count - refused + ofRevocations / REFUSALS_OF_A_REQUEST <= FOR_THE_CLIENT + FOR_A_CALL * work + 3L * open,
                 EVERYTHING_ENDS,
                 "a client sends far more requests than its calls need",
                 client + " sends " + count + " in the second after " + from,

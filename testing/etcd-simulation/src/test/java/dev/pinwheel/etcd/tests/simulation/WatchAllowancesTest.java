@@ -7,6 +7,7 @@ import dev.pinwheel.etcd.tests.simulation.Script.AtRequest;
 import dev.pinwheel.etcd.tests.simulation.Script.Disturb;
 import dev.pinwheel.etcd.tests.simulation.Script.Step;
 import dev.pinwheel.etcd.tests.simulation.Script.Use;
+import dev.pinwheel.etcd.tests.simulation.world.Access;
 import dev.pinwheel.etcd.tests.simulation.world.Day;
 import dev.pinwheel.etcd.tests.simulation.world.WorldOptions;
 import java.util.Set;
@@ -48,6 +49,23 @@ class WatchAllowancesTest extends AllowanceScenarios {
                 new Step(new At(19_281), "c", new Use(campaign, FUTURES, 186)));
 
         assertThat(result.judgement().counts()).containsKey("idle clients");
+    }
+
+    @Test
+    void mirrorsAndObservers_mayRepeatTheirReadsWithoutALeader() {
+        Run.Result result = allowed(
+                WorldOptions.of(1).withAccess(Access.NAME),
+                new Step(new At(0), "a", new Use(Usage.named("sync"), View.PLAIN, 0)),
+                new Step(new At(1_000), "a", new Use(Usage.named("mirror"), FUTURES, 552)),
+                new Step(new At(1_000), "a", new Use(Usage.named("observe"), FUTURES_IN_NAMESPACE, 849)),
+                new Step(new At(1_000), "a", new Use(Usage.named("observe"), FUTURES_IN_NAMESPACE, 849)),
+                new Step(new At(7_000), "a", new Disturb(Fault.OUTAGE, 119)));
+
+        result.past().withoutLeader.clear();
+
+        assertThat(result.violations())
+                .extracting(Judge.Violation::rule)
+                .contains("a client sends far more requests than its calls need");
     }
 
     @ParameterizedTest
