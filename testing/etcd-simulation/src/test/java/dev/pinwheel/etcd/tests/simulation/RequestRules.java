@@ -61,7 +61,9 @@ final class RequestRules {
         return journal.holdings.size()
                 + journal.watches.size()
                 + journal.registrations.size()
-                + journal.calls.stream().filter(call -> FOLLOWERS.contains(call.name)).count()
+                + journal.calls.stream()
+                        .filter(call -> FOLLOWERS.contains(call.name))
+                        .count()
                 + journal.notes(RecipeHold.class).size()
                 + journal.notes(RecipeHold.Joined.class).size() * RecipeHold.SHARDS;
     }
@@ -81,7 +83,8 @@ final class RequestRules {
                 .count();
         long ofRevocations = Math.max(0, refused - FOR_A_CALL * open); // Each open thing may have begun a read.
         judge.require(
-                count - refused + ofRevocations / REFUSALS_OF_A_REQUEST <= FOR_THE_CLIENT + FOR_A_CALL * work + 3L * open,
+                count - refused + ofRevocations / REFUSALS_OF_A_REQUEST
+                        <= FOR_THE_CLIENT + FOR_A_CALL * work + 3L * open,
                 EVERYTHING_ENDS,
                 "a client sends far more requests than its calls need",
                 client + " sends " + count + " in the second after " + from,
