@@ -24,6 +24,7 @@ enum Allowance {
     SLOW_WORK("the application's own calls have used up the time of a transact"),
     NEVER_SERVED("a wait fails before the cluster has ever answered its client"),
     LATE_WATCH("a mirror misses a deadline while its watch recovers"),
+    RESTARTED_LOAD("a mirror misses a deadline, because a compaction has made it begin its load again"),
     WRONG_CLUSTER("a refusal comes from another cluster"),
     MOVED_MEMBERS("a sync fails because the members advertise addresses that they have left"),
     ENDED_LEASE("a call is refused for a lease that has ended"),

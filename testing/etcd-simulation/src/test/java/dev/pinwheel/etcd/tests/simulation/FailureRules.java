@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -32,6 +33,9 @@ final class FailureRules {
     private final Judge judge;
     private final Journal journal;
     private final Call call;
+
+    /** A member has refused a read of a client, because its revision was compacted. */
+    record CompactedRead(String client, Duration time) {}
 
     private FailureRules(Judge judge, Call call) {
         this.judge = judge;
@@ -110,6 +114,7 @@ final class FailureRules {
         return judge.allows(Allowance.OUTRUN, isOutrun(failure))
                 || judge.allows(Allowance.BEHIND_SAME_KEY, trouble.setbacks() > 0 && isBehindSameKey(failure))
                 || judge.allows(Allowance.BEHIND_UNSETTLED, isBehindUnsettled(failure))
+                || judge.allows(Allowance.RESTARTED_LOAD, waitsForRestartedLoad(failure))
                 || judge.allows(Allowance.MOVED_MEMBERS, findsNoMember(failure))
                 || (isUnanswered && call.settled().isEmpty() && judge.excusesLostGuard(call.client, call.end.time()))
                 || judge.allows(
@@ -158,6 +163,15 @@ final class FailureRules {
                         .filter(other -> other.end.isAfter(earliest) && !call.end.isBefore(other.end))
                         .filter(other -> other.outcome().equals(Optional.of(Outcome.UNKNOWN)))
                         .anyMatch(other -> Trouble.of(journal, other).has(Kind.SILENT_ATTEMPT));
+    }
+
+    /** All pages of a snapshot have one revision, so it begins again when that revision is compacted. */
+    private boolean waitsForRestartedLoad(Throwable failure) {
+        return failure instanceof DeadlineExceededException
+                && Set.of("mirror", "await").contains(call.name)
+                && journal.notes(CompactedRead.class).stream()
+                        .filter(read -> read.client().equals(call.client))
+                        .anyMatch(read -> !call.start.isAfter(read.time()) && !call.end.isBefore(read.time()));
     }
 
     private static List<Bytes> keysPutBy(Call call) {

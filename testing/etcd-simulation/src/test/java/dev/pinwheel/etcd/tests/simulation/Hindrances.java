@@ -27,6 +27,8 @@ final class Hindrances {
         for (Hindrance one : world.trace().hindrances()) {
             if (one.kind() == Hindrance.Kind.OVERTAKEN_WATCH) {
                 journal.note(new WatchRules.Overtaken(one.client(), one.from()));
+            } else if (one.kind() == Hindrance.Kind.COMPACTED_READ) {
+                journal.note(new FailureRules.CompactedRead(one.client(), one.from()));
             }
             kindOf(one).ifPresent(kind -> {
                 journal.hadTrouble = true;
@@ -51,7 +53,7 @@ final class Hindrances {
             case CUT_MESSAGE -> Optional.of(Kind.FAILED_ATTEMPT);
             case FOREIGN_REFUSAL -> Optional.of(Kind.FOREIGN_REFUSAL);
             case EXPIRED_TOKEN, DENIAL -> Optional.empty(); // Only a role that is away excuses a denial.
-            case OVERTAKEN_WATCH -> Optional.empty();
+            case COMPACTED_READ, OVERTAKEN_WATCH -> Optional.empty();
         };
     }
 }

@@ -37,6 +37,13 @@ class WatchAllowancesTest extends AllowanceScenarios {
     }
 
     @Test
+    void mirror_mayMissADeadlineWhileCompactionsRestartItsLoad() {
+        Run.Result result = Run.of(RandomScripts.of(1798458905594L));
+        assertThat(result.violations()).isEmpty();
+        assertUses(result, Allowance.RESTARTED_LOAD);
+    }
+
+    @Test
     void idleClient_mayOpenTheWatchesOfItsWaitersAgain() {
         Usage campaign = Usage.named("campaign");
 

@@ -83,9 +83,9 @@ final class UnaryCall extends ServerCall {
         if (operation.isWrite()) {
             ifPermitted(request, () -> write(request, cluster.withChosenValues(operation)));
         } else if (operation.isSerializable()) {
-            ifPermitted(request, () -> read(operation));
+            ifPermitted(request, () -> read(request, operation));
         } else {
-            whenCurrent(() -> ifPermitted(request, () -> read(operation)));
+            whenCurrent(() -> ifPermitted(request, () -> read(request, operation)));
         }
     }
 
@@ -123,10 +123,13 @@ final class UnaryCall extends ServerCall {
         }
     }
 
-    private void read(StoreRequest<?> operation) {
+    private void read(Request request, StoreRequest<?> operation) {
         try {
             respond((TxnOperationResult) operation.applyTo(member.store()));
         } catch (RequestException refused) {
+            if (refused.error() == RequestError.COMPACTED) {
+                cluster.noteRefusal(Hindrance.Kind.COMPACTED_READ, request);
+            }
             fail(refused.error());
         }
     }
