@@ -65,7 +65,8 @@ final class RequestRules {
                         .filter(call -> FOLLOWERS.contains(call.name))
                         .count()
                 + journal.notes(RecipeHold.class).size()
-                + journal.notes(RecipeHold.Joined.class).size() * RecipeHold.SHARDS;
+                + (long) RecipeHold.SHARDS
+                        * journal.notes(RecipeHold.Joined.class).size();
     }
 
     /** The client can still be settling a call that has failed, and removing its leases. */
