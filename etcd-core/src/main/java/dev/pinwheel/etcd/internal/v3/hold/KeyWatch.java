@@ -106,12 +106,12 @@ public final class KeyWatch {
     }
 
     /**
-     * Returns whether a read is due, so that a write with a condition can test the right to read. The read stays due,
-     * unless the caller reports a denial with {@link #refused}.
+     * Returns whether a write with a condition can test the right to read: a read is due, or none was denied. A read
+     * stays due, unless the caller reports a denial with {@link #refused}.
      */
     public boolean beginCheck() {
         isRefused &= !isDue;
-        return isDue;
+        return !isRefused;
     }
 
     public void stop() {

@@ -2,11 +2,13 @@ package dev.pinwheel.etcd.tests.simulation;
 
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.pinwheel.etcd.Bytes;
 import dev.pinwheel.etcd.embedded.state.v3.Range;
 import dev.pinwheel.etcd.embedded.state.v3.Transaction;
 import dev.pinwheel.etcd.tests.simulation.world.Day;
+import dev.pinwheel.etcd.tests.simulation.world.Job;
 import dev.pinwheel.etcd.tests.simulation.world.Mishap;
 import dev.pinwheel.etcd.tests.simulation.world.World;
 import dev.pinwheel.etcd.tests.simulation.world.WorldOptions;
@@ -47,6 +49,34 @@ class ReturningRoleTest {
 
             assertThat(writes).hasValueGreaterThan(deniedWrites);
             assertThat(world.history().revision()).isEqualTo(revision);
+        });
+    }
+
+    @Test
+    void update_afterACancelledOneThatWasDenied_keepsItsCondition() {
+        World.run(LEAST_RIGHTS, world -> {
+            Registration registration = register(world, ofSeconds(600));
+            world.network().slowDown(Duration.ofMillis(50));
+            world.sleep(ofSeconds(1));
+            world.cluster().setRole("a", false);
+            Job<?> denied = world.spawn("a", () -> catchThrowable(() -> registration.update("denied")));
+            world.sleep(Duration.ofMillis(10));
+            denied.thread().interrupt();
+            world.sleep(ofSeconds(2));
+            world.cluster().setRole("a", true);
+            world.sleep(ofSeconds(15));
+            AtomicInteger writes = new AtomicInteger();
+            world.mishaps(
+                    request -> Set.of("KV/Txn", "KV/Put").contains(request.method()) && writes.incrementAndGet() == 1
+                            ? Mishap.HELD
+                            : Mishap.NONE);
+
+            registration.update("one");
+            registration.update("two");
+            world.releaseHeld();
+            world.sleep(ofSeconds(120));
+
+            assertThat(world.client("a").kv().get(KEY).orElseThrow().value()).isEqualTo("two");
         });
     }
 
