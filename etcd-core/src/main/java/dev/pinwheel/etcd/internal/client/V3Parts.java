@@ -74,7 +74,7 @@ record V3Parts(
     }
 
     /**
-     * Ends all exactly-once writes, then all leases, and then everything else.
+     * Stops all exactly-once writes, then ends all leases, and then everything else.
      *
      * @param last limits the time for the writes and leases
      */
@@ -82,18 +82,16 @@ record V3Parts(
         calls.events().closing();
         leases.notices().close(); // The application knows that it closes the client.
         Calls together = last.asOne();
-        once.close(timeForWrites(together));
+        once.stop(twoThirdsOf(together)); // A write in doubt could take all the time, and the locks would stay.
         leases.leases().close(together); // Also keeps writes from being applied that are not settled.
+        once.close(together);
         kv.watches().close(); // Before the engine, so that the watches report the right reason.
         engine.close();
         streamTransport.close();
     }
 
-    /** A write in doubt can take all the time. If the application has leases, their revocations need a third of it. */
-    private Calls timeForWrites(Calls together) {
-        boolean hasOtherLeases = leases.leases().count() > 1; // One is that of the guards.
+    private static Calls twoThirdsOf(Calls together) {
         return together.newDeadline()
-                .filter(until -> hasOtherLeases)
                 .map(until -> together.within(until.left().dividedBy(3).multipliedBy(2)))
                 .orElse(together);
     }

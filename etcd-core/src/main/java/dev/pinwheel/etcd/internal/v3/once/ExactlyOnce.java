@@ -103,22 +103,26 @@ public final class ExactlyOnce implements OnceWrites {
         return order;
     }
 
-    /**
-     * Ends all writes: those that are under way are settled, as far as the time allows. The end of the guards' lease
-     * then keeps all the others from being applied later.
-     *
-     * @param last limits the time
-     */
-    public void close(Calls last) {
+    /** Refuses new writes, and settles those that are under way as far as the deadline of {@code last} allows. */
+    public void stop(Calls last) {
         isClosed = true;
         joinedPuts.close();
         running.forEach(write -> write.stop(JoinedPuts.CLOSED));
+        awaitSettled(last);
+    }
+
+    /** Gives the stopped writes the time that is left, and then ends them without their outcomes. */
+    public void close(Calls last) {
+        awaitSettled(last);
+        running.forEach(OnceWrite::clientClosed);
+    }
+
+    private void awaitSettled(Calls last) {
         CompletableFuture<?>[] ends = running.stream().map(OnceWrite::settled).toArray(CompletableFuture[]::new);
         if (ends.length > 0) {
             last.runtime()
                     .awaitEnd(last.startInBackground(BackgroundWork.bounded(
                             "the end of exactly-once writes", () -> CompletableFuture.allOf(ends))));
-            running.forEach(OnceWrite::clientClosed);
         }
     }
 }

@@ -12,6 +12,8 @@ import dev.pinwheel.etcd.tests.simulation.world.WorldOptions;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Calls that are under way while a client closes. All that it does then shares one deadline. */
 class ClosingTimeTest {
@@ -73,20 +75,27 @@ class ClosingTimeTest {
         });
     }
 
-    @Test
-    void close_writeThatStaysUnsettled_releasesLocksInTime() {
+    @ParameterizedTest
+    @ValueSource(ints = {0, 990, 3_000}) // The lock is held when close() begins, is being acquired, or comes later.
+    void close_writeThatStaysUnsettled_releasesLocksInTime(int millisUntilAcquire) {
         World.run(WorldOptions.of(1).withMembers(1), world -> {
             EtcdClient client = world.client("a");
-            world.keep(client.locks().acquire("it"));
             client.kv().exactlyOnce().put("key", "first");
             world.network().slowDown(Duration.ofMillis(50));
-            world.mishaps(request -> request.method().equals("KV/Txn") ? Mishap.REQUEST_LOST : Mishap.NONE);
+            world.network().loseAbortedRequests();
+            world.mishaps(request ->
+                    request.operation().toString().contains("pinwheel/") ? Mishap.REQUEST_LOST : Mishap.NONE);
+            Job<?> holder = world.spawn("a", () -> {
+                world.sleep(Duration.ofMillis(millisUntilAcquire));
+                return world.keep(client.locks().acquire("it"));
+            });
             world.spawn(
                     "a", () -> catchThrowable(() -> client.kv().exactlyOnce().put("key", "second")));
             world.sleep(Duration.ofSeconds(1));
 
             client.close();
 
+            assertThat(holder.result()).isCompleted();
             assertThat(world.history().current()).hasSize(1);
         });
     }
