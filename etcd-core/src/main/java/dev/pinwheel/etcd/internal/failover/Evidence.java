@@ -48,7 +48,8 @@ public final class Evidence {
     private final Wait forTerm = new Wait();
     private long term;
     private long termAskedAt;
-    private long lateProbeAt; // When the last late probe ended.
+    private long steadySince; // No probe has been late since then, and the probes have not become much quicker.
+    private long overtakenUntil;
 
     /** The wait for one kind of response. It begins with the first probe, and lasts through all that follow. */
     private final class Wait {
@@ -90,7 +91,8 @@ public final class Evidence {
         this.heardAt = now - Duration.ofSeconds(1).toNanos();
         this.servedAt = heardAt;
         this.readAt = now;
-        this.lateProbeAt = now;
+        this.steadySince = now;
+        this.overtakenUntil = heardAt;
     }
 
     /** Returns the evidence for the connection that replaces this one. Both learn the usual times together. */
@@ -156,9 +158,8 @@ public final class Evidence {
 
     /** A probe has ended, however late. */
     public void probed(Probe probe, Probe.Result result, long sentAt, long now) {
-        if (now - sentAt > probeTime(probe)) {
-            lateProbeAt = now;
-        }
+        boolean isLate = result == Probe.Result.SILENT || now - sentAt > probeTime(probe);
+        long timeBefore = probeTime(Probe.QUORUM);
         if (result != Probe.Result.SILENT) {
             heardAt = now;
         }
@@ -171,6 +172,12 @@ public final class Evidence {
         }
         if (probe == Probe.QUORUM && (result == Probe.Result.HEALTHY || result == Probe.Result.INCONCLUSIVE)) {
             forQuorum.isOn = false;
+        }
+        long time = probeTime(Probe.QUORUM);
+        if (isLate || time <= timeBefore / 2) {
+            steadySince = now;
+        } else if (now - steadySince >= OVERTAKEN * time) {
+            overtakenUntil = now - OVERTAKEN * time;
         }
     }
 
@@ -258,9 +265,9 @@ public final class Evidence {
         return forQuorum.lasts(time, now) && now.hasPassed(time, servedAt);
     }
 
-    /** Whether the member has responded without delay for so long that a request from that time is probably lost. */
+    /** Whether the member has answered probes steadily for so long that a request from that time is probably lost. */
     public boolean hasOvertaken(long sentAt) {
-        return Math.min(heardAt - sentAt, heardAt - lateProbeAt) >= OVERTAKEN * probeTime(Probe.QUORUM);
+        return overtakenUntil - sentAt >= 0;
     }
 
     /** Returns the raft term that the member has now, if it was asked after the given time; otherwise 0. */

@@ -157,6 +157,10 @@ final class ConnectionCheck {
         if (isWanted) {
             probes.askIfQuiet(pause, now);
         }
+        // Other responses do not show whether the member is busy, and so whether a login is slow or lost (F11.7).
+        if (isWanted && waiters.has(Waiting.LOGIN) && !probes.hasAskedSince(now.nanoTime() - LONG_PAUSE)) {
+            probes.ask(Probe.LIVENESS, USUAL_PAUSE, now);
+        }
         // A late quorum probe may only wait for an election. There is no haste to find out if nothing else waits.
         long late = evidence.probeTime(Probe.LIVENESS) * (isWanted ? 1 : 3);
         if ((isWanted || probes.last(Probe.QUORUM).isOpen()) && evidence.isSilentFor(late, now)) {

@@ -80,6 +80,42 @@ class SlowMemberTest {
         assertThat(sent("Authenticate")).isEqualTo(2);
     }
 
+    @ParameterizedTest
+    @CsvSource({"1", "3"})
+    void slowLogin_whenTheLoadHasJustEnded_isSentOnce(int endpoints) {
+        try (EtcdClient client = warm(builder(Arrays.copyOf(ABC, endpoints)).credentials("ann", "secret"))) {
+            servers = (host, request) ->
+                    withLogin(request, ofSeconds(9), ofMillis(elapsed().toSeconds() < 7 ? 300 : 0));
+
+            client.kv().get("k");
+        }
+        assertThat(sent("Authenticate")).isEqualTo(1);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1", "3"})
+    void slowLogin_duringADownload_isSentOnce(int endpoints) {
+        try (EtcdClient client = warm(builder(Arrays.copyOf(ABC, endpoints)).credentials("ann", "secret"))) {
+            beginDownload(client);
+            servers = (host, request) -> withLogin(request, ofSeconds(8), ofSeconds(1));
+
+            client.kv().get("k");
+        }
+        assertThat(sent("Authenticate")).isEqualTo(1);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1", "3"})
+    void lostLogin_duringADownload_isRepeatedInTime(int endpoints) {
+        try (EtcdClient client = warm(builder(Arrays.copyOf(ABC, endpoints)).credentials("ann", "secret"))) {
+            beginDownload(client);
+            servers = (host, request) -> withLogin(request, ofSeconds(elapsed().toSeconds() < 1 ? 90 : 0));
+
+            client.kv().get("k");
+        }
+        assertThat(sent("Authenticate")).isEqualTo(2);
+    }
+
     @Test
     void slowLogin_whileProbesAreQuick_isRepeatedOnlyOnce() {
         servers = (host, request) -> withLogin(request, ofSeconds(30));
@@ -358,6 +394,25 @@ class SlowMemberTest {
 
     private static boolean isGet(HttpRequest request) {
         return new String(request.body().orElseThrow(), StandardCharsets.ISO_8859_1).contains("wanted");
+    }
+
+    /** Starts a read whose response trickles in for 20 s. */
+    private void beginDownload(EtcdClient client) {
+        List<String> pieces = Stream.concat(
+                        Stream.of("\0\0\0\1\0"), Stream.generate(() -> "x").limit(200))
+                .toList();
+        servers = (host, request) ->
+                new Reaction.Drip(Headers.of("content-type", "application/grpc"), pieces, ofMillis(100), false, 200);
+        var unused = client.withDeadline(ofSeconds(30)).async().kv().get("large");
+        pass(ofMillis(200));
+    }
+
+    /** From the first login on, the member needs {@code probeTime} for each other request without a token. */
+    private Reaction withLogin(HttpRequest request, Duration time, Duration probeTime) {
+        boolean isProbe = sent("Authenticate") > 0
+                && !FakeMember.is(request, "Authenticate")
+                && request.headers().first("token").isEmpty();
+        return isProbe ? new Reaction.Late(probeTime, member.apply(request)) : withLogin(request, time);
     }
 
     private static Reaction withLogin(HttpRequest request, Duration time) {
