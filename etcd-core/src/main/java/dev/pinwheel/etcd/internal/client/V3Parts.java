@@ -74,7 +74,7 @@ record V3Parts(
     }
 
     /**
-     * Stops all exactly-once writes, then ends all leases, and then everything else.
+     * Ends all exactly-once writes and all leases, and then everything else.
      *
      * @param last limits the time for the writes and leases
      */
@@ -82,18 +82,10 @@ record V3Parts(
         calls.events().closing();
         leases.notices().close(); // The application knows that it closes the client.
         Calls together = last.asOne();
-        once.stop(twoThirdsOf(together)); // A write in doubt could take all the time, and the locks would stay.
-        leases.leases().close(together); // Also keeps writes from being applied that are not settled.
-        once.close(together);
+        once.close(together, () -> leases.leases().close(together));
         kv.watches().close(); // Before the engine, so that the watches report the right reason.
         engine.close();
         streamTransport.close();
-    }
-
-    private static Calls twoThirdsOf(Calls together) {
-        return together.newDeadline()
-                .map(until -> together.within(until.left().dividedBy(3).multipliedBy(2)))
-                .orElse(together);
     }
 
     ClientStats clientStats() {

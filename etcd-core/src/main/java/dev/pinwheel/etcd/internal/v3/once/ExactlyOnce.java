@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 
 /** The exactly-once writes of a client. They share guards, and end with the client. Thread-safe. */
 public final class ExactlyOnce implements OnceWrites {
@@ -103,26 +104,37 @@ public final class ExactlyOnce implements OnceWrites {
         return order;
     }
 
-    /** Refuses new writes, and settles those that are under way as far as the deadline of {@code last} allows. */
-    public void stop(Calls last) {
+    /**
+     * Refuses new writes, and waits for those that are under way as far as the deadline of {@code last} allows.
+     *
+     * @param revokeLeases also keeps writes from being applied that are not settled. It runs after two thirds of the
+     *     time at the latest: a write in doubt could take all of it, and the locks would stay
+     */
+    public void close(Calls last, Runnable revokeLeases) {
         isClosed = true;
         joinedPuts.close();
-        running.forEach(write -> write.stop(JoinedPuts.CLOSED));
-        awaitSettled(last);
-    }
-
-    /** Gives the stopped writes the time that is left, and then ends them without their outcomes. */
-    public void close(Calls last) {
-        awaitSettled(last);
+        List<OnceWrite> open = List.copyOf(running);
+        open.forEach(write -> write.stop(JoinedPuts.CLOSED));
+        awaitEnds(open, twoThirdsOf(last));
+        revokeLeases.run();
+        awaitEnds(open, last);
         running.forEach(OnceWrite::clientClosed);
     }
 
-    private void awaitSettled(Calls last) {
-        CompletableFuture<?>[] ends = running.stream().map(OnceWrite::settled).toArray(CompletableFuture[]::new);
-        if (ends.length > 0) {
+    private static Calls twoThirdsOf(Calls last) {
+        return last.newDeadline()
+                .map(until -> last.within(until.left().dividedBy(3).multipliedBy(2)))
+                .orElse(last);
+    }
+
+    private static void awaitEnds(List<OnceWrite> writes, Calls last) {
+        CompletableFuture<Void> ends = CompletableFuture.allOf(writes.stream()
+                .flatMap(write -> Stream.of(write.settled(), write.result()))
+                .toArray(CompletableFuture[]::new));
+        if (!ends.isDone()) {
             last.runtime()
-                    .awaitEnd(last.startInBackground(BackgroundWork.bounded(
-                            "the end of exactly-once writes", () -> CompletableFuture.allOf(ends))));
+                    .awaitEnd(last.startInBackground(
+                            BackgroundWork.bounded("the end of exactly-once writes", () -> ends)));
         }
     }
 }

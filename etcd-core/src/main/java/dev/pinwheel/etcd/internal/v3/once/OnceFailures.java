@@ -29,6 +29,7 @@ final class OnceFailures {
     private @Nullable EtcdException last;
     private @Nullable RefusedException refusal; // Of the write itself, or of its guard.
     private boolean isGuardRefused;
+    private boolean isClosed; // Whether the client is closing.
     private @Nullable Throwable thrown; // By a step of the client itself.
 
     /**
@@ -62,6 +63,7 @@ final class OnceFailures {
     /** The caller does not wait any longer. The reason follows "because "; empty if the deadline has passed. */
     OnceFailures cancelled(String why) {
         cancellation = cancellation.isEmpty() ? why : cancellation;
+        isClosed |= why.equals(JoinedPuts.CLOSED);
         return this;
     }
 
@@ -192,10 +194,14 @@ final class OnceFailures {
     String whyUnknown(String guard, boolean isOwnDeletion) {
         String history = ", and the cluster has compacted the revisions that would show the outcome, or the client has"
                 + " moved to another cluster";
-        return isOwnDeletion
-                ? "the client had to delete its guard " + guard
-                        + ", because etcd refused to write it, usually for lack of space; the response was lost"
-                        + history + "; read the keys of the write to find out"
+        String advice = "; read the keys of the write to find out";
+        if (isOwnDeletion) {
+            return "the client had to delete its guard " + guard
+                    + ", because etcd refused to write it, usually for lack of space; the response was lost"
+                    + history + advice;
+        }
+        return isClosed
+                ? "the client was closed, which deletes its guard " + guard + history + advice
                 : "its guard " + guard + " was deleted" + history + "; do not delete keys below "
                         + guards.prefix().utf8();
     }

@@ -11,6 +11,8 @@ import dev.pinwheel.etcd.tests.simulation.world.World;
 import dev.pinwheel.etcd.tests.simulation.world.WorldOptions;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -73,6 +75,48 @@ class ClosingTimeTest {
             world.sleep(Duration.ofSeconds(10));
             assertThat(put.result()).isCompleted();
         });
+    }
+
+    @Test
+    void close_writeThatIsSettledLate_returnsItsResult() {
+        World.run(WorldOptions.of(1).withMembers(1), world -> {
+            EtcdClient client = world.client("a");
+            client.kv().exactlyOnce().put("key", "first");
+
+            assertThat(closeDuringADeletionInDoubt(world, client)).isCompleted();
+        });
+    }
+
+    @Test
+    void close_writeInDoubtAfterACompaction_doesNotBlameTheUser() {
+        World.run(WorldOptions.of(1).withMembers(1), world -> {
+            EtcdClient client = world.client("a");
+            client.kv().exactlyOnce().put("key", "first");
+            world.cluster().put("other", "value");
+            world.cluster().compact();
+
+            assertThat(catchThrowable(closeDuringADeletionInDoubt(world, client)::join))
+                    .hasMessageContainingAll("UNKNOWN", "the client was closed", "read the keys of the write")
+                    .hasMessageNotContaining("do not delete");
+        });
+    }
+
+    /** The response is lost, and so are all transactions until the client has revoked its leases. */
+    private static CompletableFuture<?> closeDuringADeletionInDoubt(World world, EtcdClient client) {
+        world.cluster().slowDisk(Duration.ofMillis(50));
+        Duration back = world.now().plusMillis(7_400);
+        AtomicInteger transactions = new AtomicInteger();
+        world.mishaps(request -> {
+            if (!request.method().equals("KV/Txn") || world.now().compareTo(back) >= 0) {
+                return Mishap.NONE;
+            }
+            return transactions.incrementAndGet() == 1 ? Mishap.RESPONSE_LOST : Mishap.REQUEST_LOST;
+        });
+        Job<?> deletion = world.spawn("a", () -> client.kv().exactlyOnce().delete("key"));
+        world.sleep(Duration.ofMillis(200));
+        client.close();
+        world.sleep(Duration.ofSeconds(10));
+        return deletion.result();
     }
 
     @ParameterizedTest
