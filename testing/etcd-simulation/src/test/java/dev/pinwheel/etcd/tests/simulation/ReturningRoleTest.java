@@ -55,7 +55,7 @@ class ReturningRoleTest {
     @Test
     void update_afterACancelledOneThatWasDenied_keepsItsCondition() {
         World.run(LEAST_RIGHTS, world -> {
-            Registration registration = register(world, ofSeconds(600));
+            Registration registration = register(world, Duration.ofMinutes(10));
             world.network().slowDown(Duration.ofMillis(50));
             world.sleep(ofSeconds(1));
             world.cluster().setRole("a", false);
@@ -74,7 +74,7 @@ class ReturningRoleTest {
             registration.update("one");
             registration.update("two");
             world.releaseHeld();
-            world.sleep(ofSeconds(120));
+            world.sleep(Duration.ofMinutes(2));
 
             assertThat(world.client("a").kv().get(KEY).orElseThrow().value()).isEqualTo("two");
         });
