@@ -2,6 +2,7 @@ package dev.pinwheel.etcd.tests.simulation;
 
 import static dev.pinwheel.etcd.tests.simulation.Judge.Promise.EVERYTHING_ENDS;
 
+import dev.pinwheel.etcd.tests.simulation.world.Hindrance;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -31,6 +32,9 @@ final class IdleRules {
 
     /** A new token, a new stream, and the watches on it. */
     private static final int ONCE = 6;
+
+    /** Both connections are probed four times a second while a request waits for that token. */
+    private static final int FOR_A_SLOW_LOGIN = 8;
 
     /** A contender watches its own key and the one before it, and has to create these watches on that stream, too. */
     private static final int FOR_A_CONTENDER = 2;
@@ -86,10 +90,13 @@ final class IdleRules {
         long keys = judge.journal.registrations.stream() // Each is read every 30 s.
                 .filter(key -> key.opening().client.equals(client) && key.closing.isAfter(from))
                 .count();
+        boolean hasSlowLogin = judge.journal.disturbances.stream()
+                .anyMatch(one -> one.name().equals(Hindrance.Kind.SLOW_LOGIN.name()) && one.meets(client, from, to));
         judge.count("idle clients");
         judge.require(
                 count
                         <= ONCE
+                                + (hasSlowLogin ? FOR_A_SLOW_LOGIN : 0)
                                 + FOR_AN_OBSERVER * observers
                                 + FOR_A_CONTENDER * waiting
                                 + FOR_A_MIRROR * mirrors

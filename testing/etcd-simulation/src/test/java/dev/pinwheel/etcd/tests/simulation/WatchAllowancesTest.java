@@ -59,6 +59,20 @@ class WatchAllowancesTest extends AllowanceScenarios {
     }
 
     @Test
+    void idleClient_mayProbeWhileItWaitsForASlowLogin() {
+        Usage campaign = Usage.named("campaign");
+
+        Run.Result result = allowed(
+                WorldOptions.random(1798503898324L)
+                        .withDays(Set.of(Day.LEAST_RIGHTS, Day.SIMPLE_TOKENS, Day.SLOW_LOGINS)),
+                new Step(new At(5_478), "b", new Use(campaign, new View(false, true, 0, View.Writes.PLAIN), 483)),
+                new Step(new At(5_479), "b", new Use(campaign, FUTURES_IN_NAMESPACE, 120)),
+                new Step(new At(33_388), "a", new Use(campaign, FUTURES_IN_NAMESPACE, 923)));
+
+        assertThat(result.judgement().counts()).containsKey("idle clients");
+    }
+
+    @Test
     void mirrorsAndObservers_mayRepeatTheirReadsWithoutALeader() {
         Run.Result result = allowed(
                 WorldOptions.of(1).withAccess(Access.NAME),
