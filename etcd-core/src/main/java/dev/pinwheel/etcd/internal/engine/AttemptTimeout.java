@@ -15,6 +15,7 @@ import dev.pinwheel.etcd.internal.runtime.Timer;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.Consumer;
 
 /**
@@ -72,6 +73,7 @@ final class AttemptTimeout {
     private Duration uploadTime = Duration.ZERO;
     private boolean wasCheckLate;
     private long firstTerm;
+    private OptionalLong loginSeenAt = OptionalLong.empty(); // When a check last found a login under way.
 
     /**
      * A timeout that begins now.
@@ -185,6 +187,9 @@ final class AttemptTimeout {
         if (waitsForUploads) {
             uploadTime = max(uploadTime, connection.evidence().uploadTime());
         }
+        if (options.authorization().filter(Authorization::isLoggingIn).isPresent()) {
+            loginSeenAt = OptionalLong.of(time);
+        }
         if (isWatchedWrite() && hasNewTerm(now)) {
             abort.accept(Abort.NEW_TERM);
         } else if (isInBody ? isBodyOverdue(since, now) : isHeadOverdue(now) && !hasHead) {
@@ -231,13 +236,17 @@ final class AttemptTimeout {
             boolean isRepeated = kind == CallKind.EXACTLY_ONCE || !share.isZero(); // That gets the other half.
             // An election before the first probe may have been before the write, or may have dropped it.
             long term = connection.evidence().termAfter(startedAt, now);
-            boolean mayBeSameTerm = term == 0
-                    ? options.authorization().filter(Authorization::isLoggingIn).isPresent() // The probe needs a token.
-                    : termBefore == 0 || termBefore == term;
+            boolean mayBeSameTerm = term == 0 ? isProbeDelayedByLogin(now) : termBefore == 0 || termBefore == term;
             return mayBeSameTerm && hasTime(inAll, isRepeated, now);
         }
         boolean isLastRead = options.purpose() == Purpose.CLUSTER && !kind.isWrite() && !mayMove;
         return (isLastRead || (options.purpose() == Purpose.LOGIN && !isLostLogin())) && hasTime(inAll, false, now);
+    }
+
+    /** The probe for the term needs a token, and then the time of a call (F20.2). */
+    private boolean isProbeDelayedByLogin(Moment now) {
+        return loginSeenAt.isPresent()
+                && !now.hasPassed(connection.evidence().timeForCall().toNanos(), loginSeenAt.getAsLong());
     }
 
     private boolean hasTime(Duration inAll, boolean isHalved, Moment now) {
