@@ -11,6 +11,7 @@ import dev.pinwheel.etcd.internal.protocol.Request;
 import dev.pinwheel.etcd.internal.runtime.Caller;
 import dev.pinwheel.etcd.internal.runtime.ClientRuntime;
 import dev.pinwheel.etcd.internal.runtime.Deadline;
+import dev.pinwheel.etcd.internal.runtime.Futures;
 import dev.pinwheel.etcd.internal.runtime.Interruptible;
 import dev.pinwheel.etcd.internal.runtime.Timer;
 import java.net.URI;
@@ -140,6 +141,11 @@ public record CallOptions(
 
     public Connections connections() {
         return engine.connections();
+    }
+
+    /** Runs an action when the client has looked up its endpoints for the first time (F18.2). */
+    public void afterLookup(Runnable action) {
+        Futures.onSuccess(shared().preparation().addresses(), known -> action.run());
     }
 
     public StreamTargets streamTargets() {

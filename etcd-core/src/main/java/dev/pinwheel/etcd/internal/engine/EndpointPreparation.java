@@ -19,6 +19,7 @@ final class EndpointPreparation {
     private final Pauses pauses;
     private final Supplier<CompletableFuture<Boolean>> askTargets;
     private final AtomicReference<@Nullable Gate> gate = new AtomicReference<>();
+    private volatile CompletableFuture<Boolean> lookup = CompletableFuture.completedFuture(true);
 
     EndpointPreparation(Lookups lookups, Pauses pauses, Supplier<CompletableFuture<Boolean>> askTargets) {
         this.lookups = lookups;
@@ -47,12 +48,21 @@ final class EndpointPreparation {
         return closed;
     }
 
+    /** Begins if there are names. The future ends when their addresses are known, or that has taken too long. */
+    CompletableFuture<Boolean> addresses() {
+        if (!lookups.names().isEmpty()) {
+            begin();
+        }
+        return lookup;
+    }
+
     /** Lets the next call begin again. */
     void reset() {
         gate.set(null);
     }
 
     private CompletableFuture<Boolean> prepare() {
-        return pauses.completeAfter(MAX_LOOKUP_TIME, lookups.lookUp(), true).thenCompose(found -> askTargets.get());
+        lookup = pauses.completeAfter(MAX_LOOKUP_TIME, lookups.lookUp(), true);
+        return lookup.thenCompose(found -> askTargets.get());
     }
 }

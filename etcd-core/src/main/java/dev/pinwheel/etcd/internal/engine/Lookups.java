@@ -107,7 +107,7 @@ public final class Lookups {
         return isTaken;
     }
 
-    private List<String> names() {
+    List<String> names() {
         return settings.hasRoutes()
                 ? Targets.endpointsOf(rings.current().all()).stream()
                         .map(HttpUris::host)

@@ -70,7 +70,8 @@ final class WatchStream {
                 createNext();
             } else {
                 isOpening = true;
-                after(watches.pauseBeforeStream(), this::open);
+                // A stream to a name would have to move as soon as the name's addresses are known.
+                streams.options().afterLookup(() -> after(watches.pauseBeforeStream(), this::open));
             }
         });
     }
