@@ -70,8 +70,9 @@ final class WatchStream {
                 createNext();
             } else {
                 isOpening = true;
+                Duration pause = watches.pauseBeforeStream();
                 // A stream to a name would have to move as soon as the name's addresses are known.
-                streams.options().afterLookup(() -> after(watches.pauseBeforeStream(), this::open));
+                streams.options().afterLookup(() -> after(pause, this::open));
             }
         });
     }
