@@ -4,12 +4,14 @@ import static dev.pinwheel.etcd.internal.client.ScriptedTransport.grpcError;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.pinwheel.etcd.Outcome;
 import dev.pinwheel.etcd.RefusedException;
 import dev.pinwheel.etcd.RefusedException.Reason;
 import dev.pinwheel.etcd.internal.client.ScriptedTransport.Reaction;
 import dev.pinwheel.etcd.spi.Headers;
 import dev.pinwheel.etcd.spi.HttpRequest;
 import dev.pinwheel.etcd.v3.EtcdClient;
+import dev.pinwheel.etcd.v3.kv.Put;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -31,22 +33,35 @@ class GrantInDoubtTest {
     }
 
     @Test
-    void leaseThatExistsAfterARepetition_isTheOwnOne() {
+    void leaseOfAKeyThatExistsAfterARepetition_isTheOwnOne() {
         etcd.thenLoseRequest()
                 .then(request -> grpcError(9, "etcdserver: lease already exists"))
                 .then(GrantInDoubtTest::alive);
-        assertThat(client.leases().grantOnce(TTL)).isPositive();
-        assertThat(methods()).containsExactly("LeaseGrant", "LeaseGrant", "LeaseTimeToLive");
+        client.kv().put(Put.of("key", "value").withTtl(TTL));
+        assertThat(methods()).containsExactly("LeaseGrant", "LeaseGrant", "LeaseTimeToLive", "Put");
     }
 
     @Test
-    void leaseThatEndedMeanwhile_isGrantedAgain() {
+    void leaseOfAKeyThatEndedMeanwhile_isGrantedAgain() {
         etcd.thenLoseRequest()
                 .then(request -> grpcError(9, "etcdserver: lease already exists"))
                 .then(request -> grpcError(5, "etcdserver: requested lease not found"))
                 .then(GrantInDoubtTest::alive);
-        assertThat(client.leases().grantOnce(TTL)).isPositive();
-        assertThat(methods()).containsExactly("LeaseGrant", "LeaseGrant", "LeaseTimeToLive", "LeaseGrant");
+        client.kv().put(Put.of("key", "value").withTtl(TTL));
+        assertThat(methods()).containsExactly("LeaseGrant", "LeaseGrant", "LeaseTimeToLive", "LeaseGrant", "Put");
+    }
+
+    @Test
+    void refusalOfTheNextLease_isUnknown() {
+        etcd.thenLoseRequest().then(GrantInDoubtTest::alive);
+        for (int i = 0; i < 2; i++) { // The revocation of the first lease, and the grant of the next one.
+            etcd.then(request -> grpcError(7, "etcdserver: permission denied"));
+        }
+        assertThatThrownBy(() -> client.leases().grantOnce(TTL))
+                .isInstanceOfSatisfying(
+                        RefusedException.class,
+                        refused -> assertThat(refused.outcome()).isEqualTo(Outcome.UNKNOWN));
+        assertThat(methods()).startsWith("LeaseGrant", "LeaseGrant").contains("LeaseRevoke");
     }
 
     @Test

@@ -4,12 +4,14 @@ import dev.pinwheel.etcd.EtcdException;
 import dev.pinwheel.etcd.Outcome;
 import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.engine.Steps;
+import dev.pinwheel.etcd.internal.runtime.ClientRuntime;
 import dev.pinwheel.etcd.internal.runtime.Futures;
 import dev.pinwheel.etcd.internal.runtime.OrderedSet;
 import dev.pinwheel.etcd.internal.v3.WorkFailures;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 
@@ -31,8 +33,8 @@ final class Grants {
     @SuppressWarnings("CollectionUndefinedEquality") // A future equals only itself.
     <T> CompletableFuture<T> start(
             Calls calls, Duration ttl, BiFunction<Long, LeaseTiming, T> take, Consumer<T> discard) {
-        long id = LeaseOperations.newId(calls.runtime());
-        CompletableFuture<LeaseTiming> grant = calls.startInBackground(inThisCluster(id, ttl));
+        AtomicLong id = new AtomicLong(LeaseOperations.newId(calls.runtime()));
+        CompletableFuture<LeaseTiming> grant = calls.startInBackground(withoutDoubt(calls.runtime(), id, ttl));
         CompletableFuture<T> result = new CompletableFuture<>();
         CompletableFuture<Void> handled = new CompletableFuture<>();
         running.add(handled);
@@ -41,10 +43,10 @@ final class Grants {
                 grant,
                 (timing, failure) -> {
                     if (failure != null) {
-                        discardAfter(failure, id);
+                        discardAfter(failure, id.get());
                         result.completeExceptionally(failure);
                     } else {
-                        T lease = take.apply(id, timing);
+                        T lease = take.apply(id.get(), timing);
                         if (!result.complete(lease)) {
                             discard.accept(lease);
                         }
@@ -55,17 +57,29 @@ final class Grants {
                     result.completeExceptionally(
                             WorkFailures.internalError("the grant of a lease", thrown, Outcome.UNKNOWN));
                     handled.complete(null);
-                    revocations.inDoubt(id);
+                    revocations.inDoubt(id.get());
                 });
         return result;
     }
 
-    /** Asks again if the earlier cluster may have answered. A lease that exists already is read instead. */
-    private Steps<LeaseTiming> inThisCluster(long id, Duration ttl) {
+    /**
+     * Asks for a lease until etcd has answered the only request with its id. If a second request is under way, it can
+     * create the lease again after someone has revoked it, and no renewal would show that the keys are gone. A lease
+     * that the earlier cluster may have granted is given up, too.
+     *
+     * @param id holds the id to ask for, and gets each new one
+     */
+    private Steps<LeaseTiming> withoutDoubt(ClientRuntime runtime, AtomicLong id, Duration ttl) {
         int asked = revocations.cluster();
-        return LeaseOperations.grant(id, ttl)
-                .then(timing ->
-                        revocations.cluster() == asked ? Steps.done(timing) : LeaseOperations.readOrGrant(id, ttl));
+        return LeaseOperations.grant(id.get(), ttl).then(timing -> {
+            if (timing.isPresent() && revocations.cluster() == asked) {
+                return Steps.done(timing.get());
+            }
+            revocations.inDoubt(id.getAndSet(LeaseOperations.newId(runtime)));
+            return withoutDoubt(runtime, id, ttl).then(Steps::done, failure -> {
+                throw WorkFailures.unknown(failure);
+            });
+        });
     }
 
     private void discardAfter(Throwable failure, long id) {

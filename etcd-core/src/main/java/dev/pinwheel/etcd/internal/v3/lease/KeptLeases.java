@@ -237,7 +237,7 @@ public final class KeptLeases implements KeyLeases {
 
     @Override
     public Steps<Duration> grant(long id, Duration ttl) {
-        return LeaseOperations.grant(id, ttl).map(LeaseTiming::granted);
+        return LeaseOperations.grantForWrite(id, ttl);
     }
 
     @Override

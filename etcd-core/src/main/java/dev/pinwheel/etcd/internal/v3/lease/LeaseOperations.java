@@ -6,7 +6,6 @@ import dev.pinwheel.etcd.internal.engine.ApiCall;
 import dev.pinwheel.etcd.internal.engine.Steps;
 import dev.pinwheel.etcd.internal.failover.CallKind;
 import dev.pinwheel.etcd.internal.runtime.ClientRuntime;
-import dev.pinwheel.etcd.internal.runtime.Timer;
 import dev.pinwheel.etcd.internal.v3.GrpcCalls;
 import dev.pinwheel.etcd.internal.v3.Refusals;
 import dev.pinwheel.etcd.internal.v3.V3Names;
@@ -29,37 +28,47 @@ public final class LeaseOperations {
         return runtime.randomId() & Long.MAX_VALUE;
     }
 
-    /** Grants a lease. The call can be repeated, because the client chooses the id. */
-    static Steps<LeaseTiming> grant(long id, Duration ttl) {
+    /**
+     * Grants a lease. The call can be repeated, because the client chooses the id.
+     *
+     * @return nothing after an attempt in doubt: the lease exists then, but that attempt may still arrive
+     */
+    static ApiCall<Optional<LeaseTiming>> grant(long id, Duration ttl) {
+        return granting(id, ttl)
+                .mapWithResponse((granted, response) -> granted.filter(unused -> !response.isRepeated())
+                        .map(time -> LeaseTiming.startingAt(response.sentAt(), time)));
+    }
+
+    /** Grants a lease whose id is part of a write already. Returns the time to live that etcd has chosen. */
+    static Steps<Duration> grantForWrite(long id, Duration ttl) {
+        return granting(id, ttl).then(granted -> granted.map(Steps::done).orElseGet(() -> readOrGrant(id, ttl)));
+    }
+
+    /** Returns the time to live that etcd has chosen, or nothing if an earlier attempt has granted the lease. */
+    private static ApiCall<Optional<Duration>> granting(long id, Duration ttl) {
         ApiCall<Renewal> grant = GrpcCalls.of(
                 V3Names.LEASE_RPC_GRANT,
                 LeaseMessages.grant(id, Ttl.require(ttl)),
                 CallKind.REPEATABLE_WRITE,
                 "the grant of a lease",
                 LeaseMessages::granted);
-        ApiCall<Optional<LeaseTiming>> granted = new ApiCall<>(grant.request(), (request, response) -> {
+        return new ApiCall<>(grant.request(), (request, response) -> {
             try {
-                Renewal lease = grant.reader().read(request, response);
-                return Optional.of(LeaseTiming.startingAt(response.sentAt(), lease.ttl()));
+                return Optional.of(grant.reader().read(request, response).ttl());
             } catch (RefusedException refused) {
                 if (refused.reason() == Reason.ALREADY_EXISTS && response.isRepeated()) {
-                    return Optional.empty(); // An earlier attempt has granted the lease.
+                    return Optional.empty();
                 }
                 throw refused;
             }
         });
-        return granted.then(timing -> timing.map(Steps::done).orElseGet(() -> readOrGrant(id, ttl)));
     }
 
-    /** Reads how long a lease still lives that an earlier attempt has granted. On a busy system, it may have ended. */
-    static Steps<LeaseTiming> readOrGrant(long id, Duration ttl) {
-        ApiCall<LeaseTiming> timing = times(id).mapWithResponse((found, response) -> {
-            Duration elapsed = found.granted().minus(found.remaining());
-            return LeaseTiming.startingAt(response.sentAt() - Timer.nanos(elapsed), found.granted());
-        });
-        return timing.then(Steps::done, failure -> {
+    /** Reads the time to live of a lease that an earlier attempt has granted. On a busy system, it may have ended. */
+    private static Steps<Duration> readOrGrant(long id, Duration ttl) {
+        return times(id).then(found -> Steps.done(found.granted()), failure -> {
             if (Refusals.is(failure, Reason.LEASE_NOT_FOUND)) {
-                return grant(id, ttl);
+                return grantForWrite(id, ttl);
             }
             throw WorkFailures.unknown(failure);
         });

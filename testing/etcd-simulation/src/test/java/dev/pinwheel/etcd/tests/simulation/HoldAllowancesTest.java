@@ -37,32 +37,6 @@ class HoldAllowancesTest extends AllowanceScenarios {
     }
 
     @Test
-    void releasedKey_mayComeBackOnlyIfItsLeaseWasGrantedAgain() {
-        Run.Result result = allowed(
-                new Step(new At(100), "a", new Hit(Mishap.HELD, 0)),
-                new Step(new At(100), "a", new Hit(Mishap.HELD, 2)),
-                new Step(new At(100), "a", new Use(Usage.named("campaign"), View.PLAIN, 0)));
-
-        result.past().grantedAgain.clear();
-
-        assertThat(result.violations()).extracting(Judge.Violation::rule).contains("an older value came back");
-    }
-
-    @Test
-    void revokedLease_mayBeBelievedOnlyIfItWasGrantedAgain() {
-        Run.Result result = allowed(
-                new Step(new At(100), "a", new Hit(Mishap.RESPONSE_LOST, 0)),
-                new Step(new At(100), "a", new Use(Usage.named("grant"), View.PLAIN, 2)),
-                new Step(new AtRequest(1), "a", new Disturb(Fault.OTHERS_REVOKE, 0)));
-
-        result.past().grantedAgain.clear();
-
-        assertThat(result.violations())
-                .extracting(Judge.Violation::rule)
-                .contains("something that has ended was believed to exist");
-    }
-
-    @Test
     void failedRegister_mayRevokeOnlyALeaseThatItHadLostBefore() {
         Run.Result result = allowed(new Step(new At(100), "a", new Use(Usage.named("register"), View.PLAIN, 0)));
         Journal journal = result.journal();
@@ -120,35 +94,21 @@ class HoldAllowancesTest extends AllowanceScenarios {
     }
 
     @Test
-    void lease_mayCountFromTheReadThatSettlesItsGrant() {
-        Usage grant = Usage.named("grant");
+    void waiter_mayWaitBehindAKeyThatARestoreHasBroughtBack() {
+        Usage semaphore = Usage.named("semaphore");
 
         Run.Result result = allowed(
-                WorldOptions.random(1798437490),
-                new Step(new At(1), "a", new Use(grant, FUTURES, 37)),
-                new Step(new At(33), "b", new Hit(Mishap.HELD, 1)),
-                new Step(new AtRequestAfter(34, 2), "b", new Disturb(Fault.CUT_OFF_MEMBER, 496)),
-                new Step(new At(35), "b", new Use(grant, FUTURES, 594)),
-                new Step(new At(36), "b", new Use(grant, View.PLAIN, 276)),
-                new Step(new At(44), "b", new Disturb(Fault.STOP_MEMBER, 954)),
-                new Step(new AtRequest(31), "b", new Disturb(Fault.PAUSE, 429)),
-                new Step(new At(172), "b", new Hit(Mishap.HELD, 0)),
-                new Step(new At(172), "b", new Use(Usage.named("watchesOfOneRange"), FUTURES_IN_NAMESPACE, 782)),
-                new Step(new At(205), "a", new Use(grant, IN_NAMESPACE, 567)),
-                new Step(new At(208), "a", new Use(grant, View.PLAIN, 16)));
+                WorldOptions.random(1798441831),
+                new Step(new At(4), "a", new Use(semaphore, FUTURES_IN_NAMESPACE, 462)),
+                new Step(new AtRequestAfter(6, 1), "a", new Disturb(Fault.OTHERS_DELETE, 472)),
+                new Step(new At(12), "a", new Disturb(Fault.CANCEL, 758)),
+                new Step(new At(14), "a", new Use(Usage.named("grant"), View.PLAIN, 394)),
+                new Step(new At(1224), "c", new Use(Usage.named("crowdAtSemaphore"), View.PLAIN, 327)),
+                new Step(new At(1526), "c", new Use(semaphore, IN_NAMESPACE, 422)),
+                new Step(new AtRequest(0), "c", new Disturb(Fault.RESTORE, 483)),
+                new Step(new At(4036), "c", new Disturb(Fault.RESTORE, 443)),
+                new Step(new At(4041), "b", new Use(semaphore, FUTURES_IN_NAMESPACE, 502)));
 
-        result.past().extensions.clear();
-
-        assertThat(result.violations())
-                .extracting(Judge.Violation::rule)
-                .contains("a holder has less than its margin to stop");
-    }
-
-    @Test
-    void waiter_mayWaitBehindAKeyThatARestoreHasBroughtBack() {
-        Run.Result result = Run.of(RandomScripts.of(1798441831));
-
-        assertThat(result.violations()).isEmpty();
         assertUses(result, Allowance.DEAD_WAITER);
     }
 }

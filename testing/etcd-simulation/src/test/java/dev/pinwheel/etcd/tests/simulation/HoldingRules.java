@@ -55,7 +55,7 @@ final class HoldingRules {
     }
 
     private boolean mayRemain(KeyValue key) {
-        return judge.excusesRemainsOf(writerOf(key)) || judge.allows(Allowance.GRANTED_AGAIN, isRevived(key));
+        return judge.excusesRemainsOf(writerOf(key)) || judge.allows(Allowance.RESTORED_KEY, isFromBackup(key));
     }
 
     /** A key that stays in a queue while the cluster works belongs to a call that waits, or to a holder. */
@@ -136,17 +136,11 @@ final class HoldingRules {
                         free));
     }
 
-    /** A grant without a response is repeated with the same id. Others may have revoked the lease in between. */
-    private boolean isGrantedAgain(Holding held, Entry end) {
-        return !held.isLock() && judge.past.grantedAgain.contains(held.id) && held.opening.end.isAfter(end.time());
-    }
-
     private void checkEnd(Holding held) {
         Call opening = held.opening;
         Optional<Entry> end = held.isLock() ? judge.past.endOfKey(held.id) : judge.past.endOfLease(held.id);
         end.ifPresent(entry -> judge.require(
-                !held.isBelievedAfter(knowable(held, entry))
-                        || judge.allows(Allowance.GRANTED_AGAIN, isGrantedAgain(held, entry)),
+                !held.isBelievedAfter(knowable(held, entry)),
                 BELIEFS_ARE_TRUE,
                 "something that has ended was believed to exist",
                 held,
@@ -233,14 +227,10 @@ final class HoldingRules {
                 .findFirst();
     }
 
-    /** A restore or a late grant can bring back a lease that its client has given up. It then expires by itself. */
-    private boolean isRevived(KeyValue key) {
-        return (journal.restored.hasCome()
-                        && !journal.restored.isBefore(creationOf(key).sentAt()))
-                || judge.past
-                        .endOfLease(key.leaseId())
-                        .filter(end -> end.revision() < key.createRevision())
-                        .isPresent();
+    /** A restore can bring back a lease that its client has given up. It then expires by itself. */
+    private boolean isFromBackup(KeyValue key) {
+        return journal.restored.hasCome()
+                && !journal.restored.isBefore(creationOf(key).sentAt());
     }
 
     private String writerOf(KeyValue key) {

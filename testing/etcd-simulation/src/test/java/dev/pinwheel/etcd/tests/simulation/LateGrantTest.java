@@ -1,6 +1,10 @@
 package dev.pinwheel.etcd.tests.simulation;
 
+import static dev.pinwheel.etcd.tests.simulation.AllowanceScenarios.allowed;
+
 import dev.pinwheel.etcd.tests.simulation.Script.At;
+import dev.pinwheel.etcd.tests.simulation.Script.AtRequest;
+import dev.pinwheel.etcd.tests.simulation.Script.Disturb;
 import dev.pinwheel.etcd.tests.simulation.Script.Hit;
 import dev.pinwheel.etcd.tests.simulation.Script.Step;
 import dev.pinwheel.etcd.tests.simulation.Script.Use;
@@ -10,18 +14,27 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The first request of each usage, often a grant, and the one after its repetition both arrive when it is over. */
-@Tag("slow")
+/** A grant that arrives after its repetition must not bring back a lease that the client has used. */
 class LateGrantTest {
 
     @Test
+    void leaseThatOthersRevoke_isNotBelieved_althoughItsGrantIsRepeated() {
+        allowed(
+                new Step(new At(100), "a", new Hit(Mishap.RESPONSE_LOST, 0)),
+                new Step(new At(100), "a", new Use(Usage.named("grant"), View.PLAIN, 2)),
+                new Step(new AtRequest(1), "a", new Disturb(Fault.OTHERS_REVOKE, 0)));
+    }
+
+    /** The first request of each usage, often a grant, and a later one both arrive when the usage is over. */
+    @Test
+    @Tag("slow")
     void grantAndWrite_bothLate_breakNoPromise() {
         Search search = new Search("LateGrantTest");
         for (Usage usage : Usage.all()) {
             for (int seed = 0; seed < 4 && usage.kind() != Usage.Kind.LOAD; seed++) {
                 List<Step> steps = List.of(
                         new Step(new At(100), "a", new Hit(Mishap.HELD, 0)),
-                        new Step(new At(100), "a", new Hit(Mishap.HELD, 2)),
+                        new Step(new At(100), "a", new Hit(Mishap.HELD, 2 + seed)),
                         new Step(new At(100), "a", new Use(usage, View.PLAIN, seed)));
                 search.run(new Script(WorldOptions.of(seed), steps), "-Dsimulation.whole=true");
             }

@@ -127,7 +127,7 @@ final class LeaseRules {
         if (renewed == null) {
             return;
         }
-        if (past.lastRenewals.containsKey(id) && !past.grantedAgain.contains(id)) {
+        if (past.lastRenewals.containsKey(id)) {
             renewed = Trouble.min(renewed, past.lastRenewals.get(id));
         }
         Duration limit = renewed.plus(lease.ttl()).minus(marginOf(lease.ttl()));

@@ -120,9 +120,7 @@ final class LossRules {
         }
         Duration due = journal.afterRunning(client, Trouble.max(knowable, held.since.time()), TOLERANCE);
         judge.require(
-                closing.compareTo(due) <= 0
-                        || !held.reported.isAfter(due)
-                        || judge.allows(Allowance.GRANTED_AGAIN, judge.past.grantedAgain.contains(held.id)),
+                closing.compareTo(due) <= 0 || !held.reported.isAfter(due),
                 BELIEFS_ARE_TRUE,
                 end.origin() == Origin.OTHERS && !end.onlyDeletes() && held.kind != Holding.Kind.EXCLUSIVE_KEY
                         ? "a holder does not learn that its key was overwritten"

@@ -98,7 +98,7 @@ public final class Past {
     /** When etcd has last renewed each lease that has then expired. */
     final Map<Long, Duration> lastRenewals = new HashMap<>();
 
-    /** When the grants of each lease were sent, the reads that settle them, and renewals that have reached a leader. */
+    /** When the grants of each lease were sent, and the renewals that have reached a leader. */
     final Map<Long, NavigableSet<Duration>> extensions = new HashMap<>();
 
     /** The keys below {@link #GUARDS} that exist after all clients were closed. */

@@ -175,9 +175,7 @@ final class RecipeRules {
                 kind == Kind.PERMIT
                         && kind.keys(past, revision, "waiting/").stream()
                                 .filter(key -> key.createRevision() < own.createRevision())
-                                .anyMatch(key -> journal.wasClosedInTrouble(writerOf(key))
-                                        || past.grantedAgain.contains(key.leaseId())
-                                        || isFromBackup(key)));
+                                .anyMatch(key -> journal.wasClosedInTrouble(writerOf(key)) || isFromBackup(key)));
     }
 
     private boolean isFromBackup(KeyValue key) {

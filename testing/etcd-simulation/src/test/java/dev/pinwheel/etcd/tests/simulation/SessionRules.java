@@ -45,18 +45,9 @@ final class SessionRules {
         }
     }
 
-    /**
-     * Returns whether a late write had help that the client cannot prevent: others have deleted its fence, or a late
-     * grant has brought its lease back.
-     */
+    /** Returns whether a late write had help that the client cannot prevent: others have deleted its fence. */
     static boolean isExcused(Judge judge, KeyValue written, Moment closing) {
-        boolean isGrantedAgain = judge.past.grantedAgain.contains(written.leaseId())
-                && judge.past
-                        .endOfLease(written.leaseId())
-                        .filter(end -> end.revision() < written.modRevision())
-                        .isPresent();
-        return judge.allows(Allowance.LOST_FENCE, hasLostFence(judge, written, closing))
-                || judge.allows(Allowance.GRANTED_AGAIN, isGrantedAgain);
+        return judge.allows(Allowance.LOST_FENCE, hasLostFence(judge, written, closing));
     }
 
     /** Returns whether a fence of the lease was deleted between the closing of a key and a late write. */

@@ -25,7 +25,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -166,7 +165,6 @@ final class SimulatedStage implements Stage {
         world.cluster()
                 .renewals()
                 .forEach(request -> addExtension(past, request.message().number(1), request));
-        addReadsThatSettleGrants(past);
         history.current().values().stream()
                 .filter(key -> key.key().toString().startsWith(Past.GUARDS))
                 .forEach(key -> past.remainingGuards.add(convert(key)));
@@ -194,19 +192,6 @@ final class SimulatedStage implements Stage {
             past.lease(request.message().number(1))
                     .ifPresent(lease -> lease.renewals().add(request.sentAt()));
         }
-    }
-
-    /** If a repeated grant finds its lease, a read tells the client how long that lease still lives. */
-    private void addReadsThatSettleGrants(Past past) {
-        Set<Long> refused = world.history().commits().stream()
-                .filter(commit -> commit.result().isEmpty())
-                .flatMap(commit ->
-                        commit.operation() instanceof LeaseGrant grant ? Stream.of(grant.id()) : Stream.empty())
-                .collect(Collectors.toSet());
-        world.requests().stream()
-                .filter(request -> request.method().equals("Lease/LeaseTimeToLive"))
-                .filter(request -> refused.contains(request.message().number(1)))
-                .forEach(request -> addExtension(past, request.message().number(1), request));
     }
 
     private static void addExtension(Past past, long lease, Request request) {

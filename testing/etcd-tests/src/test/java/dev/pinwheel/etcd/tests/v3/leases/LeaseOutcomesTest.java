@@ -125,12 +125,12 @@ class LeaseOutcomesTest {
     }
 
     @Test
-    void grant_thatCannotReadItsEarlierAttempt_isUnknownAndRevoked() {
+    void grant_afterALostResponse_revokesItsLeaseAndKeepsAnother() {
         once(GRANT, Fault.resetAfterApplying());
-        always("Lease/LeaseTimeToLive", REFUSAL);
-        try (EtcdClient repeating = withTwoEndpoints()) {
-            assertOutcome(UNKNOWN, () -> repeating.leases().grant(TTL).close());
-            await().until(() -> client.leases().list(), List::isEmpty);
+        try (EtcdClient repeating = withTwoEndpoints();
+                var lease = repeating.leases().grant(TTL)) {
+            await().until(() -> !etcd.journal().applied(named(REVOKE)).isEmpty());
+            await().until(() -> client.leases().list(), List.of(lease.id())::equals);
         }
     }
 
