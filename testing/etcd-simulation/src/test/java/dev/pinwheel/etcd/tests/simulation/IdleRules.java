@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -40,12 +41,13 @@ final class IdleRules {
     private static final int FOR_A_CONTENDER = 2;
 
     /**
-     * An observer of an election reads every 5 s. If its watch is behind that read, it asks for progress a few times.
+     * A mirror reads every 5 s. It then asks for progress until a report comes, because etcd drops such requests, and
+     * after 300 ms it compares its range instead.
      */
-    private static final int FOR_AN_OBSERVER = 8;
+    private static final int FOR_A_MIRROR = 8;
 
-    /** So does a mirror, but the watches of a stream share their requests for progress. */
-    private static final int FOR_A_MIRROR = 2;
+    /** The calls that open a mirror. */
+    private static final Set<String> MIRRORING = Set.of("mirror", "observe", "shards");
 
     private IdleRules() {}
 
@@ -77,15 +79,12 @@ final class IdleRules {
                 .filter(sent -> sent.time().compareTo(from) >= 0 && sent.time().compareTo(to) < 0)
                 .collect(Collectors.groupingBy(Sent::method, TreeMap::new, Collectors.counting()));
         long count = byMethod.values().stream().mapToLong(Long::longValue).sum();
-        long observers = judge.journal.calls.stream()
-                .filter(call -> call.client.equals(client) && call.name.equals("observe") && call.start.isBefore(to))
-                .count();
         long waiting = judge.journal.calls.stream()
                 .filter(call -> call.client.equals(client) && call.contendsFor.isPresent())
                 .filter(call -> call.start.isBefore(to) && !call.end.isBefore(to))
                 .count();
         long mirrors = judge.journal.calls.stream()
-                .filter(call -> call.client.equals(client) && call.name.equals("mirror") && call.start.isBefore(to))
+                .filter(call -> call.client.equals(client) && MIRRORING.contains(call.name) && call.start.isBefore(to))
                 .count();
         long keys = judge.journal.registrations.stream() // Each is read every 30 s.
                 .filter(key -> key.opening().client.equals(client) && key.closing.isAfter(from))
@@ -97,7 +96,6 @@ final class IdleRules {
                 count
                         <= ONCE
                                 + (hasSlowLogin ? FOR_A_SLOW_LOGIN : 0)
-                                + FOR_AN_OBSERVER * observers
                                 + FOR_A_CONTENDER * waiting
                                 + FOR_A_MIRROR * mirrors
                                 + keys

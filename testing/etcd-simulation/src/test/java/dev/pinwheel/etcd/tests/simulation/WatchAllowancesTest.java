@@ -90,7 +90,7 @@ class WatchAllowancesTest extends AllowanceScenarios {
     }
 
     @ParameterizedTest
-    @ValueSource(longs = {1798441529591L, 1798441532385L})
+    @ValueSource(longs = {1798441529591L, 1798441532385L, 1798514715865L})
     void idleClient_mayCheckItsSessionsAndMirrors(long seed) {
         Run.Result result = Run.of(RandomScripts.of(seed));
 
