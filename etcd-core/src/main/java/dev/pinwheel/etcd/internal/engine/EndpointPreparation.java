@@ -18,8 +18,10 @@ final class EndpointPreparation {
     private final Lookups lookups;
     private final Pauses pauses;
     private final Supplier<CompletableFuture<Boolean>> askTargets;
-    private final AtomicReference<@Nullable Gate> gate = new AtomicReference<>();
-    private volatile CompletableFuture<Boolean> lookup = CompletableFuture.completedFuture(true);
+    private final AtomicReference<@Nullable Begun> begun = new AtomicReference<>();
+
+    /** A preparation that has begun. {@code addresses} ends after its first part, and {@code gate} opens at its end. */
+    private record Begun(CompletableFuture<Boolean> addresses, Gate gate) {}
 
     EndpointPreparation(Lookups lookups, Pauses pauses, Supplier<CompletableFuture<Boolean>> askTargets) {
         this.lookups = lookups;
@@ -29,40 +31,46 @@ final class EndpointPreparation {
 
     /** Begins, if that has not happened yet. The gate opens when calls may begin. */
     Gate begin() {
-        Gate known = gate.get();
-        if (known != null) {
-            lookups.used();
-            return known;
-        }
-        CompletableFuture<Boolean> mine = new CompletableFuture<>();
-        Gate closed = new Gate(mine, "for the addresses of the endpoints and their first responses");
-        if (!gate.compareAndSet(null, closed)) {
-            return begin();
-        }
-        Futures.whenDone(Futures.start(this::prepare), (yes, failure) -> {
-            if (failure != null) {
-                Futures.log(failure);
-            }
-            mine.complete(true);
-        });
-        return closed;
+        return begun().gate();
     }
 
     /** Begins if there are names. The future ends when their addresses are known, or that has taken too long. */
     CompletableFuture<Boolean> addresses() {
-        if (!lookups.names().isEmpty()) {
-            begin();
-        }
-        return lookup;
+        return lookups.names().isEmpty() ? CompletableFuture.completedFuture(true) : begun().addresses();
     }
 
     /** Lets the next call begin again. */
     void reset() {
-        gate.set(null);
+        begun.set(null);
     }
 
-    private CompletableFuture<Boolean> prepare() {
-        lookup = pauses.completeAfter(MAX_LOOKUP_TIME, lookups.lookUp(), true);
-        return lookup.thenCompose(found -> askTargets.get());
+    private Begun begun() {
+        Begun known = begun.get();
+        if (known != null) {
+            lookups.used();
+            return known;
+        }
+        CompletableFuture<Boolean> end = new CompletableFuture<>();
+        Begun mine = new Begun(
+                new CompletableFuture<>(),
+                new Gate(end, "for the addresses of the endpoints and their first responses"));
+        if (!begun.compareAndSet(null, mine)) {
+            return begun();
+        }
+        Futures.whenDone(Futures.start(() -> prepare(mine.addresses())), (yes, failure) -> {
+            if (failure != null) {
+                Futures.log(failure);
+            }
+            mine.addresses().complete(true); // Also if the lookup has thrown.
+            end.complete(true);
+        });
+        return mine;
+    }
+
+    private CompletableFuture<Boolean> prepare(CompletableFuture<Boolean> addresses) {
+        return pauses.completeAfter(MAX_LOOKUP_TIME, lookups.lookUp(), true).thenCompose(found -> {
+            addresses.complete(true);
+            return askTargets.get();
+        });
     }
 }
