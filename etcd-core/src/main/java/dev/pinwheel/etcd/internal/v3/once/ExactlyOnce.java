@@ -116,6 +116,7 @@ public final class ExactlyOnce implements OnceWrites {
         List<OnceWrite> open = List.copyOf(running);
         open.forEach(write -> write.stop(JoinedPuts.CLOSED));
         awaitEnds(open, twoThirdsOf(last));
+        open.forEach(OnceWrite::leaseIsRevoked);
         revokeLeases.run();
         awaitEnds(open, last);
         running.forEach(OnceWrite::clientClosed);

@@ -63,8 +63,12 @@ final class OnceFailures {
     /** The caller does not wait any longer. The reason follows "because "; empty if the deadline has passed. */
     OnceFailures cancelled(String why) {
         cancellation = cancellation.isEmpty() ? why : cancellation;
-        isClosed |= why.equals(JoinedPuts.CLOSED);
         return this;
+    }
+
+    /** The closing client revokes the lease of the guard, which deletes the guard. */
+    void leaseIsRevoked() {
+        isClosed = true;
     }
 
     /** Returns the failures for one of several callers who wait for the same transaction. */

@@ -270,7 +270,7 @@ final class OnceWrite implements PendingWrite {
     private void release(long revision) {
         hasEnded = true;
         guard.release(revision, state.task() instanceof NotApplied end && end.needsReset());
-        client.ended(this);
+        Futures.whenDone(result(), (known, failure) -> client.ended(this)); // A lost result may have to be read.
     }
 
     @Override
@@ -327,9 +327,17 @@ final class OnceWrite implements PendingWrite {
         }));
     }
 
+    /** The closing client revokes the lease of the guard. */
+    void leaseIsRevoked() {
+        steps.execute(failures::leaseIsRevoked);
+    }
+
     /** Ends the write without its outcome, because the client is closed. */
     void clientClosed() {
         steps.execute(() -> {
+            if (hasEnded) {
+                return; // The read of its result ends with the client's other calls.
+            }
             work.stop();
             if (!settled().isDone()) {
                 result.stillOpen(client.calls());

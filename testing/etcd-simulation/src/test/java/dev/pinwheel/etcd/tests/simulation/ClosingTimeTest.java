@@ -1,5 +1,6 @@
 package dev.pinwheel.etcd.tests.simulation;
 
+import static dev.pinwheel.etcd.tests.simulation.Timing.hitNext;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -11,6 +12,10 @@ import dev.pinwheel.etcd.tests.simulation.world.World;
 import dev.pinwheel.etcd.tests.simulation.world.WorldOptions;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Objects;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
@@ -98,6 +103,48 @@ class ClosingTimeTest {
             assertThat(catchThrowable(closeDuringADeletionInDoubt(world, client)::join))
                     .hasMessageContainingAll("UNKNOWN", "the client was closed", "read the keys of the write")
                     .hasMessageNotContaining("do not delete");
+        });
+    }
+
+    @Test
+    void close_guardThatOthersHaveDeleted_doesNotTakeTheBlame() {
+        World.run(WorldOptions.of(1).withMembers(1), world -> {
+            EtcdClient client = world.client("a");
+            client.kv().exactlyOnce().put("key", "first");
+            hitNext(world, 1, "KV/Txn", Mishap.RESPONSE_SWALLOWED);
+            Job<?> put = world.spawn("a", () -> client.kv().exactlyOnce().put("key", "second"));
+            world.sleep(Duration.ofMillis(200));
+            world.cluster().deleteAll();
+            world.cluster().put("other", "first");
+            world.cluster().put("other", "second");
+            world.cluster().compact();
+
+            client.close();
+
+            world.settle();
+            assertThat(catchThrowable(put.result()::join)).hasMessageContaining("do not delete keys below pinwheel/");
+        });
+    }
+
+    @Test
+    void close_whileALostResultIsRead_returnsThatResult() {
+        World.run(WorldOptions.of(1), world -> {
+            EtcdClient client = world.client("a");
+            client.kv().exactlyOnce().put("key", "first");
+            Queue<Mishap> writes = new ArrayDeque<>(List.of(Mishap.RESPONSE_LOST));
+            Queue<Mishap> reads = new ArrayDeque<>(List.of(Mishap.REQUEST_SWALLOWED));
+            world.mishaps(request -> request.isProbe() || !request.method().startsWith("KV/")
+                    ? Mishap.NONE
+                    : Objects.requireNonNullElse((request.isWrite() ? writes : reads).poll(), Mishap.NONE));
+            Job<Boolean> deletion =
+                    world.spawn("a", () -> client.kv().exactlyOnce().delete("key"));
+            world.sleep(Duration.ofMillis(100));
+
+            client.close();
+
+            world.settle();
+            assertThat(reads).isEmpty();
+            assertThat(deletion.result()).isCompletedWithValue(true);
         });
     }
 
