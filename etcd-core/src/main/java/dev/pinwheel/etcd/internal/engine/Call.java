@@ -48,7 +48,6 @@ public final class Call {
 
     private final Engine engine;
     private final CallOptions options;
-    private final Request request;
     private final Optional<Connection> only;
     private final CallLimit.Permit permit;
     private final AtomicReference<@Nullable EarlyEnd> earlyEnd = new AtomicReference<>();
@@ -57,12 +56,14 @@ public final class Call {
     private volatile Timer.Task deadlineTask = Timer.Task.NEVER;
 
     // One thread after the other uses the fields below.
+    private Request request;
     private Consumer<CallResult> whenEnded = result -> {};
     private EndpointRing startedFrom;
     private long startedAt;
     private @Nullable Recovery recovery;
     private String waitedFor = ""; // What kept the call from beginning, if it has ended early because of that.
     private boolean mayBeApplied;
+    private boolean isLastInDoubt; // Whether the last attempt may have been applied.
     private boolean hasEnded;
 
     /** A call that has not started. */
@@ -155,6 +156,7 @@ public final class Call {
             skip(failover, exclusionReason.get());
             return;
         }
+        request = isLastInDoubt ? request.afterDoubt() : request;
         boolean mayMove = request.kind().isRepeatable() && failover.untried() > 1;
         long seenBefore =
                 engine.settings().isMonotonic() ? engine.shared().highest().index() : 0;
@@ -200,6 +202,8 @@ public final class Call {
     }
 
     private void attemptEnded(FailoverCall failover, Attempt attempt, AttemptResult result) {
+        isLastInDoubt = result instanceof InvalidResponse
+                || (result instanceof FailedAttempt how && how.failure().outcome() == Outcome.UNKNOWN);
         if (result instanceof Response response) {
             responded(failover, response);
         } else if (result instanceof FailedAttempt failed) {

@@ -29,6 +29,12 @@ public record Request(
         String advice();
     }
 
+    /** The subject of a request that has to differ from each earlier one that may still arrive. */
+    public interface Replaceable {
+        /** Gives up the last request, which may have been applied, and returns the one to send instead. */
+        Request replacement();
+    }
+
     /**
      * The subject of a request that several calls share.
      *
@@ -60,6 +66,11 @@ public record Request(
     /** Returns the same request, whose response is dropped if it is longer than this or than the body limit. */
     public Request cutOff(int maxBytes) {
         return new Request(method, path, query, body, kind, subject, maxBytes);
+    }
+
+    /** Returns what to send after this request, if it may have been applied. */
+    public Request afterDoubt() {
+        return subject instanceof Replaceable replaceable ? replaceable.replacement() : this;
     }
 
     /** Returns the path and the query. */

@@ -53,7 +53,7 @@ class GrantInDoubtTest {
 
     @Test
     void refusalOfTheNextLease_isUnknown() {
-        etcd.thenLoseRequest().then(GrantInDoubtTest::alive);
+        etcd.thenLoseRequest();
         for (int i = 0; i < 2; i++) { // The revocation of the first lease, and the grant of the next one.
             etcd.then(request -> grpcError(7, "etcdserver: permission denied"));
         }
@@ -61,7 +61,7 @@ class GrantInDoubtTest {
                 .isInstanceOfSatisfying(
                         RefusedException.class,
                         refused -> assertThat(refused.outcome()).isEqualTo(Outcome.UNKNOWN));
-        assertThat(methods()).startsWith("LeaseGrant", "LeaseGrant").contains("LeaseRevoke");
+        assertThat(methods()).containsSubsequence("LeaseGrant", "LeaseGrant").contains("LeaseRevoke");
     }
 
     @Test

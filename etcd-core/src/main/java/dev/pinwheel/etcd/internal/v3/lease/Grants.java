@@ -2,8 +2,10 @@ package dev.pinwheel.etcd.internal.v3.lease;
 
 import dev.pinwheel.etcd.EtcdException;
 import dev.pinwheel.etcd.Outcome;
+import dev.pinwheel.etcd.internal.engine.ApiCall;
 import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.engine.Steps;
+import dev.pinwheel.etcd.internal.protocol.Request;
 import dev.pinwheel.etcd.internal.runtime.ClientRuntime;
 import dev.pinwheel.etcd.internal.runtime.Futures;
 import dev.pinwheel.etcd.internal.runtime.OrderedSet;
@@ -11,7 +13,6 @@ import dev.pinwheel.etcd.internal.v3.WorkFailures;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 
@@ -33,8 +34,8 @@ final class Grants {
     @SuppressWarnings("CollectionUndefinedEquality") // A future equals only itself.
     <T> CompletableFuture<T> start(
             Calls calls, Duration ttl, BiFunction<Long, LeaseTiming, T> take, Consumer<T> discard) {
-        AtomicLong id = new AtomicLong(LeaseOperations.newId(calls.runtime()));
-        CompletableFuture<LeaseTiming> grant = calls.startInBackground(withoutDoubt(calls.runtime(), id, ttl));
+        Attempts attempts = new Attempts(calls.runtime(), ttl);
+        CompletableFuture<LeaseTiming> grant = calls.startInBackground(attempts.inThisCluster());
         CompletableFuture<T> result = new CompletableFuture<>();
         CompletableFuture<Void> handled = new CompletableFuture<>();
         running.add(handled);
@@ -43,10 +44,10 @@ final class Grants {
                 grant,
                 (timing, failure) -> {
                     if (failure != null) {
-                        discardAfter(failure, id.get());
+                        discardAfter(failure, attempts.id);
                         result.completeExceptionally(failure);
                     } else {
-                        T lease = take.apply(id.get(), timing);
+                        T lease = take.apply(attempts.id, timing);
                         if (!result.complete(lease)) {
                             discard.accept(lease);
                         }
@@ -55,31 +56,11 @@ final class Grants {
                 },
                 thrown -> {
                     result.completeExceptionally(
-                            WorkFailures.internalError("the grant of a lease", thrown, Outcome.UNKNOWN));
+                            WorkFailures.internalError(LeaseOperations.GRANT, thrown, Outcome.UNKNOWN));
                     handled.complete(null);
-                    revocations.inDoubt(id.get());
+                    revocations.inDoubt(attempts.id);
                 });
         return result;
-    }
-
-    /**
-     * Asks for a lease until etcd has answered the only request with its id. If a second request is under way, it can
-     * create the lease again after someone has revoked it, and no renewal would show that the keys are gone. A lease
-     * that the earlier cluster may have granted is given up, too.
-     *
-     * @param id holds the id to ask for, and gets each new one
-     */
-    private Steps<LeaseTiming> withoutDoubt(ClientRuntime runtime, AtomicLong id, Duration ttl) {
-        int asked = revocations.cluster();
-        return LeaseOperations.grant(id.get(), ttl).then(timing -> {
-            if (timing.isPresent() && revocations.cluster() == asked) {
-                return Steps.done(timing.get());
-            }
-            revocations.inDoubt(id.getAndSet(LeaseOperations.newId(runtime)));
-            return withoutDoubt(runtime, id, ttl).then(Steps::done, failure -> {
-                throw WorkFailures.unknown(failure);
-            });
-        });
     }
 
     private void discardAfter(Throwable failure, long id) {
@@ -93,5 +74,55 @@ final class Grants {
     /** Returns a future that completes when the grants that are under way have ended. */
     CompletableFuture<Void> ends() {
         return CompletableFuture.allOf(running.toArray(CompletableFuture[]::new));
+    }
+
+    /**
+     * The requests for one lease. Each that follows an attempt in doubt has a new id (L1.7). That attempt could create
+     * the lease again after someone has revoked it, and no renewal would show that the keys are gone.
+     */
+    private final class Attempts implements Request.Replaceable {
+        private final ClientRuntime runtime;
+        private final Duration ttl;
+        private volatile long id;
+
+        Attempts(ClientRuntime runtime, Duration ttl) {
+            this.runtime = runtime;
+            this.ttl = ttl;
+            this.id = LeaseOperations.newId(runtime);
+        }
+
+        /** Asks again if the earlier cluster may have answered. */
+        Steps<LeaseTiming> inThisCluster() {
+            int asked = revocations.cluster();
+            return call().then(timing -> revocations.cluster() == asked ? Steps.done(timing) : again());
+        }
+
+        private Steps<LeaseTiming> again() {
+            giveUpId();
+            return inThisCluster().then(Steps::done, failure -> {
+                throw WorkFailures.unknown(failure);
+            });
+        }
+
+        @Override
+        public Request replacement() {
+            giveUpId();
+            return call().request();
+        }
+
+        private ApiCall<LeaseTiming> call() {
+            return LeaseOperations.grant(id, ttl, this)
+                    .mapWithResponse((lease, response) -> LeaseTiming.startingAt(response.sentAt(), lease.ttl()));
+        }
+
+        private void giveUpId() {
+            revocations.inDoubt(id);
+            id = LeaseOperations.newId(runtime);
+        }
+
+        @Override
+        public String toString() {
+            return LeaseOperations.GRANT;
+        }
     }
 }

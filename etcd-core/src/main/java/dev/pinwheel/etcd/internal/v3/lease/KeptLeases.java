@@ -1,5 +1,7 @@
 package dev.pinwheel.etcd.internal.v3.lease;
 
+import static dev.pinwheel.etcd.internal.v3.lease.LeaseOperations.GRANT;
+
 import dev.pinwheel.etcd.Outcome;
 import dev.pinwheel.etcd.internal.engine.BackgroundWork;
 import dev.pinwheel.etcd.internal.engine.Calls;
@@ -23,7 +25,6 @@ import java.util.function.Supplier;
 
 /** Grants leases, keeps them alive, and revokes them when they are no longer needed. Thread-safe. */
 public final class KeptLeases implements KeyLeases {
-    private static final String GRANT = "the grant of a lease";
 
     /** How long {@link #close} waits for grants that are under way. Their leases have no keys yet. */
     private static final Duration LAST_GRANTS = Duration.ofSeconds(1);

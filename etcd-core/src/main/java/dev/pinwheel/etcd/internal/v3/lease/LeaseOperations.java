@@ -21,6 +21,9 @@ import java.util.Optional;
 
 /** The calls of etcd's service {@code Lease}. Each is a value. */
 public final class LeaseOperations {
+    /** What messages call a grant. */
+    static final String GRANT = "the grant of a lease";
+
     private LeaseOperations() {}
 
     /** Returns an id that no other client chooses. With an id, a grant can be repeated. */
@@ -28,40 +31,30 @@ public final class LeaseOperations {
         return runtime.randomId() & Long.MAX_VALUE;
     }
 
-    /**
-     * Grants a lease. The call can be repeated, because the client chooses the id.
-     *
-     * @return nothing after an attempt in doubt: the lease exists then, but that attempt may still arrive
-     */
-    static ApiCall<Optional<LeaseTiming>> grant(long id, Duration ttl) {
-        return granting(id, ttl)
-                .mapWithResponse((granted, response) -> granted.filter(unused -> !response.isRepeated())
-                        .map(time -> LeaseTiming.startingAt(response.sentAt(), time)));
+    /** Returns the call that grants a lease. It can be repeated, because the client chooses the id. */
+    static ApiCall<Renewal> grant(long id, Duration ttl, Object subject) {
+        return GrpcCalls.of(
+                V3Names.LEASE_RPC_GRANT,
+                LeaseMessages.grant(id, Ttl.require(ttl)),
+                CallKind.REPEATABLE_WRITE,
+                subject,
+                LeaseMessages::granted);
     }
 
     /** Grants a lease whose id is part of a write already. Returns the time to live that etcd has chosen. */
     static Steps<Duration> grantForWrite(long id, Duration ttl) {
-        return granting(id, ttl).then(granted -> granted.map(Steps::done).orElseGet(() -> readOrGrant(id, ttl)));
-    }
-
-    /** Returns the time to live that etcd has chosen, or nothing if an earlier attempt has granted the lease. */
-    private static ApiCall<Optional<Duration>> granting(long id, Duration ttl) {
-        ApiCall<Renewal> grant = GrpcCalls.of(
-                V3Names.LEASE_RPC_GRANT,
-                LeaseMessages.grant(id, Ttl.require(ttl)),
-                CallKind.REPEATABLE_WRITE,
-                "the grant of a lease",
-                LeaseMessages::granted);
-        return new ApiCall<>(grant.request(), (request, response) -> {
+        ApiCall<Renewal> grant = grant(id, ttl, GRANT);
+        ApiCall<Optional<Duration>> granted = new ApiCall<>(grant.request(), (request, response) -> {
             try {
                 return Optional.of(grant.reader().read(request, response).ttl());
             } catch (RefusedException refused) {
                 if (refused.reason() == Reason.ALREADY_EXISTS && response.isRepeated()) {
-                    return Optional.empty();
+                    return Optional.empty(); // An earlier attempt has granted the lease.
                 }
                 throw refused;
             }
         });
+        return granted.then(time -> time.map(Steps::done).orElseGet(() -> readOrGrant(id, ttl)));
     }
 
     /** Reads the time to live of a lease that an earlier attempt has granted. On a busy system, it may have ended. */

@@ -1,6 +1,8 @@
 package dev.pinwheel.etcd.tests.simulation;
 
 import static dev.pinwheel.etcd.tests.simulation.AllowanceScenarios.allowed;
+import static dev.pinwheel.etcd.tests.simulation.Timing.assertTakes;
+import static dev.pinwheel.etcd.tests.simulation.Timing.hitNext;
 
 import dev.pinwheel.etcd.tests.simulation.Script.At;
 import dev.pinwheel.etcd.tests.simulation.Script.AtRequest;
@@ -9,7 +11,10 @@ import dev.pinwheel.etcd.tests.simulation.Script.Hit;
 import dev.pinwheel.etcd.tests.simulation.Script.Step;
 import dev.pinwheel.etcd.tests.simulation.Script.Use;
 import dev.pinwheel.etcd.tests.simulation.world.Mishap;
+import dev.pinwheel.etcd.tests.simulation.world.World;
 import dev.pinwheel.etcd.tests.simulation.world.WorldOptions;
+import dev.pinwheel.etcd.v3.EtcdClient;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -23,6 +28,18 @@ class LateGrantTest {
                 new Step(new At(100), "a", new Hit(Mishap.RESPONSE_LOST, 0)),
                 new Step(new At(100), "a", new Use(Usage.named("grant"), View.PLAIN, 2)),
                 new Step(new AtRequest(1), "a", new Disturb(Fault.OTHERS_REVOKE, 0)));
+    }
+
+    @Test
+    void grant_afterALostResponse_takesOnlyOneMoreWrite() {
+        World.run(WorldOptions.of(1), world -> {
+            EtcdClient client = world.client("a");
+            client.kv().get("key");
+            world.cluster().slowDisk(Duration.ofSeconds(3));
+            hitNext(world, 1, "Lease/LeaseGrant", Mishap.RESPONSE_LOST);
+
+            assertTakes(world, Duration.ofSeconds(6), () -> client.leases().grantOnce(Duration.ofMinutes(1)));
+        });
     }
 
     /** The first request of each usage, often a grant, and a later one both arrive when the usage is over. */
