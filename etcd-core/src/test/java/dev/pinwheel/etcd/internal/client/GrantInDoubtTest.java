@@ -53,15 +53,12 @@ class GrantInDoubtTest {
 
     @Test
     void refusalOfTheNextLease_isUnknown() {
-        etcd.thenLoseRequest();
-        for (int i = 0; i < 2; i++) { // The revocation of the first lease, and the grant of the next one.
-            etcd.then(request -> grpcError(7, "etcdserver: permission denied"));
-        }
+        etcd.thenLoseRequest().then(request -> grpcError(7, "etcdserver: permission denied"));
         assertThatThrownBy(() -> client.leases().grantOnce(TTL))
                 .isInstanceOfSatisfying(
                         RefusedException.class,
                         refused -> assertThat(refused.outcome()).isEqualTo(Outcome.UNKNOWN));
-        assertThat(methods()).containsSubsequence("LeaseGrant", "LeaseGrant").contains("LeaseRevoke");
+        assertThat(methods()).containsExactly("LeaseGrant", "LeaseGrant");
     }
 
     @Test

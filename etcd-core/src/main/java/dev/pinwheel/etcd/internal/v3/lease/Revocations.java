@@ -81,15 +81,10 @@ final class Revocations {
         enqueue(id);
     }
 
-    /** Revokes a lease whose grant may still be under way: a revocation can overtake it. */
+    /** Revokes a lease whose grant may still be under way. Waits for that grant, which a revocation could overtake. */
     void inDoubt(long id) {
-        int granting = cluster.get();
-        later(id);
-        calls.timer().after(GRANT_UNDER_WAY, () -> {
-            if (cluster.get() == granting) {
-                later(id);
-            }
-        });
+        open.putIfAbsent(id, 0);
+        calls.timer().after(GRANT_UNDER_WAY, () -> enqueue(id));
     }
 
     /** Revokes these leases and all that still wait, at once. The result completes when each attempt has ended. */

@@ -3,6 +3,7 @@ package dev.pinwheel.etcd.tests.simulation;
 import static dev.pinwheel.etcd.tests.simulation.AllowanceScenarios.allowed;
 import static dev.pinwheel.etcd.tests.simulation.Timing.assertTakes;
 import static dev.pinwheel.etcd.tests.simulation.Timing.hitNext;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pinwheel.etcd.tests.simulation.Script.At;
 import dev.pinwheel.etcd.tests.simulation.Script.AtRequest;
@@ -39,6 +40,23 @@ class LateGrantTest {
             hitNext(world, 1, "Lease/LeaseGrant", Mishap.RESPONSE_LOST);
 
             assertTakes(world, Duration.ofSeconds(6), () -> client.leases().grantOnce(Duration.ofMinutes(1)));
+        });
+    }
+
+    @Test
+    void close_soonAfterALateGrant_revokesItsLease() {
+        World.run(WorldOptions.of(1), world -> {
+            EtcdClient client = world.client("a");
+            hitNext(world, 1, "Lease/LeaseGrant", Mishap.HELD);
+            client.kv().exactlyOnce().put("key", "value");
+            world.sleep(Duration.ofMillis(100));
+            world.releaseHeld();
+            world.sleep(Duration.ofMillis(500));
+            assertThat(world.remains().leases()).hasSize(2);
+
+            client.close();
+
+            assertThat(world.remains().leases()).isEmpty();
         });
     }
 
