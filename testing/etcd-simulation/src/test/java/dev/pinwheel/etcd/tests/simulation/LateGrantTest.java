@@ -39,7 +39,10 @@ class LateGrantTest {
             world.cluster().slowDisk(Duration.ofSeconds(3));
             hitNext(world, 1, "Lease/LeaseGrant", Mishap.RESPONSE_LOST);
 
-            assertTakes(world, Duration.ofSeconds(6), () -> client.leases().grantOnce(Duration.ofMinutes(1)));
+            assertTakes(
+                    world,
+                    Duration.ofSeconds(6),
+                    () -> world.keep(client.leases().grant(Duration.ofMinutes(1))));
         });
     }
 
