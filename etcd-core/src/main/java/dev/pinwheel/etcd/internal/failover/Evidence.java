@@ -17,8 +17,11 @@ public final class Evidence {
     /** The probe times after which a silent member counts as stopped. Other members are asked after half of them. */
     public static final int STOPPED = 2;
 
-    /** The probe times until a silent connection is replaced. They grow, to spare a cluster in trouble handshakes. */
-    private static final List<Integer> DEAD = List.of(3, 3, 4, 8, 16);
+    /** The probe times until a silent connection is replaced. */
+    private static final int DEAD = 3;
+
+    /** The milliseconds to add while replacements follow each other, to spare a cluster in trouble handshakes. */
+    private static final List<Integer> BACK_OFF = List.of(0, 0, 250, 1_250, 3_250);
 
     /** A new process loads classes and makes its first TLS handshake, so its first connections get this much more. */
     private static final int COLD_START = 3;
@@ -98,7 +101,7 @@ public final class Evidence {
     /** Returns the evidence for the connection that replaces this one. Both learn the usual times together. */
     public Evidence next(long now) {
         boolean isSoon = now - createdAt < (COLD_START + 1) * timeUntilDead() + timeForRefusals();
-        return new Evidence(now, isSoon ? Math.min(replacements + 1, DEAD.size() - 1) : 1, roundTrip, quorumRead);
+        return new Evidence(now, isSoon ? Math.min(replacements + 1, BACK_OFF.size() - 1) : 1, roundTrip, quorumRead);
     }
 
     /** A part of any response has arrived. */
@@ -213,7 +216,7 @@ public final class Evidence {
 
     /** Returns the least time that a call deserves. A new connection takes several round trips. */
     public Duration timeForCall() {
-        return Duration.ofNanos(DEAD.get(0) * probeTime(Probe.QUORUM));
+        return Duration.ofNanos(DEAD * probeTime(Probe.QUORUM));
     }
 
     /** Returns after what time a probe is late. */
@@ -254,7 +257,7 @@ public final class Evidence {
 
     /** Whether the connection has been silent for so long that later requests should take a new one. */
     public boolean isDead(boolean isColdStart, Moment now) {
-        int factor = isColdStart && replacements < DEAD.size() - 1 ? COLD_START : 1;
+        int factor = isColdStart && replacements < BACK_OFF.size() - 1 ? COLD_START : 1;
         return isStopped(now) && isSilentFor(factor * timeUntilDead(), now);
     }
 
@@ -272,7 +275,7 @@ public final class Evidence {
 
     /** Returns the raft term that the member has now, if it was asked after the given time; otherwise 0. */
     public long termAfter(long time, Moment now) {
-        boolean isOutdated = forTerm.lasts(DEAD.get(0) * probeTime(Probe.LIVENESS), now);
+        boolean isOutdated = forTerm.lasts(DEAD * probeTime(Probe.LIVENESS), now);
         return termAskedAt - time >= 0 && !isOutdated ? term : 0;
     }
 
@@ -283,7 +286,8 @@ public final class Evidence {
     }
 
     private long timeUntilDead() {
-        return DEAD.get(replacements) * probeTime(Probe.LIVENESS);
+        return DEAD * probeTime(Probe.LIVENESS)
+                + Duration.ofMillis(BACK_OFF.get(replacements)).toNanos();
     }
 
     /** After an outage, calls fail for so long if this member stays cut off: 1, 2 or 4 s. */

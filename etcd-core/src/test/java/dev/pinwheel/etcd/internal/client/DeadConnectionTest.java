@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import dev.pinwheel.etcd.ClusterException;
 import dev.pinwheel.etcd.DeadlineExceededException;
 import dev.pinwheel.etcd.Outcome;
+import dev.pinwheel.etcd.internal.client.ScriptedTransport.Reaction;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import dev.pinwheel.etcd.v3.kv.Get;
 import java.net.URI;
@@ -112,6 +113,25 @@ class DeadConnectionTest {
                     () -> assertThatThrownBy(() -> client.kv().get("k")).isInstanceOf(DeadlineExceededException.class));
         }
         assertThat(member.count("Range")).isEqualTo(2);
+    }
+
+    @Test // F19.3
+    void silentConnectionsInARow_onASlowNetwork_areLeftAfterSevenSecondsEach() {
+        AtomicInteger chosen = new AtomicInteger();
+        FakeNetwork network = new FakeNetwork(at -> chosen.getAndIncrement() % 6 == 0
+                ? request -> new Reaction.Late(Duration.ofMillis(600), member.apply(request))
+                : request -> ScriptedTransport.silence());
+        try (EtcdClient client = network.client("http://balancer:1")
+                .deadline(Duration.ofMinutes(2))
+                .build()) {
+            for (int i = 0; i < 5; i++) {
+                client.kv().get("k");
+            }
+            network.forgetConnections();
+
+            VirtualTime.join(client.async().kv().get("k"), Duration.ofSeconds(6 * 7));
+        }
+        assertThat(network.connections()).isEqualTo(7);
     }
 
     @ParameterizedTest
