@@ -26,6 +26,9 @@ public final class Joiner<C extends Joinable> {
     /** The callers of one transaction return together. Until they call again, they seem to be few. */
     private static final int CALLS_UNTIL_CALM = 256;
 
+    /** Calls that are sent again may use so many requests. With few, the halves would wait for each other. */
+    private static final int MAX_REPETITIONS = 32;
+
     private final JoinRules rules;
     private final BatchSize size;
     private final Map<Object, Lane> lanes = new HashMap<>();
@@ -44,6 +47,10 @@ public final class Joiner<C extends Joinable> {
 
         Lane(Object scope) {
             this.scope = scope;
+        }
+
+        boolean hasRoom() {
+            return requests < rules.maxRequests() || (!repeated.isEmpty() && requests < MAX_REPETITIONS);
         }
 
         long due() {
@@ -79,7 +86,7 @@ public final class Joiner<C extends Joinable> {
     /** Returns the calls of the next request; none if it is not time for one. */
     public List<C> next(long now) {
         for (Lane lane : withCalls) {
-            if (lane.requests < rules.maxRequests() && isTimeFor(lane, now)) {
+            if (lane.hasRoom() && isTimeFor(lane, now)) {
                 List<C> calls = take(lane.repeated.isEmpty() ? lane.fresh : lane.repeated);
                 lane.requests++;
                 tidy(lane);
@@ -121,7 +128,7 @@ public final class Joiner<C extends Joinable> {
     OptionalLong due() {
         OptionalLong first = OptionalLong.empty();
         for (Lane lane : withCalls) {
-            if (lane.requests < rules.maxRequests() && (first.isEmpty() || lane.due() - first.getAsLong() < 0)) {
+            if (lane.hasRoom() && (first.isEmpty() || lane.due() - first.getAsLong() < 0)) {
                 first = OptionalLong.of(lane.due());
             }
         }

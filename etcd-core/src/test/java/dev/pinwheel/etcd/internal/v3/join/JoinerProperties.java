@@ -32,6 +32,7 @@ class JoinerProperties {
         final List<Call> open = new ArrayList<>();
         final List<Call> held = new ArrayList<>();
         final List<List<Call>> requests = new ArrayList<>();
+        final List<Call> repeated = new ArrayList<>();
         long now;
 
         void send() {
@@ -46,7 +47,7 @@ class JoinerProperties {
                 requests.add(next);
                 assertThat(requests)
                         .filteredOn(calls -> calls.get(0).scope.equals(scope))
-                        .hasSizeLessThanOrEqualTo(RULES.maxRequests());
+                        .hasSizeLessThanOrEqualTo(repeated.containsAll(next) ? 32 : RULES.maxRequests());
             }
         }
 
@@ -67,6 +68,7 @@ class JoinerProperties {
         void end(int request, boolean isRefused) {
             List<Call> calls = requests.remove(request);
             joiner.ended(calls);
+            repeated.addAll(calls);
             calls.forEach(isRefused ? call -> joiner.again(call, (calls.size() + 1) / 2) : this::remove);
         }
     }

@@ -11,7 +11,6 @@ import dev.pinwheel.etcd.tests.simulation.Script.Hit;
 import dev.pinwheel.etcd.tests.simulation.Script.Step;
 import dev.pinwheel.etcd.tests.simulation.Script.Use;
 import dev.pinwheel.etcd.tests.simulation.world.Access;
-import dev.pinwheel.etcd.tests.simulation.world.Day;
 import dev.pinwheel.etcd.tests.simulation.world.Mishap;
 import dev.pinwheel.etcd.tests.simulation.world.WorldOptions;
 import java.time.Duration;
@@ -19,7 +18,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
@@ -248,12 +246,12 @@ class CallAllowancesTest extends AllowanceScenarios {
         View futures = new View(true, true, 0, View.Writes.ONCE, true);
 
         Run.Result result = allowed(
-                WorldOptions.random(1798441522781L).withDays(Set.of(Day.LEAST_RIGHTS, Day.SLOW_LOGINS)),
+                WorldOptions.of(15),
                 new Step(new At(372), "a", new Disturb(Fault.ROTATE_CONNECTIONS, 964)),
-                new Step(new At(468), "a", new Use(puts, futures, 563)),
-                new Step(new At(469), "a", new Use(puts, futures, 502)),
-                new Step(new AtRequestAfter(636, 4), "b", new Disturb(Fault.SLOW_NETWORK, 952)),
-                new Step(new At(638), "b", new Use(puts, new View(false, true, 0, View.Writes.ONCE, true), 258)));
+                new Step(new At(400), "b", new Disturb(Fault.SLOW_NETWORK, 952)),
+                new Step(new At(468), "a", new Use(puts, futures, 241)),
+                new Step(new At(469), "a", new Use(puts, futures, 172)),
+                new Step(new At(470), "a", new Use(puts, futures, 738)));
 
         assertUses(result, Allowance.HALVED_TRANSACTION);
     }

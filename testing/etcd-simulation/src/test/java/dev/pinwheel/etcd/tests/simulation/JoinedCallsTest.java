@@ -289,6 +289,31 @@ class JoinedCallsTest {
     }
 
     @Test
+    void exactlyOncePuts_amongManyRefusedOnes_endInTimeOnASlowNetwork() {
+        run((world, client) -> {
+            AsyncKv kv = client.withDeadline(Duration.ofSeconds(5))
+                    .async()
+                    .kv()
+                    .exactlyOnce()
+                    .joined();
+            world.network().slowDown(Duration.ofMillis(90));
+
+            List<CompletableFuture<Put.Result>> puts = start(120, i -> {
+                Put put = Put.of("k" + i, "1");
+                return kv.put(i % 6 == 0 ? put.withLease(4711) : put);
+            });
+
+            for (int i = 0; i < puts.size(); i++) {
+                if (i % 6 == 0) {
+                    assertThat(failure(world, puts.get(i))).isInstanceOf(RefusedException.class);
+                } else {
+                    assertThat(results(world, List.of(puts.get(i)))).hasSize(1);
+                }
+            }
+        });
+    }
+
+    @Test
     void gets_inAnOutage_areRepeatedAloneOnce() {
         run((world, client) -> {
             AsyncKv kv = client.async().kv().joined();
