@@ -59,7 +59,7 @@ record OnceRequests(KvOperations view, Txn txn, LockConditions locks, Object sub
     }
 
     /** Changes the guard and applies the caller's operations, if the guard is as the client knows it. */
-    ApiCall<RequestResult> write(String guard, long revision) {
+    ApiCall<RequestResult> write(String guard, long revision, long version) {
         List<Condition> conditions = new ArrayList<>();
         conditions.add(Condition.modRevision(guard).is(revision));
         conditions.addAll(List.of(locks.conditions()));
@@ -75,48 +75,48 @@ record OnceRequests(KvOperations view, Txn txn, LockConditions locks, Object sub
                                 .otherwise(put(guard, GuardMark.APPLIED_OTHERWISE))),
                         txn)
                 : new MergedTxn(own.then(put(guard, GuardMark.APPLIED)), Optional.empty(), txn);
-        return send(merged, GuardMark.APPLIED);
+        return send(merged, GuardMark.APPLIED, version);
     }
 
     /** Makes a guard. */
     ApiCall<RequestResult> make(String guard, long lease) {
         Put made = Put.of(guard, GuardMark.MADE.value()).withLease(lease);
         Txn own = Txn.when(Condition.missing(guard)).then(made).otherwise(Get.key(guard));
-        return send(new MergedTxn(own, Optional.empty(), NOTHING), GuardMark.MADE);
+        return send(new MergedTxn(own, Optional.empty(), NOTHING), GuardMark.MADE, 0);
     }
 
     /** Changes the guard, so that no copy of the write can be applied later. */
-    ApiCall<RequestResult> fence(String guard, long revision) {
+    ApiCall<RequestResult> fence(String guard, long revision, long version) {
         Txn own = Txn.when(Condition.modRevision(guard).is(revision))
                 .then(put(guard, GuardMark.FENCED))
                 .otherwise(Get.key(guard));
-        return send(new MergedTxn(own, Optional.empty(), NOTHING), GuardMark.FENCED);
+        return send(new MergedTxn(own, Optional.empty(), NOTHING), GuardMark.FENCED, version);
     }
 
     /**
      * Deletes the guard for the same purpose, whatever has changed it. Without free space, etcd before 3.4.20 and 3.5.7
      * refuses all transactions, even if they only delete.
      */
-    ApiCall<RequestResult> delete(String guard, long revision) {
+    ApiCall<RequestResult> delete(String guard, long revision, long version) {
         ApiCall<Delete.Result> call = GrpcCalls.of(
                 V3Names.KV_DELETE_RANGE,
                 new KvRequests(Namespace.NONE).delete(Delete.key(guard).returnPrevious()),
                 CallKind.EXACTLY_ONCE,
                 subject,
                 new KvResponses(Namespace.NONE)::delete);
-        return replying(call, deleted -> deletion(deleted, revision), deleted -> {
+        return replying(call, deleted -> deletion(deleted, revision, version), deleted -> {
             Txn.Result nothing = new Txn.Result(deleted.header(), true, List.of());
             return new MergedTxn.Result(nothing, nothing);
         });
     }
 
-    private static GuardFinding deletion(Delete.Result deleted, long known) {
+    private static GuardFinding deletion(Delete.Result deleted, long known, long version) {
         long now = deleted.header().revision();
         if (deleted.previous().isEmpty()) {
             return new Found(now, 0, GuardMark.MISSING);
         }
         KeyValue last = deleted.previous().get(0);
-        GuardMark mark = GuardMark.of(last.valueBytes());
+        GuardMark mark = markAfter(version, last);
         if (last.modRevision() == known) {
             return new Changed(now, GuardMark.MISSING);
         } else if (isCopy(last)) {
@@ -125,6 +125,14 @@ record OnceRequests(KvOperations view, Txn txn, LockConditions locks, Object sub
         return last.modRevision() > known && mark != GuardMark.MADE
                 ? new FirstChange(last.modRevision(), mark)
                 : new Found(now, last.modRevision(), mark);
+    }
+
+    /**
+     * Only the change that follows the known version can be that of this write. After a restore, a late copy of an
+     * earlier write can leave its mark, too. The guard then counts as lost, like one that was made again.
+     */
+    private static GuardMark markAfter(long version, KeyValue guard) {
+        return guard.version() == version + 1 ? GuardMark.of(guard.valueBytes()) : GuardMark.MADE;
     }
 
     /** A guard keeps its lease, also in a backup. Tools such as etcdctl make-mirror copy only keys and values. */
@@ -136,14 +144,14 @@ record OnceRequests(KvOperations view, Txn txn, LockConditions locks, Object sub
         return Put.of(guard, mark.value()).keepLease();
     }
 
-    private ApiCall<RequestResult> send(MergedTxn merged, GuardMark mark) {
+    private ApiCall<RequestResult> send(MergedTxn merged, GuardMark mark, long version) {
         ApiCall<MergedTxn.Result> call = GrpcCalls.of(
                 V3Names.KV_TXN,
                 merged.request(view.namespace()),
                 CallKind.EXACTLY_ONCE,
                 subject,
                 message -> merged.response(view.namespace(), message));
-        return replying(call, result -> answer(merged, result, mark), result -> result);
+        return replying(call, result -> answer(merged, result, mark, version), result -> result);
     }
 
     private static <T> ApiCall<RequestResult> replying(
@@ -164,7 +172,7 @@ record OnceRequests(KvOperations view, Txn txn, LockConditions locks, Object sub
         });
     }
 
-    private static GuardFinding answer(MergedTxn merged, MergedTxn.Result result, GuardMark mark) {
+    private static GuardFinding answer(MergedTxn merged, MergedTxn.Result result, GuardMark mark, long version) {
         long revision = result.own().header().revision();
         if (result.own().succeeded()) {
             boolean isOtherwise =
@@ -175,7 +183,7 @@ record OnceRequests(KvOperations view, Txn txn, LockConditions locks, Object sub
         if (guard.filter(OnceRequests::isCopy).isPresent()) {
             return GuardFinding.Plain.COPIED;
         }
-        return guard.map(entry -> new Found(revision, entry.modRevision(), GuardMark.of(entry.valueBytes())))
+        return guard.map(entry -> new Found(revision, entry.modRevision(), markAfter(version, entry)))
                 .orElseGet(() -> new Found(revision, 0, GuardMark.MISSING));
     }
 }

@@ -133,12 +133,12 @@ final class OnceWrite implements PendingWrite {
         return switch (request) {
             case MAKE_GUARD -> calls.start(requests.make(guard.name(), guard.leaseId()));
             case WRITE -> {
-                Steps<RequestResult> write = requests.write(guard.name(), state.guard());
+                Steps<RequestResult> write = requests.write(guard.name(), state.guard(), guard.version());
                 isUnderWay = true;
                 yield calls.start(options -> write.start(options.on(work, caller)));
             }
-            case RESET_GUARD, FENCE -> calls.start(requests.fence(guard.name(), state.guard()));
-            case DELETE_GUARD -> calls.start(requests.delete(guard.name(), state.guard()));
+            case RESET_GUARD, FENCE -> calls.start(requests.fence(guard.name(), state.guard(), guard.version()));
+            case DELETE_GUARD -> calls.start(requests.delete(guard.name(), state.guard(), guard.version()));
             case READ_HISTORY -> GuardHistory.read(calls, client.watches(), guard.name(), state.guard());
         };
     }
@@ -196,7 +196,11 @@ final class OnceWrite implements PendingWrite {
             isStopped |= isNotSent;
         } else {
             result.add(asked, reply);
+            long known = state.guard();
             state = (reply.isRepeated() ? state.after(Plain.UNANSWERED) : state).after(reply.answer());
+            if (state.guard() > known) {
+                guard.changed();
+            }
             if (state.task() == Request.MAKE_GUARD && asked != Request.MAKE_GUARD) {
                 guard.forgetName();
             }

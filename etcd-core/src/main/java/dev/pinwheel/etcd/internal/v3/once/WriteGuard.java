@@ -10,6 +10,7 @@ final class WriteGuard {
     private final GuardPool pool;
     private final GuardLease leases;
     private String name = "";
+    private long version;
     private @Nullable KeptLease lease;
     private boolean isTaken;
     private @Nullable Consumer<Optional<GuardKey>> waiting;
@@ -31,6 +32,7 @@ final class WriteGuard {
         waiting = null;
         given.ifPresent(guard -> {
             name = guard.name();
+            version = guard.version();
             lease = guard.lease();
         });
         long revision = given.map(GuardKey::revision).orElse(0L);
@@ -44,6 +46,16 @@ final class WriteGuard {
         return name;
     }
 
+    /** Returns how often the guard has changed, as far as the write knows. */
+    long version() {
+        return version;
+    }
+
+    /** The write has learned of the guard's next change. */
+    void changed() {
+        version++;
+    }
+
     long leaseId() {
         return lease == null ? 0 : lease.id();
     }
@@ -52,6 +64,7 @@ final class WriteGuard {
     void nameOn(KeptLease granted) {
         lease = granted;
         name = leases.newName();
+        version = 0;
     }
 
     /** Forgets the name of a lost guard, which is never used again. */
@@ -75,7 +88,7 @@ final class WriteGuard {
             isTaken = false;
             pool.release(
                     revision > 0 && lease != null
-                            ? Optional.of(new GuardKey(name, revision, lease, needsReset))
+                            ? Optional.of(new GuardKey(name, revision, version, lease, needsReset))
                             : Optional.empty());
         }
     }

@@ -1,5 +1,6 @@
 package dev.pinwheel.etcd.tests.simulation;
 
+import static dev.pinwheel.etcd.tests.simulation.Timing.hitNext;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pinwheel.etcd.tests.simulation.world.Mishap;
@@ -7,14 +8,41 @@ import dev.pinwheel.etcd.tests.simulation.world.World;
 import dev.pinwheel.etcd.tests.simulation.world.WorldOptions;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import dev.pinwheel.etcd.v3.kv.KeyValue;
+import dev.pinwheel.etcd.v3.kv.Kv;
 import java.time.Duration;
 import java.util.stream.IntStream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
-/** An exactly-once write looks for the deletion of its guard, and a restore takes that out of the history. */
+/** A restore takes the guard of an exactly-once write back to an earlier state. */
 class LostGuardTest {
 
+    @ParameterizedTest
+    @EnumSource(names = {"NONE", "RESPONSE_LOST", "REQUEST_LOST"})
+    void lateCopyOfAnEarlierWrite_isNotTakenForTheNextWrite(Mishap ofNextWrite) {
+        World.run(WorldOptions.of(1).withMembers(1), world -> {
+            EtcdClient client = world.client("a");
+            Kv once = client.kv().exactlyOnce();
+            once.put("key", "first");
+            long backup = world.history().revision();
+            hitNext(world, 1, "KV/Txn", Mishap.HELD);
+            once.put("key", "second");
+            once.put("key", "third");
+            world.cluster().restore(backup);
+            world.sleep(Duration.ofSeconds(5));
+            IntStream.range(0, 5).forEach(i -> world.cluster().put("other", "value"));
+            world.releaseHeld();
+            world.settle();
+            hitNext(world, 1, "KV/Txn", ofNextWrite);
+
+            once.put("next", "value");
+
+            assertThat(client.kv().get("next").map(KeyValue::version)).contains(1L);
+        });
+    }
+
+    /** The write looks for the deletion of its guard, and the restore takes that out of the history. */
     @ParameterizedTest
     @CsvSource({"true, 5", "false, 5", "true, 0", "false, 0"})
     void restoreThatTheWatchMisses_stillSettlesTheWrite(boolean hasBackupTheGuard, int laterWrites) {
