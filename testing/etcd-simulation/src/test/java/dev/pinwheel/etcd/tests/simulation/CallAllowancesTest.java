@@ -259,6 +259,7 @@ class CallAllowancesTest extends AllowanceScenarios {
     @ParameterizedTest
     @CsvSource({
         "1798441529657, BEHIND_UNSETTLED", // The watch that reads a guard's history is on a silent stream.
+        "1798520791851, MANY_ROUND_TRIPS", // A proxy turns one put away until its deadline.
         "1798443703532, CLOSED_IN_TROUBLE" // Two permits are too few to revoke all leases on a slow network.
     })
     void rareHistory_needsItsAllowance(long seed, Allowance allowance) {

@@ -160,9 +160,12 @@ final class Excuses {
         return !isRead(call) && !isPlainDeletion && !call.name.equals("renew") && !call.name.equals("revoke");
     }
 
+    /** A proxy that keeps closing connections can turn a request away many times in a row. */
     private boolean isOneRequest() {
-        return call.isSingleWrite()
-                || Set.of("get", "grant", "grantOnce", "renew", "openSession").contains(call.name);
+        return !trouble.has(Kind.GOAWAYS)
+                && (call.isSingleWrite()
+                        || Set.of("get", "grant", "grantOnce", "renew", "openSession")
+                                .contains(call.name));
     }
 
     private boolean isOnce() {
