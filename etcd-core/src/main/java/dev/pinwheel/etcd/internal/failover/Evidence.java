@@ -20,7 +20,7 @@ public final class Evidence {
     /** The probe times until a silent connection is replaced. */
     private static final int DEAD = 3;
 
-    /** The milliseconds to add while replacements follow each other, to spare a cluster in trouble handshakes. */
+    /** The milliseconds to add while replacements follow each other. A busy cluster then gets fewer handshakes. */
     private static final List<Integer> BACK_OFF = List.of(0, 0, 250, 1_250, 3_250);
 
     /** A new process loads classes and makes its first TLS handshake, so its first connections get this much more. */

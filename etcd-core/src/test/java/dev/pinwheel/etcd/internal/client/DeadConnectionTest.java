@@ -116,7 +116,7 @@ class DeadConnectionTest {
     }
 
     @Test // F19.3
-    void silentConnectionsInARow_onASlowNetwork_areLeftAfterSevenSecondsEach() {
+    void silentConnections_onASlowNetwork_costSevenSecondsEach() {
         AtomicInteger chosen = new AtomicInteger();
         FakeNetwork network = new FakeNetwork(at -> chosen.getAndIncrement() % 6 == 0
                 ? request -> new Reaction.Late(Duration.ofMillis(600), member.apply(request))

@@ -26,7 +26,7 @@ public final class Joiner<C extends Joinable> {
     /** The callers of one transaction return together. Until they call again, they seem to be few. */
     private static final int CALLS_UNTIL_CALM = 256;
 
-    /** Calls that are sent again may use so many requests. With few, the halves would wait for each other. */
+    /** The limit of requests for calls that are sent again. The halves of a refused transaction run side by side. */
     private static final int MAX_REPETITIONS = 32;
 
     private final JoinRules rules;

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 class LateGrantTest {
 
     @Test
-    void leaseThatOthersRevoke_isNotBelieved_althoughItsGrantIsRepeated() {
+    void repeatedGrant_doesNotHideARevocation() {
         allowed(
                 new Step(new At(100), "a", new Hit(Mishap.RESPONSE_LOST, 0)),
                 new Step(new At(100), "a", new Use(Usage.named("grant"), View.PLAIN, 2)),
