@@ -34,6 +34,7 @@ final class GuardHistory implements Source.Listener<WatchEvent> {
     private final String guard;
     private final long revision;
     private final CompletableFuture<RequestResult> answer = new CompletableFuture<>();
+    private volatile long version; // Of the guard at that revision.
 
     private GuardHistory(Calls calls, String guard, long revision) {
         this.calls = calls;
@@ -44,18 +45,14 @@ final class GuardHistory implements Source.Listener<WatchEvent> {
     /** Starts to look. The future fails only if a step throws; cancel it to stop. */
     static CompletableFuture<RequestResult> read(Calls calls, Watches watches, String guard, long revision) {
         GuardHistory history = new GuardHistory(calls, guard, revision);
-        history.ifInHistory(() -> history.watch(watches));
+        history.ifInHistory(entry -> history.watch(watches, entry.version()));
         return history.answer;
     }
 
-    private void ifInHistory(Runnable then) {
-        get(Get.key(guard).atRevision(revision), found -> {
-            if (known(found).isPresent()) {
-                then.run();
-            } else {
-                end(Plain.RESTORED);
-            }
-        });
+    private void ifInHistory(Consumer<KeyValue> then) {
+        get(
+                Get.key(guard).atRevision(revision),
+                found -> known(found).ifPresentOrElse(then, () -> end(Plain.RESTORED)));
     }
 
     private void checkLater() {
@@ -73,7 +70,7 @@ final class GuardHistory implements Source.Listener<WatchEvent> {
             } else if (back.isPresent()) {
                 end(new Found(now, revision, GuardMark.of(back.get().valueBytes())));
             } else {
-                ifInHistory(this::checkLater);
+                ifInHistory(entry -> checkLater());
             }
         });
     }
@@ -100,7 +97,8 @@ final class GuardHistory implements Source.Listener<WatchEvent> {
         return Refusals.is(failure, Reason.COMPACTED) || Refusals.isFutureRevision(failure);
     }
 
-    private void watch(Watches watches) {
+    private void watch(Watches watches, long knownVersion) {
+        version = knownVersion;
         Source watch = watches.open(OPERATIONS.watched(KeyRange.key(guard), calls), WatchOptions.after(revision), this);
         Futures.whenDone(answer, (done, cancelled) -> watch.cancel());
         watch.request(1);
@@ -113,12 +111,14 @@ final class GuardHistory implements Source.Listener<WatchEvent> {
 
     @Override
     public void event(WatchEvent event) {
-        end(
-                event instanceof WatchEvent.Put put
-                        ? new FirstChange(
-                                put.entry().modRevision(),
-                                GuardMark.of(put.entry().valueBytes()))
-                        : new FirstChange(event.position().revision(), GuardMark.MISSING));
+        if (!(event instanceof WatchEvent.Put put)) {
+            end(new FirstChange(event.position().revision(), GuardMark.MISSING));
+        } else if (put.entry().version() == version + 1) {
+            end(new FirstChange(
+                    put.entry().modRevision(), GuardMark.of(put.entry().valueBytes())));
+        } else {
+            end(Plain.RESTORED); // Only a restore lets a late copy of an earlier write change the guard.
+        }
     }
 
     @Override

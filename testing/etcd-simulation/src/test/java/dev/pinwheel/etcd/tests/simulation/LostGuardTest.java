@@ -11,6 +11,7 @@ import dev.pinwheel.etcd.v3.kv.KeyValue;
 import dev.pinwheel.etcd.v3.kv.Kv;
 import java.time.Duration;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -24,12 +25,7 @@ class LostGuardTest {
         World.run(WorldOptions.of(1).withMembers(1), world -> {
             EtcdClient client = world.client("a");
             Kv once = client.kv().exactlyOnce();
-            once.put("key", "first");
-            long backup = world.history().revision();
-            hitNext(world, 1, "KV/Txn", Mishap.HELD);
-            once.put("key", "second");
-            once.put("key", "third");
-            world.cluster().restore(backup);
+            world.cluster().restore(writeAndHoldACopy(world, once));
             world.sleep(Duration.ofSeconds(5));
             IntStream.range(0, 5).forEach(i -> world.cluster().put("other", "value"));
             world.releaseHeld();
@@ -50,24 +46,64 @@ class LostGuardTest {
             EtcdClient client = world.client("a").withDeadline(Duration.ofSeconds(30));
             client.kv().exactlyOnce().put("key", "first");
             long guard = world.history().revision();
-            int[] step = {0};
-            world.mishaps(request -> {
-                if (request.method().endsWith("Txn") && step[0] < 2) {
-                    if (++step[0] == 1) {
-                        return Mishap.REQUEST_LOST;
-                    }
-                    world.cluster().deleteAll();
-                } else if (request.method().endsWith("Watch") && step[0]++ == 2) {
-                    world.cluster().restore(hasBackupTheGuard ? guard : 1);
-                    IntStream.range(0, laterWrites).forEach(i -> world.cluster().put("other", "value"));
-                }
-                return Mishap.NONE;
+
+            putAndLoseTheGuard(world, client, "key", () -> {
+                world.cluster().restore(hasBackupTheGuard ? guard : 1);
+                IntStream.range(0, laterWrites).forEach(i -> world.cluster().put("other", "value"));
             });
 
-            client.kv().exactlyOnce().put("key", "second");
-
-            assertThat(step[0]).isGreaterThan(2);
             assertThat(client.kv().get("key").map(KeyValue::version)).contains(hasBackupTheGuard ? 2L : 1L);
         });
+    }
+
+    /** The seed decides whether the watch notices the restore before the copy arrives. */
+    @Test
+    void lateCopyInTheGuardsHistory_isNotTakenForTheNextWrite() {
+        for (int seed = 1; seed <= 20; seed++) {
+            World.run(WorldOptions.of(seed).withMembers(1), world -> {
+                EtcdClient client = world.client("a").withDeadline(Duration.ofSeconds(30));
+                long backup = writeAndHoldACopy(world, client.kv().exactlyOnce());
+
+                putAndLoseTheGuard(world, client, "next", () -> {
+                    world.cluster().restore(backup);
+                    IntStream.range(0, 5).forEach(i -> world.cluster().put("other", "value"));
+                    world.cluster().onChange(() -> {
+                        if (world.cluster().leader().isPresent()) {
+                            world.after(Duration.ofMillis(5), world::releaseHeld);
+                        }
+                    });
+                });
+
+                assertThat(client.kv().get("next").map(KeyValue::version)).contains(1L);
+            });
+        }
+    }
+
+    /** Returns the revision at which the guard meets the condition of the held copy. */
+    private static long writeAndHoldACopy(World world, Kv once) {
+        once.put("key", "first");
+        long backup = world.history().revision();
+        hitNext(world, 1, "KV/Txn", Mishap.HELD);
+        once.put("key", "second");
+        once.put("key", "third");
+        return backup;
+    }
+
+    /** The first request is lost, and the guard is deleted before the second. */
+    private static void putAndLoseTheGuard(World world, EtcdClient client, String key, Runnable beforeTheWatch) {
+        int[] step = {0};
+        world.mishaps(request -> {
+            if (request.method().endsWith("Txn") && step[0] < 2) {
+                if (++step[0] == 1) {
+                    return Mishap.REQUEST_LOST;
+                }
+                world.cluster().deleteAll();
+            } else if (request.method().endsWith("Watch") && step[0]++ == 2) {
+                beforeTheWatch.run();
+            }
+            return Mishap.NONE;
+        });
+        client.kv().exactlyOnce().put(key, "value");
+        assertThat(step[0]).isGreaterThan(2);
     }
 }
