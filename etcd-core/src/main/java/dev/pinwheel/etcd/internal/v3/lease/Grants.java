@@ -6,6 +6,7 @@ import dev.pinwheel.etcd.internal.engine.ApiCall;
 import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.engine.Steps;
 import dev.pinwheel.etcd.internal.protocol.Request;
+import dev.pinwheel.etcd.internal.runtime.ClientClosed;
 import dev.pinwheel.etcd.internal.runtime.ClientRuntime;
 import dev.pinwheel.etcd.internal.runtime.Futures;
 import dev.pinwheel.etcd.internal.runtime.OrderedSet;
@@ -19,7 +20,7 @@ import java.util.function.Consumer;
 /** Asks for leases, and revokes those that etcd may have granted but no caller gets. Thread-safe. */
 final class Grants {
     private final Revocations revocations;
-    private final Set<CompletableFuture<?>> running = new OrderedSet<>();
+    private final Set<Attempts> running = new OrderedSet<>();
 
     Grants(Revocations revocations) {
         this.revocations = revocations;
@@ -31,15 +32,13 @@ final class Grants {
      * @param take takes over the lease with this id
      * @param discard gives it back if the future was cancelled meanwhile
      */
-    @SuppressWarnings("CollectionUndefinedEquality") // A future equals only itself.
     <T> CompletableFuture<T> start(
             Calls calls, Duration ttl, BiFunction<Long, LeaseTiming, T> take, Consumer<T> discard) {
-        Attempts attempts = new Attempts(calls.runtime(), ttl);
-        CompletableFuture<LeaseTiming> grant = calls.startInBackground(attempts.inThisCluster());
         CompletableFuture<T> result = new CompletableFuture<>();
-        CompletableFuture<Void> handled = new CompletableFuture<>();
-        running.add(handled);
-        Futures.onSuccess(handled, done -> running.remove(handled));
+        Attempts attempts = new Attempts(calls.runtime(), ttl, result);
+        CompletableFuture<LeaseTiming> grant = calls.startInBackground(attempts.inThisCluster());
+        running.add(attempts);
+        Futures.onSuccess(attempts.handled, done -> running.remove(attempts));
         Futures.whenDone(
                 grant,
                 (timing, failure) -> {
@@ -52,12 +51,12 @@ final class Grants {
                             discard.accept(lease);
                         }
                     }
-                    handled.complete(null);
+                    attempts.handled.complete(null);
                 },
                 thrown -> {
                     result.completeExceptionally(
                             WorkFailures.internalError(LeaseOperations.GRANT, thrown, Outcome.UNKNOWN));
-                    handled.complete(null);
+                    attempts.handled.complete(null);
                     revocations.inDoubt(attempts.id);
                 });
         return result;
@@ -73,7 +72,18 @@ final class Grants {
 
     /** Returns a future that completes when the grants that are under way have ended. */
     CompletableFuture<Void> ends() {
-        return CompletableFuture.allOf(running.toArray(CompletableFuture[]::new));
+        return CompletableFuture.allOf(
+                running.stream().map(attempts -> attempts.handled).toArray(CompletableFuture[]::new));
+    }
+
+    /** The client closes, and waits no longer for the grants that are under way. */
+    void giveUpAll() {
+        for (Attempts attempts : running) {
+            attempts.result.completeExceptionally(WorkFailures.unknown(ClientClosed.exception()));
+            if (attempts.result.isCompletedExceptionally()) { // Otherwise its caller has just got the lease.
+                revocations.inDoubt(attempts.id);
+            }
+        }
     }
 
     /**
@@ -83,11 +93,14 @@ final class Grants {
     private final class Attempts implements Request.Replaceable {
         private final ClientRuntime runtime;
         private final Duration ttl;
+        private final CompletableFuture<?> result;
+        private final CompletableFuture<Void> handled = new CompletableFuture<>();
         private volatile long id;
 
-        Attempts(ClientRuntime runtime, Duration ttl) {
+        Attempts(ClientRuntime runtime, Duration ttl, CompletableFuture<?> result) {
             this.runtime = runtime;
             this.ttl = ttl;
+            this.result = result;
             this.id = LeaseOperations.newId(runtime);
         }
 

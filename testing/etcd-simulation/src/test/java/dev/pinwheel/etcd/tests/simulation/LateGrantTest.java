@@ -1,22 +1,30 @@
 package dev.pinwheel.etcd.tests.simulation;
 
+import static dev.pinwheel.etcd.tests.simulation.AllowanceScenarios.FUTURES;
 import static dev.pinwheel.etcd.tests.simulation.AllowanceScenarios.allowed;
 import static dev.pinwheel.etcd.tests.simulation.Timing.assertTakes;
 import static dev.pinwheel.etcd.tests.simulation.Timing.hitNext;
+import static dev.pinwheel.etcd.tests.simulation.Timing.sent;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.pinwheel.etcd.EtcdException;
 import dev.pinwheel.etcd.tests.simulation.Script.At;
 import dev.pinwheel.etcd.tests.simulation.Script.AtRequest;
 import dev.pinwheel.etcd.tests.simulation.Script.Disturb;
 import dev.pinwheel.etcd.tests.simulation.Script.Hit;
 import dev.pinwheel.etcd.tests.simulation.Script.Step;
 import dev.pinwheel.etcd.tests.simulation.Script.Use;
+import dev.pinwheel.etcd.tests.simulation.world.Job;
 import dev.pinwheel.etcd.tests.simulation.world.Mishap;
 import dev.pinwheel.etcd.tests.simulation.world.World;
 import dev.pinwheel.etcd.tests.simulation.world.WorldOptions;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -29,6 +37,22 @@ class LateGrantTest {
                 new Step(new At(100), "a", new Hit(Mishap.RESPONSE_LOST, 0)),
                 new Step(new At(100), "a", new Use(Usage.named("grant"), View.PLAIN, 2)),
                 new Step(new AtRequest(1), "a", new Disturb(Fault.OTHERS_REVOKE, 0)));
+    }
+
+    @Test
+    void manyGrantsInDoubt_mayBeRevokedInOneSecond() {
+        List<Step> steps = new ArrayList<>();
+        for (int i = 0; i < 25; i++) {
+            steps.add(new Step(new At(100), "a", new Hit(Mishap.REQUEST_LOST, i)));
+        }
+        steps.addAll(Collections.nCopies(8, new Step(new At(100), "a", new Use(Usage.named("detach"), FUTURES, 2))));
+        Run.Result result = allowed(steps.toArray(Step[]::new));
+
+        result.past().firstRevocations.clear();
+
+        assertThat(result.violations())
+                .extracting(Judge.Violation::rule)
+                .contains("a client sends far more requests than its calls need");
     }
 
     @Test
@@ -60,6 +84,60 @@ class LateGrantTest {
             client.close();
 
             assertThat(world.remains().leases()).isEmpty();
+        });
+    }
+
+    @Test
+    void close_duringAnUnansweredGrant_revokesItsLease() {
+        World.run(WorldOptions.of(1), world -> {
+            EtcdClient client = world.client("a");
+            hitNext(world, 1, "Lease/LeaseGrant", Mishap.RESPONSE_SWALLOWED);
+            CompletableFuture<?> grant = client.async().leases().grant(Duration.ofHours(1));
+            world.sleep(Duration.ofMillis(300));
+            assertThat(world.remains().leases()).hasSize(1);
+
+            client.close();
+
+            assertThat(world.remains().leases()).isEmpty();
+            world.settle();
+            assertThat(grant).isCompletedExceptionally();
+        });
+    }
+
+    @Test
+    void close_duringASlowGrant_handsOutNoRevokedLease() {
+        World.run(WorldOptions.of(1), world -> {
+            EtcdClient client = world.client("a");
+            client.kv().get("key");
+            world.cluster().slowDisk(Duration.ofMillis(1_500));
+            Job<Long> grant = world.spawn("a", () -> client.leases().grantOnce(Duration.ofHours(1)));
+            world.sleep(Duration.ofMillis(10));
+
+            client.close();
+
+            assertThat(world.remains().leases()).isEmpty();
+            world.settle();
+            assertThat(grant.result()).isCompletedExceptionally();
+        });
+    }
+
+    @Test
+    void close_afterThousandsOfGrantsInDoubt_revokesOnlySome() {
+        World.run(WorldOptions.of(1), world -> {
+            EtcdClient client = world.client("a");
+            world.mishaps(request -> Mishap.REQUEST_LOST);
+            while (sent(world, "Lease/LeaseGrant") < 2_000) {
+                assertThatThrownBy(() -> client.kv().exactlyOnce().put("key", "value"))
+                        .isInstanceOf(EtcdException.class);
+            }
+            world.heal();
+            long before = sent(world, "Lease/LeaseRevoke");
+            world.keep(client.leases().grant(Duration.ofMinutes(5)));
+
+            client.close();
+
+            assertThat(world.remains().leases()).isEmpty();
+            assertThat(sent(world, "Lease/LeaseRevoke") - before).isLessThan(300);
         });
     }
 

@@ -93,6 +93,9 @@ public final class Past {
     /** When each client has sent a probe. */
     final Map<String, List<Duration>> probes = new HashMap<>();
 
+    /** When each client has first asked to revoke each lease. */
+    final Map<String, Map<Long, Duration>> firstRevocations = new HashMap<>();
+
     final Map<Long, Granted> leases = new HashMap<>();
 
     /** When etcd has last renewed each lease that has then expired. */

@@ -4,6 +4,7 @@ import static dev.pinwheel.etcd.tests.simulation.Judge.Promise.EVERYTHING_ENDS;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -21,6 +22,9 @@ final class RequestRules {
 
     /** So does each revocation that a call or a lost lease has left behind. Five such refusals count as one. */
     private static final int REFUSALS_OF_A_REQUEST = 5;
+
+    /** A grant in doubt leaves a revocation behind, and a read that confirms it (L1.7). */
+    private static final int FOR_A_LEASE = 2;
 
     /** In an election, each of up to six addresses gets ten probes in a row (F13.8). */
     private static final int PROBES = 300;
@@ -83,9 +87,12 @@ final class RequestRules {
                 .filter(time -> time.toSeconds() == from.toSeconds())
                 .count();
         long ofRevocations = Math.max(0, refused - FOR_A_CALL * open); // Each open thing may have begun a read.
+        long revoked = judge.past.firstRevocations.getOrDefault(client, Map.of()).values().stream()
+                .filter(time -> time.toSeconds() == from.toSeconds() || time.toSeconds() == from.toSeconds() - 1)
+                .count();
         judge.require(
                 count - refused + ofRevocations / REFUSALS_OF_A_REQUEST
-                        <= FOR_THE_CLIENT + FOR_A_CALL * work + 3L * open,
+                        <= FOR_THE_CLIENT + FOR_A_CALL * work + FOR_A_LEASE * revoked + 3L * open,
                 EVERYTHING_ENDS,
                 "a client sends far more requests than its calls need",
                 client + " sends " + count + " in the second after " + from,

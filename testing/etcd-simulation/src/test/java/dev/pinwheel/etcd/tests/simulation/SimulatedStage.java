@@ -188,6 +188,10 @@ final class SimulatedStage implements Stage {
                             id -> new Past.Granted(request.client(), Duration.ofSeconds(grant.ttl()), new TreeSet<>()))
                     .renewals()
                     .add(request.sentAt());
+        } else if (request.operation().orElse(null) instanceof LeaseRevocation revocation) {
+            past.firstRevocations
+                    .computeIfAbsent(request.client(), client -> new HashMap<>())
+                    .putIfAbsent(revocation.id(), request.sentAt());
         } else if (request.method().equals("Lease/LeaseKeepAlive")) {
             past.lease(request.message().number(1))
                     .ifPresent(lease -> lease.renewals().add(request.sentAt()));
