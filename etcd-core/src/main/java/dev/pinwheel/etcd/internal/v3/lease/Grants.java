@@ -6,7 +6,6 @@ import dev.pinwheel.etcd.internal.engine.ApiCall;
 import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.engine.Steps;
 import dev.pinwheel.etcd.internal.protocol.Request;
-import dev.pinwheel.etcd.internal.runtime.ClientClosed;
 import dev.pinwheel.etcd.internal.runtime.ClientRuntime;
 import dev.pinwheel.etcd.internal.runtime.Futures;
 import dev.pinwheel.etcd.internal.runtime.OrderedSet;
@@ -19,8 +18,11 @@ import java.util.function.Consumer;
 
 /** Asks for leases, and revokes those that etcd may have granted but no caller gets. Thread-safe. */
 final class Grants {
+    /** An outage can leave thousands of grants in doubt. Their leases have no keys, so they may expire (L1.8). */
+    private static final int MAX_WAITING_REVOCATIONS = 256;
+
     private final Revocations revocations;
-    private final Set<Attempts> running = new OrderedSet<>();
+    private final Set<CompletableFuture<?>> running = new OrderedSet<>();
 
     Grants(Revocations revocations) {
         this.revocations = revocations;
@@ -32,13 +34,15 @@ final class Grants {
      * @param take takes over the lease with this id
      * @param discard gives it back if the future was cancelled meanwhile
      */
+    @SuppressWarnings("CollectionUndefinedEquality") // A future equals only itself.
     <T> CompletableFuture<T> start(
             Calls calls, Duration ttl, BiFunction<Long, LeaseTiming, T> take, Consumer<T> discard) {
-        CompletableFuture<T> result = new CompletableFuture<>();
-        Attempts attempts = new Attempts(calls.runtime(), ttl, result);
+        Attempts attempts = new Attempts(calls.runtime(), ttl);
         CompletableFuture<LeaseTiming> grant = calls.startInBackground(attempts.inThisCluster());
-        running.add(attempts);
-        Futures.onSuccess(attempts.handled, done -> running.remove(attempts));
+        CompletableFuture<T> result = new CompletableFuture<>();
+        CompletableFuture<Void> handled = new CompletableFuture<>();
+        running.add(handled);
+        Futures.onSuccess(handled, done -> running.remove(handled));
         Futures.whenDone(
                 grant,
                 (timing, failure) -> {
@@ -51,13 +55,13 @@ final class Grants {
                             discard.accept(lease);
                         }
                     }
-                    attempts.handled.complete(null);
+                    handled.complete(null);
                 },
                 thrown -> {
                     result.completeExceptionally(
                             WorkFailures.internalError(LeaseOperations.GRANT, thrown, Outcome.UNKNOWN));
-                    attempts.handled.complete(null);
-                    revocations.inDoubt(attempts.id);
+                    handled.complete(null);
+                    revokeInDoubt(attempts.id);
                 });
         return result;
     }
@@ -66,24 +70,19 @@ final class Grants {
         boolean neverExisted = failure instanceof IllegalStateException
                 || (failure instanceof EtcdException known && known.outcome() == Outcome.NOT_APPLIED);
         if (!neverExisted) {
+            revokeInDoubt(id);
+        }
+    }
+
+    private void revokeInDoubt(long id) {
+        if (revocations.count() < MAX_WAITING_REVOCATIONS) {
             revocations.inDoubt(id);
         }
     }
 
     /** Returns a future that completes when the grants that are under way have ended. */
     CompletableFuture<Void> ends() {
-        return CompletableFuture.allOf(
-                running.stream().map(attempts -> attempts.handled).toArray(CompletableFuture[]::new));
-    }
-
-    /** The client closes, and waits no longer for the grants that are under way. */
-    void giveUpAll() {
-        for (Attempts attempts : running) {
-            attempts.result.completeExceptionally(WorkFailures.unknown(ClientClosed.exception()));
-            if (attempts.result.isCompletedExceptionally()) { // Otherwise its caller has just got the lease.
-                revocations.inDoubt(attempts.id);
-            }
-        }
+        return CompletableFuture.allOf(running.toArray(CompletableFuture[]::new));
     }
 
     /**
@@ -93,14 +92,11 @@ final class Grants {
     private final class Attempts implements Request.Replaceable {
         private final ClientRuntime runtime;
         private final Duration ttl;
-        private final CompletableFuture<?> result;
-        private final CompletableFuture<Void> handled = new CompletableFuture<>();
         private volatile long id;
 
-        Attempts(ClientRuntime runtime, Duration ttl, CompletableFuture<?> result) {
+        Attempts(ClientRuntime runtime, Duration ttl) {
             this.runtime = runtime;
             this.ttl = ttl;
-            this.result = result;
             this.id = LeaseOperations.newId(runtime);
         }
 
@@ -129,7 +125,7 @@ final class Grants {
         }
 
         private void giveUpId() {
-            revocations.inDoubt(id);
+            revokeInDoubt(id);
             id = LeaseOperations.newId(runtime);
         }
 

@@ -269,7 +269,6 @@ public final class KeptLeases implements KeyLeases {
                         .map(deadline -> deadline.left().dividedBy(2))
                         .filter(half -> half.compareTo(LAST_GRANTS) < 0)
                         .orElse(LAST_GRANTS));
-        grants.giveUpAll();
         List<Long> ids = last.stream()
                 .filter(lease -> !lease.isLeftToExpire()) // Another thread may have detached it meanwhile.
                 .map(KeptLease::id)

@@ -29,9 +29,6 @@ final class Revocations {
     private static final int MAX_AT_ONCE = 16;
     private static final Duration GRANT_UNDER_WAY = Duration.ofSeconds(2);
 
-    /** An outage can leave thousands of grants in doubt. Their leases have no keys, and must not delay the others. */
-    private static final int MAX_IN_DOUBT = 256;
-
     /** About five minutes for one lease. A user without any right is denied even after the end of the lease. */
     private static final int MAX_REFUSALS = 100;
 
@@ -86,17 +83,20 @@ final class Revocations {
 
     /** Revokes a lease whose grant may still be under way. Waits for that grant, which a revocation could overtake. */
     void inDoubt(long id) {
-        if (open.size() < MAX_IN_DOUBT) {
-            open.putIfAbsent(id, 0);
-            calls.timer().after(GRANT_UNDER_WAY, () -> enqueue(id));
-        }
+        open.putIfAbsent(id, 0);
+        calls.timer().after(GRANT_UNDER_WAY, () -> enqueue(id));
     }
 
-    /** Revokes these leases and all that still wait, at once. The result completes when each attempt has ended. */
+    /** Revokes these leases first, and all that still wait. The result completes when each attempt has ended. */
     CompletableFuture<Void> finish(List<Long> ids, Calls within) {
-        ids.forEach(id -> open.putIfAbsent(id, 0));
-        return CompletableFuture.allOf(
-                List.copyOf(open.keySet()).stream().map(id -> now(id, within)).toArray(CompletableFuture[]::new));
+        Set<Long> all = new LinkedHashSet<>(ids);
+        all.addAll(open.keySet());
+        return CompletableFuture.allOf(all.stream().map(id -> now(id, within)).toArray(CompletableFuture[]::new));
+    }
+
+    /** Returns how many leases still have to be revoked. */
+    int count() {
+        return open.size();
     }
 
     /** Returns a number that {@link #forgetAll} changes. */

@@ -15,7 +15,6 @@ import dev.pinwheel.etcd.tests.simulation.Script.Disturb;
 import dev.pinwheel.etcd.tests.simulation.Script.Hit;
 import dev.pinwheel.etcd.tests.simulation.Script.Step;
 import dev.pinwheel.etcd.tests.simulation.Script.Use;
-import dev.pinwheel.etcd.tests.simulation.world.Job;
 import dev.pinwheel.etcd.tests.simulation.world.Mishap;
 import dev.pinwheel.etcd.tests.simulation.world.World;
 import dev.pinwheel.etcd.tests.simulation.world.WorldOptions;
@@ -24,7 +23,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -88,57 +86,41 @@ class LateGrantTest {
     }
 
     @Test
-    void close_duringAnUnansweredGrant_revokesItsLease() {
+    void close_afterALongOutage_revokesTheLeasesInUseFirst() {
         World.run(WorldOptions.of(1), world -> {
-            EtcdClient client = world.client("a");
-            hitNext(world, 1, "Lease/LeaseGrant", Mishap.RESPONSE_SWALLOWED);
-            CompletableFuture<?> grant = client.async().leases().grant(Duration.ofHours(1));
-            world.sleep(Duration.ofMillis(300));
-            assertThat(world.remains().leases()).hasSize(1);
-
-            client.close();
-
-            assertThat(world.remains().leases()).isEmpty();
-            world.settle();
-            assertThat(grant).isCompletedExceptionally();
-        });
-    }
-
-    @Test
-    void close_duringASlowGrant_handsOutNoRevokedLease() {
-        World.run(WorldOptions.of(1), world -> {
-            EtcdClient client = world.client("a");
-            client.kv().get("key");
-            world.cluster().slowDisk(Duration.ofMillis(1_500));
-            Job<Long> grant = world.spawn("a", () -> client.leases().grantOnce(Duration.ofHours(1)));
-            world.sleep(Duration.ofMillis(10));
-
-            client.close();
-
-            assertThat(world.remains().leases()).isEmpty();
-            world.settle();
-            assertThat(grant.result()).isCompletedExceptionally();
-        });
-    }
-
-    @Test
-    void close_afterThousandsOfGrantsInDoubt_revokesOnlySome() {
-        World.run(WorldOptions.of(1), world -> {
-            EtcdClient client = world.client("a");
-            world.mishaps(request -> Mishap.REQUEST_LOST);
-            while (sent(world, "Lease/LeaseGrant") < 2_000) {
-                assertThatThrownBy(() -> client.kv().exactlyOnce().put("key", "value"))
-                        .isInstanceOf(EtcdException.class);
+            EtcdClient client = world.client("a", builder -> builder.maxConcurrentCalls(2));
+            loseAThousandGrants(world, client);
+            world.network().slowDown(Duration.ofMillis(90));
+            for (int i = 0; i < 10; i++) {
+                world.keep(client.leases().grant(Duration.ofMinutes(5)));
             }
-            world.heal();
-            long before = sent(world, "Lease/LeaseRevoke");
-            world.keep(client.leases().grant(Duration.ofMinutes(5)));
 
             client.close();
 
             assertThat(world.remains().leases()).isEmpty();
-            assertThat(sent(world, "Lease/LeaseRevoke") - before).isLessThan(300);
         });
+    }
+
+    @Test
+    void longOutage_leavesABoundedNumberOfRevocations() {
+        World.run(WorldOptions.of(1), world -> {
+            EtcdClient client = world.client("a");
+            loseAThousandGrants(world, client);
+            long before = sent(world, "Lease/LeaseRevoke");
+
+            world.sleep(Duration.ofMinutes(1));
+
+            assertThat(sent(world, "Lease/LeaseRevoke") - before).isBetween(200L, 300L);
+        });
+    }
+
+    private static void loseAThousandGrants(World world, EtcdClient client) {
+        world.mishaps(request -> Mishap.REQUEST_LOST);
+        while (sent(world, "Lease/LeaseGrant") < 1_000) {
+            assertThatThrownBy(() -> client.kv().exactlyOnce().put("key", "value"))
+                    .isInstanceOf(EtcdException.class);
+        }
+        world.heal();
     }
 
     /** The first request of each usage, often a grant, and a later one both arrive when the usage is over. */
