@@ -46,7 +46,7 @@ class LateGrantTest {
         steps.addAll(Collections.nCopies(8, new Step(new At(100), "a", new Use(Usage.named("detach"), FUTURES, 2))));
         Run.Result result = allowed(steps.toArray(Step[]::new));
 
-        result.past().firstRevocations.clear();
+        result.past().revocations.clear();
 
         assertThat(result.violations())
                 .extracting(Judge.Violation::rule)

@@ -93,8 +93,8 @@ public final class Past {
     /** When each client has sent a probe. */
     final Map<String, List<Duration>> probes = new HashMap<>();
 
-    /** When each client has first asked to revoke each lease. */
-    final Map<String, Map<Long, Duration>> firstRevocations = new HashMap<>();
+    /** When each client has asked to revoke each lease. */
+    final Map<String, Map<Long, List<Duration>>> revocations = new HashMap<>();
 
     final Map<Long, Granted> leases = new HashMap<>();
 

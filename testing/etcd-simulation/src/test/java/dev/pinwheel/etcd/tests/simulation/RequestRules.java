@@ -23,8 +23,8 @@ final class RequestRules {
     /** So does each revocation that a call or a lost lease has left behind. Five such refusals count as one. */
     private static final int REFUSALS_OF_A_REQUEST = 5;
 
-    /** A grant in doubt leaves a revocation behind, and a read that confirms it (L1.7). */
-    private static final int FOR_A_LEASE = 2;
+    /** A grant in doubt leaves a revocation behind (L1.7). That may try six addresses, and a read confirms it. */
+    private static final int FOR_A_LEASE = 7;
 
     /** In an election, each of up to six addresses gets ten probes in a row (F13.8). */
     private static final int PROBES = 300;
@@ -87,8 +87,8 @@ final class RequestRules {
                 .filter(time -> time.toSeconds() == from.toSeconds())
                 .count();
         long ofRevocations = Math.max(0, refused - FOR_A_CALL * open); // Each open thing may have begun a read.
-        long revoked = judge.past.firstRevocations.getOrDefault(client, Map.of()).values().stream()
-                .filter(time -> time.toSeconds() == from.toSeconds() || time.toSeconds() == from.toSeconds() - 1)
+        long revoked = judge.past.revocations.getOrDefault(client, Map.of()).values().stream()
+                .filter(times -> times.stream().anyMatch(time -> isInOrJustBefore(from, time)))
                 .count();
         judge.require(
                 count - refused + ofRevocations / REFUSALS_OF_A_REQUEST
@@ -97,5 +97,9 @@ final class RequestRules {
                 "a client sends far more requests than its calls need",
                 client + " sends " + count + " in the second after " + from,
                 calls.stream().limit(5).toList());
+    }
+
+    private static boolean isInOrJustBefore(Duration second, Duration time) {
+        return time.toSeconds() == second.toSeconds() || time.toSeconds() == second.toSeconds() - 1;
     }
 }

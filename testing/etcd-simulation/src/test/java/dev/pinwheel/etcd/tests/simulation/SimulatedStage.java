@@ -189,9 +189,10 @@ final class SimulatedStage implements Stage {
                     .renewals()
                     .add(request.sentAt());
         } else if (request.operation().orElse(null) instanceof LeaseRevocation revocation) {
-            past.firstRevocations
+            past.revocations
                     .computeIfAbsent(request.client(), client -> new HashMap<>())
-                    .putIfAbsent(revocation.id(), request.sentAt());
+                    .computeIfAbsent(revocation.id(), id -> new ArrayList<>())
+                    .add(request.sentAt());
         } else if (request.method().equals("Lease/LeaseKeepAlive")) {
             past.lease(request.message().number(1))
                     .ifPresent(lease -> lease.renewals().add(request.sentAt()));
