@@ -1,6 +1,5 @@
 package dev.pinwheel.etcd.internal.v3.lease;
 
-import dev.pinwheel.etcd.EtcdException;
 import dev.pinwheel.etcd.Outcome;
 import dev.pinwheel.etcd.internal.engine.ApiCall;
 import dev.pinwheel.etcd.internal.engine.Calls;
@@ -67,9 +66,7 @@ final class Grants {
     }
 
     private void discardAfter(Throwable failure, long id) {
-        boolean neverExisted = failure instanceof IllegalStateException
-                || (failure instanceof EtcdException known && known.outcome() == Outcome.NOT_APPLIED);
-        if (!neverExisted) {
+        if (WorkFailures.mayBeApplied(failure)) {
             revokeInDoubt(id);
         }
     }

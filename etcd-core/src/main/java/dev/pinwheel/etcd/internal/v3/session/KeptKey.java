@@ -42,6 +42,7 @@ final class KeptKey {
     private final Mailbox steps = new Mailbox(this::onInternalError);
     private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
     private volatile boolean isGivenUp;
+    private volatile boolean mayHaveWritten;
 
     // Only the steps use the fields below.
     private final Queue<KeyChange> changes = new ArrayDeque<>();
@@ -118,6 +119,11 @@ final class KeptKey {
     /** Returns the position of the last write. */
     WatchPosition position() {
         return key.position();
+    }
+
+    /** Whether a claim that has met another key may have created its own before, or may still do so. */
+    boolean mayHaveWritten() {
+        return mayHaveWritten;
     }
 
     /** Whether the key is neither given up nor lost for good. Calls nothing that can block. */
@@ -213,6 +219,8 @@ final class KeptKey {
         boolean hasValue = key.answered(put, answer);
         if (!wasWritten && !rules.begin(key.state(), lease, answer.position(), this::discard)) {
             KeyChange claim = changes.remove();
+            claim.sent(answer.isRepeated());
+            mayHaveWritten = claim.outcome() == Outcome.UNKNOWN;
             end(waiting -> rules.closed());
             claim.done().complete(null);
         } else if (hasValue && change != null && lease == null && !wasWritten) {

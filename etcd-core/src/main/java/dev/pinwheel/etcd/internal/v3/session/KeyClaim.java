@@ -125,6 +125,7 @@ final class KeyClaim {
         if (failure != null) {
             failed(failure);
         } else if (obstacle.isPresent()) {
+            isInDoubt |= attempt.kept().mayHaveWritten();
             waitFor(obstacle.get());
         } else if (!result.complete(Optional.of(attempt))) {
             attempt.kept().discard();

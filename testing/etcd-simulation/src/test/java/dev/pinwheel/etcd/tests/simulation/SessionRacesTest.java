@@ -62,6 +62,28 @@ class SessionRacesTest {
         });
     }
 
+    /** The first write is delayed, so it could create the key after its repetition has met the holder. */
+    @ParameterizedTest
+    @CsvSource({"HELD, UNKNOWN", "NONE, NOT_APPLIED"})
+    void claim_refusedAfterAnEarlierTry_saysIfThatMayHaveWritten(Mishap ofFirstWrite, Outcome outcome) {
+        World.run(WorldOptions.of(1), world -> {
+            Session holder = world.keep(world.client("a").leases().openSession(TTL));
+            world.keep(holder.claim(Put.of("owner", "a")));
+            Session session = world.keep(world.client("b").leases().openSession(TTL));
+            Timing.hitNext(world, 1, "KV/Txn", ofFirstWrite);
+            Job<Throwable> claim =
+                    world.spawn("b", () -> catchThrowable(() -> world.keep(session.claim(Put.of("owner", "b")))));
+            world.sleep(Duration.ofSeconds(8));
+
+            world.cluster().put("owner", "without a lease");
+
+            assertThat(world.await(claim.result(), Duration.ofMinutes(1))).isTrue();
+            assertThat(claim.result().join())
+                    .isInstanceOfSatisfying(
+                            EtcdException.class, e -> assertThat(e.outcome()).isEqualTo(outcome));
+        });
+    }
+
     /** The log is slow, so the application sees the loss before the session does. */
     @Test
     void keyThatIsClaimedAgainAtOnce_stillReportsItsLoss() {
