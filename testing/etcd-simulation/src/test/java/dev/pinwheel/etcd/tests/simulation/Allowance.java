@@ -16,6 +16,7 @@ enum Allowance {
     REFUSED_TOKENS("a call is refused after two logins, because each new token has expired at once"),
     IN_DOUBT("a write is not repeated after a failed attempt"),
     BEHIND_SAME_KEY("a joined put waits for an unanswered put of the same key"),
+    BEHIND_HALVES("on a slow day, a joined put waits for one of the same key whose transaction is halved"),
     BEHIND_UNSETTLED("an exactly-once write waits for an earlier one that a silent stream keeps unsettled"),
     HALVED_TRANSACTION("a joined put runs out of time behind a refused one, while connections keep closing"),
     ALL_ENDPOINTS("a call has met as many disturbances as it has endpoints"),

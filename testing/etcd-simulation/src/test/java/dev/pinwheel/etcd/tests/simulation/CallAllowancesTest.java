@@ -259,8 +259,9 @@ class CallAllowancesTest extends AllowanceScenarios {
     @ParameterizedTest
     @CsvSource({
         "1798441529657, BEHIND_UNSETTLED", // The watch that reads a guard's history is on a silent stream.
+        "1798533810487, BEHIND_HALVES", // A slow login and five halvings take three of a put's five seconds.
         "1798520791851, MANY_ROUND_TRIPS", // A proxy turns one put away until its deadline.
-        "1798443703532, CLOSED_IN_TROUBLE" // Two permits are too few to revoke all leases on a slow network.
+        "50, CLOSED_IN_TROUBLE" // A crowd waits for a lock while responses and logins are slow.
     })
     void rareHistory_needsItsAllowance(long seed, Allowance allowance) {
         Run.Result result = Run.of(RandomScripts.of(seed));

@@ -113,6 +113,7 @@ final class FailureRules {
         boolean isUnanswered = call.view.isOnce() && trouble.setbacks() > 0 && failure instanceof ClusterException;
         return judge.allows(Allowance.OUTRUN, isOutrun(failure))
                 || judge.allows(Allowance.BEHIND_SAME_KEY, trouble.setbacks() > 0 && isBehindSameKey(failure))
+                || judge.allows(Allowance.BEHIND_HALVES, trouble.has(Kind.SLOW) && isBehindHalves(failure))
                 || judge.allows(Allowance.BEHIND_UNSETTLED, isBehindUnsettled(failure))
                 || judge.allows(Allowance.RESTARTED_LOAD, waitsForRestartedLoad(failure))
                 || judge.allows(Allowance.MOVED_MEMBERS, findsNoMember(failure))
@@ -151,6 +152,19 @@ final class FailureRules {
                         .filter(other -> other.start.isAfter(earliest) && !other.start.isAfter(call.start.time()))
                         .filter(other -> !other.hasReturned() && !other.isDenied())
                         .anyMatch(other -> !Collections.disjoint(keysPutBy(other), keysPutBy(call)));
+    }
+
+    /** The earlier put of the key has shared its transactions with a refused put. Each halving takes a round trip. */
+    private boolean isBehindHalves(Throwable failure) {
+        List<Call> others = journal.calls.stream()
+                .filter(other -> other.client.equals(call.client) && other.view.joinsPuts() && !other.equals(call))
+                .filter(other -> other.start.isBefore(call.start) && !other.end.isBefore(call.start))
+                .toList();
+        return call.view.joinsPuts()
+                && failure instanceof DeadlineExceededException
+                && call.isDenied()
+                && others.stream().anyMatch(other -> other.failure.orElse(null) instanceof RefusedException)
+                && others.stream().anyMatch(other -> !Collections.disjoint(keysPutBy(other), keysPutBy(call)));
     }
 
     /** The client reads the history of a deleted guard with a watch, and leaves a silent stream only late. */
