@@ -80,7 +80,7 @@ final class WriteRules {
         if (call.onlyNeedsAbsence && !call.view.isOnce()) {
             List<Entry> copies = own;
             own = withoutOtherCopies(call, copies).stream()
-                    .filter(entry -> !isMissed(call, part, entry))
+                    .filter(entry -> !isMissed(call, part, entry) && !isOvertaken(call, part, entry))
                     .toList();
             judge.allows(Allowance.SECOND_CREATION, own.size() < copies.size());
         }
@@ -124,6 +124,16 @@ final class WriteRules {
                 && !fits(call, part, copy)
                 && past.between(copy.revision(), call.end.revision())
                         .dropWhile(revision -> !Model.of(part, past, revision).writes())
+                        .anyMatch(revision -> !Model.of(part, past, revision).writes());
+    }
+
+    /** Rule K3: the repetition has found the key. The copy comes after its deletion, while the call reads history. */
+    private boolean isOvertaken(Call call, Txn part, Entry copy) {
+        Past past = judge.pastOf(call);
+        return call.name.equals("putIfAbsent")
+                && !fits(call, part, copy)
+                && Trouble.of(judge.journal, call).setbacks() > 0
+                && past.between(call.start.revision(), copy.revision() - 1)
                         .anyMatch(revision -> !Model.of(part, past, revision).writes());
     }
 
