@@ -261,6 +261,7 @@ class CallAllowancesTest extends AllowanceScenarios {
         "1798441529657, BEHIND_UNSETTLED", // The watch that reads a guard's history is on a silent stream.
         "1798533810487, BEHIND_HALVES", // A slow login and five halvings take three of a put's five seconds.
         "1798534282260, SECOND_CREATION", // A delayed putIfAbsent arrives while its call reads the history.
+        "1798534743536, SECOND_CREATION", // The client then revokes the lease of that key.
         "1798520791851, MANY_ROUND_TRIPS", // A proxy turns one put away until its deadline.
         "50, CLOSED_IN_TROUBLE" // A crowd waits for a lock while responses and logins are slow.
     })

@@ -27,6 +27,10 @@ final class WriteRules {
 
     private final Judge judge;
     private final Set<String> explained = new HashSet<>();
+
+    /** When a copy of a {@code putIfAbsent} that returned false has created the key. Its lease is revoked (K3.5). */
+    private final Set<Long> unwantedCreations = new HashSet<>();
+
     private final Map<Call, Long> applied = new LinkedHashMap<>();
 
     /** The revisions of the deletions that each call may have made, and the calls that must have made one. */
@@ -83,6 +87,9 @@ final class WriteRules {
                     .filter(entry -> !isMissed(call, part, entry) && !isOvertaken(call, part, entry))
                     .toList();
             judge.allows(Allowance.SECOND_CREATION, own.size() < copies.size());
+            if (own.isEmpty() && call.hasReturned() && call.name.equals("putIfAbsent")) {
+                copies.forEach(copy -> unwantedCreations.add(copy.revision()));
+            }
         }
         judge.require(own.size() <= 1, OUTCOMES_ARE_TRUE, "a write was applied twice", call, own);
         if (call.isDenied()) {
@@ -226,7 +233,9 @@ final class WriteRules {
             }
             boolean isAskedFor = entry.origin() == Origin.WRITE
                     ? explained.contains(entry.revision() + change.key())
-                    : mayRevoke(change.previous().orElseThrow().leaseId(), entry);
+                    : mayRevoke(change.previous().orElseThrow().leaseId(), entry)
+                            || unwantedCreations.contains(
+                                    change.previous().orElseThrow().createRevision());
             judge.require(isAskedFor, NOTHING_IS_UNDONE, "no call accounts for a change", change, entry);
         }
     }
