@@ -11,6 +11,7 @@ import dev.pinwheel.etcd.tests.simulation.Script.Hit;
 import dev.pinwheel.etcd.tests.simulation.Script.Step;
 import dev.pinwheel.etcd.tests.simulation.Script.Use;
 import dev.pinwheel.etcd.tests.simulation.world.Access;
+import dev.pinwheel.etcd.tests.simulation.world.Day;
 import dev.pinwheel.etcd.tests.simulation.world.Mishap;
 import dev.pinwheel.etcd.tests.simulation.world.WorldOptions;
 import java.time.Duration;
@@ -18,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
@@ -238,6 +240,22 @@ class CallAllowancesTest extends AllowanceScenarios {
                 new Step(new At(21_750), "c", new Use(Usage.named("manyPutsAtOnce"), FUTURES_IN_NAMESPACE, 681)));
 
         assertUses(result, Allowance.OVERLOAD);
+    }
+
+    @Test
+    void firstExactlyOnceWrite_mayHaveNoTimeLeftAfterASlowLogin() {
+        View once = new View(false, false, 0, View.Writes.ONCE, true);
+
+        Run.Result result = allowed(
+                WorldOptions.random(620).withDays(Set.of(Day.SLOW_LOGINS)),
+                new Step(new At(0), "a", new Disturb(Fault.SLOW_NETWORK, 620)),
+                new Step(new At(1_000), "a", new Use(Usage.named("commit"), once, 620)),
+                new Step(new AtRequest(5), "a", new Hit(Mishap.REQUEST_SWALLOWED, 0)));
+        assertUses(result, Allowance.NO_TIME_LEFT);
+
+        result.journal().disturbances.removeIf(one -> one.kind() == Disturbance.Kind.SLOW);
+
+        assertThat(result.violations()).extracting(Judge.Violation::rule).contains(FAILS);
     }
 
     @Test

@@ -14,6 +14,9 @@ final class Excuses {
     /** What a call needs of its time for itself. Disturbances may cost the rest. */
     private static final Duration OWN_TIME = Duration.ofSeconds(2);
 
+    /** An exactly-once write has only two thirds of its time, and on a slow network its leases and guard take this. */
+    private static final Duration PREPARATION = Duration.ofMillis(500);
+
     /** A write needs more if the disk takes 2.5 s for it. */
     private static final Duration OWN_TIME_ON_SLOW_DISK = Duration.ofSeconds(4);
 
@@ -152,6 +155,7 @@ final class Excuses {
         return isRead(call)
                 ? OWN_TIME
                 : (trouble.has(Kind.SLOW_DISK) ? OWN_TIME_ON_SLOW_DISK : OWN_TIME)
+                        .plus(isOnce() && trouble.has(Kind.SLOW) ? PREPARATION : Duration.ZERO)
                         .plus(trouble.costOfUnnoticedElections());
     }
 
