@@ -121,7 +121,7 @@ final class KeptKey {
         return key.position();
     }
 
-    /** Whether a claim that has met another key may have created its own before, or may still do so. */
+    /** After a claim has found the key taken: whether one of its unanswered writes may create the key. */
     boolean mayHaveWritten() {
         return mayHaveWritten;
     }

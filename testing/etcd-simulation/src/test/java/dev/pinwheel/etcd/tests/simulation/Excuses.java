@@ -14,7 +14,7 @@ final class Excuses {
     /** What a call needs of its time for itself. Disturbances may cost the rest. */
     private static final Duration OWN_TIME = Duration.ofSeconds(2);
 
-    /** An exactly-once write has only two thirds of its time, and on a slow network its leases and guard take this. */
+    /** The time that an exactly-once write needs on a slow network to get its leases and its guard. */
     private static final Duration PREPARATION = Duration.ofMillis(500);
 
     /** A write needs more if the disk takes 2.5 s for it. */

@@ -28,7 +28,7 @@ final class WriteRules {
     private final Judge judge;
     private final Set<String> explained = new HashSet<>();
 
-    /** When a copy of a {@code putIfAbsent} that returned false has created the key. Its lease is revoked (K3.5). */
+    /** The revisions at which a {@code putIfAbsent} that returned false has created its key (K3.5). */
     private final Set<Long> unwantedCreations = new HashSet<>();
 
     private final Map<Call, Long> applied = new LinkedHashMap<>();
