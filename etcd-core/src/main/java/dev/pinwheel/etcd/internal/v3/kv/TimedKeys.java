@@ -28,6 +28,7 @@ final class TimedKeys {
     private final LeaseGrants queue;
     private final Map<Long, Duration> needed = new LinkedHashMap<>();
     private final AtomicBoolean isDiscarded = new AtomicBoolean();
+    private volatile boolean areGranted;
 
     TimedKeys(KvServices services) {
         this.leases = services.leases();
@@ -81,6 +82,7 @@ final class TimedKeys {
         return options -> {
             CompletableFuture<Boolean> granted = grants.start(options);
             Futures.whenDone(granted, (done, failure) -> {
+                areGranted = failure == null;
                 if (failure != null) {
                     discardAll();
                 }
@@ -130,7 +132,7 @@ final class TimedKeys {
 
     private void discardAll() {
         if (!isDiscarded.getAndSet(true)) {
-            needed.keySet().forEach(id -> leases.discard(id, false));
+            needed.keySet().forEach(id -> leases.discard(id, areGranted));
         }
     }
 

@@ -17,9 +17,6 @@ import java.util.function.Consumer;
 
 /** Asks for leases, and revokes those that etcd may have granted but no caller gets. Thread-safe. */
 final class Grants {
-    /** An outage can leave thousands of grants in doubt. Their leases have no keys, so they may expire (L1.8). */
-    private static final int MAX_WAITING_REVOCATIONS = 256;
-
     private final Revocations revocations;
     private final Set<CompletableFuture<?>> running = new OrderedSet<>();
 
@@ -46,7 +43,9 @@ final class Grants {
                 grant,
                 (timing, failure) -> {
                     if (failure != null) {
-                        discardAfter(failure, attempts.id);
+                        if (WorkFailures.mayBeApplied(failure)) {
+                            revocations.inDoubt(attempts.id);
+                        }
                         result.completeExceptionally(failure);
                     } else {
                         T lease = take.apply(attempts.id, timing);
@@ -60,21 +59,9 @@ final class Grants {
                     result.completeExceptionally(
                             WorkFailures.internalError(LeaseOperations.GRANT, thrown, Outcome.UNKNOWN));
                     handled.complete(null);
-                    revokeInDoubt(attempts.id);
+                    revocations.inDoubt(attempts.id);
                 });
         return result;
-    }
-
-    private void discardAfter(Throwable failure, long id) {
-        if (WorkFailures.mayBeApplied(failure)) {
-            revokeInDoubt(id);
-        }
-    }
-
-    private void revokeInDoubt(long id) {
-        if (revocations.count() < MAX_WAITING_REVOCATIONS) {
-            revocations.inDoubt(id);
-        }
     }
 
     /** Returns a future that completes when the grants that are under way have ended. */
@@ -122,7 +109,7 @@ final class Grants {
         }
 
         private void giveUpId() {
-            revokeInDoubt(id);
+            revocations.inDoubt(id);
             id = LeaseOperations.newId(runtime);
         }
 

@@ -32,11 +32,17 @@ final class Revocations {
     /** About five minutes for one lease. A user without any right is denied even after the end of the lease. */
     private static final int MAX_REFUSALS = 100;
 
+    /** An outage can leave thousands of grants in doubt. Their leases have no keys, so they may expire (L1.8). */
+    private static final int MAX_IN_DOUBT = 256;
+
     private final Calls calls;
     private final Mailbox steps = new Mailbox(this::onInternalError);
 
     /** The leases that still have to be revoked, and how often etcd has refused that. */
     private final Map<Long, Integer> open = new ConcurrentHashMap<>();
+
+    /** The open leases whose grant is in doubt. They have no keys that others wait for, so they come last. */
+    private final Set<Long> doubtful = ConcurrentHashMap.newKeySet();
 
     private final Set<Future<?>> requests = new OrderedSet<>();
     private final AtomicInteger cluster = new AtomicInteger();
@@ -83,20 +89,24 @@ final class Revocations {
 
     /** Revokes a lease whose grant may still be under way. Waits for that grant, which a revocation could overtake. */
     void inDoubt(long id) {
-        open.putIfAbsent(id, 0);
-        calls.timer().after(GRANT_UNDER_WAY, () -> enqueue(id));
+        doubtful.removeIf(earlier -> !open.containsKey(earlier));
+        if (doubtful.size() < MAX_IN_DOUBT) {
+            open.putIfAbsent(id, 0);
+            doubtful.add(id);
+            calls.timer().after(GRANT_UNDER_WAY, () -> enqueue(id));
+        }
     }
 
     /** Revokes these leases first, and all that still wait. The result completes when each attempt has ended. */
     CompletableFuture<Void> finish(List<Long> ids, Calls within) {
         Set<Long> all = new LinkedHashSet<>(ids);
+        open.keySet().stream().filter(this::isCertain).forEach(all::add);
         all.addAll(open.keySet());
         return CompletableFuture.allOf(all.stream().map(id -> now(id, within)).toArray(CompletableFuture[]::new));
     }
 
-    /** Returns how many leases still have to be revoked. */
-    int count() {
-        return open.size();
+    private boolean isCertain(long id) {
+        return !doubtful.contains(id);
     }
 
     /** Returns a number that {@link #forgetAll} changes. */
@@ -121,7 +131,7 @@ final class Revocations {
     private void next() {
         int max = failures == 0 ? MAX_AT_ONCE : 1; // In an outage, one is enough to notice its end.
         while (!isPausing && running < max && !waiting.isEmpty()) {
-            long id = waiting.iterator().next();
+            long id = waiting.stream().filter(this::isCertain).findFirst().orElseGet(waiting.iterator()::next);
             waiting.remove(id);
             if (open.containsKey(id)) {
                 Futures.whenDone(start(id, calls), (existed, failure) -> steps.execute(() -> ended(id, failure)));

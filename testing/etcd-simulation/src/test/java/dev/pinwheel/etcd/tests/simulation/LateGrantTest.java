@@ -19,12 +19,18 @@ import dev.pinwheel.etcd.tests.simulation.world.Mishap;
 import dev.pinwheel.etcd.tests.simulation.world.World;
 import dev.pinwheel.etcd.tests.simulation.world.WorldOptions;
 import dev.pinwheel.etcd.v3.EtcdClient;
+import dev.pinwheel.etcd.v3.kv.Kv;
+import dev.pinwheel.etcd.v3.kv.Put;
+import dev.pinwheel.etcd.v3.lease.Lease;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A grant that arrives after its repetition must not bring back a lease that the client has used. */
 class LateGrantTest {
@@ -112,6 +118,53 @@ class LateGrantTest {
 
             assertThat(sent(world, "Lease/LeaseRevoke") - before).isBetween(200L, 300L);
         });
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void withTtl_inALongOutage_leavesFewRevocations(boolean isJoined) {
+        World.run(WorldOptions.of(1), world -> {
+            EtcdClient client = world.client("a");
+            failPutsWithTtl(world, client, isJoined ? Kv::joined : kv -> kv, 600);
+            world.heal();
+            long before = sent(world, "Lease/LeaseRevoke");
+
+            world.sleep(Duration.ofMinutes(1));
+
+            assertThat(sent(world, "Lease/LeaseRevoke") - before).isBetween(200L, 300L);
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void leaseClosedInAnOutage_isRevokedBeforeThoseInDoubt(boolean closesClient) {
+        World.run(WorldOptions.of(1), world -> {
+            EtcdClient client = world.client("a", builder -> builder.maxConcurrentCalls(2));
+            Lease lease = client.leases().grant(Duration.ofHours(1));
+            client.kv().put(Put.of("held", "1").withLease(lease.id()));
+            failPutsWithTtl(world, client, kv -> kv, 250);
+            world.sleep(Duration.ofSeconds(3));
+            lease.close();
+            world.heal();
+            world.network().slowDown(Duration.ofMillis(90));
+
+            if (closesClient) {
+                client.close();
+            } else {
+                world.sleep(Duration.ofSeconds(5));
+            }
+
+            assertThat(world.client("b").kv().get("held")).isEmpty();
+        });
+    }
+
+    private static void failPutsWithTtl(World world, EtcdClient client, UnaryOperator<Kv> view, int count) {
+        world.mishaps(request -> Mishap.NOT_SENT);
+        Kv hasty = view.apply(client.withDeadline(Duration.ofMillis(50)).kv());
+        Put put = Put.of("key", "value").withTtl(Duration.ofMinutes(1));
+        for (int i = 0; i < count; i++) {
+            assertThatThrownBy(() -> hasty.put(put)).isInstanceOf(EtcdException.class);
+        }
     }
 
     private static void loseAThousandGrants(World world, EtcdClient client) {
