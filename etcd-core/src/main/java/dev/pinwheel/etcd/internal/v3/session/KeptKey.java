@@ -121,7 +121,7 @@ final class KeptKey {
         return key.position();
     }
 
-    /** After a claim has found the key taken: whether one of its unanswered writes may create the key. */
+    /** After a claim has found the key taken: whether one of its own writes has created the key, or still may. */
     boolean mayHaveWritten() {
         return mayHaveWritten;
     }
@@ -219,7 +219,7 @@ final class KeptKey {
         boolean hasValue = key.answered(put, answer);
         if (!wasWritten && !rules.begin(key.state(), lease, answer.position(), this::discard)) {
             KeyChange claim = changes.remove();
-            claim.sent(answer.isRepeated());
+            claim.sent(answer.isWritten() || answer.isRepeated());
             mayHaveWritten = claim.outcome() == Outcome.UNKNOWN;
             end(waiting -> rules.closed());
             claim.done().complete(null);

@@ -84,6 +84,34 @@ class SessionRacesTest {
         });
     }
 
+    /** The response arrives when the lease already counts as lost, and the session gets no other lease. */
+    @Test
+    void claim_failingAfterItHasCreatedTheKey_saysUnknown() {
+        World.run(WorldOptions.of(3).withMembers(1), world -> {
+            EtcdClient client = world.client("a");
+            EtcdClient other = world.client("b");
+            other.kv().get("owner");
+            Session session = world.keep(client.leases().openSession(Duration.ofSeconds(2)));
+            world.mishaps(request -> switch (request.method()) {
+                case "KV/Txn" -> Mishap.RESPONSE_LATE;
+                case "Lease/LeaseKeepAlive" -> Mishap.RESPONSE_SWALLOWED;
+                case "Lease/LeaseGrant" -> Mishap.NOT_SENT;
+                default -> Mishap.NONE;
+            });
+
+            Job<Throwable> claim = world.spawn(
+                    "a", () -> catchThrowable(() -> session.tryClaim(Put.of("owner", "a"), Duration.ofSeconds(20))));
+            world.sleep(Duration.ofMillis(300));
+            assertThat(other.kv().get("owner")).isPresent();
+
+            assertThat(world.await(claim.result(), Duration.ofMinutes(1))).isTrue();
+            assertThat(claim.result().join())
+                    .isInstanceOfSatisfying(
+                            EtcdException.class, e -> assertThat(e.outcome()).isEqualTo(Outcome.UNKNOWN));
+            world.heal();
+        });
+    }
+
     /** The log is slow, so the application sees the loss before the session does. */
     @Test
     void keyThatIsClaimedAgainAtOnce_stillReportsItsLoss() {
