@@ -189,6 +189,20 @@ class WatchSharingTest {
         assertThatThrownBy(third::next).isInstanceOf(WatchGapException.class);
     }
 
+    @Test // V4.2
+    void compactionOfDeliveredChanges_isNoGap() throws InterruptedException {
+        Watcher second = openShared();
+        server.send(put(FIRST, 5), put(FIRST, 6), compacted(FIRST, 6));
+        assertCancelled(FIRST);
+
+        assertThat(next(server)).isEqualTo(new Request(Kind.CREATE, 7));
+        server.send(created(FIRST + 2, 9));
+        assertThat(next(server)).isEqualTo(new Request(Kind.CREATE, 7));
+        server.send(created(FIRST + 3, 9), put(FIRST + 2, 7));
+        assertGets(first, 5, 6, 7);
+        assertGets(second, 5, 6, 7);
+    }
+
     @Test
     void lostStream_resumesEach() throws InterruptedException {
         Watcher second = openShared();

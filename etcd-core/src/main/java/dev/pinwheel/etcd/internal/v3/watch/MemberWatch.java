@@ -96,11 +96,6 @@ final class MemberWatch {
         return start(next, isEarly);
     }
 
-    /** Returns whether a compaction at this revision has taken only the revision that the watch starts early with. */
-    boolean survives(long compaction, MemberVersion version) {
-        return start() < compaction && compaction <= next && !version.losesDeletions();
-    }
-
     /** Returns whether the member may have had more changes up to its revision than fitted into a response. */
     boolean mayHaveMore(long lastChange, long revision) {
         return lastChange >= next && lastChange < revision && revision - start() >= REVISIONS_OF_A_RESPONSE;

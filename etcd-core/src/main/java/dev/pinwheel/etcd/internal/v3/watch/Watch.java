@@ -331,9 +331,15 @@ final class Watch implements EventSource {
         steps.addIfCurrent(by, () -> advance(state.progressed(revision)));
     }
 
-    /** The member no longer has the changes that the watch needs. */
-    void compacted(MemberWatch by) {
-        steps.addIfCurrent(by, () -> advance(state.compacted()));
+    /**
+     * The member has ended the watch, because it no longer has all changes before {@code firstKept}. The watch may not
+     * need them: it may have started early, or the member was about to repeat a change.
+     */
+    void compacted(MemberWatch by, long firstKept) {
+        steps.addIfCurrent(by, () -> {
+            leaveMember();
+            advance(state.next() < firstKept ? state.compacted() : state.failed());
+        });
     }
 
     /** The watch has to start at a revision that the member has reached, so that other watches get reports. */

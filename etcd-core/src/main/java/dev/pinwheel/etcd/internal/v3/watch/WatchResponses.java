@@ -132,13 +132,8 @@ final class WatchResponses implements GrpcStream.Listener {
             group.forEach(one -> refused(one, response));
         } else if (!group.isEmpty()) {
             stream.cancel(response.id()); // Until then, etcd keeps the watch and reports no progress.
-            tell(group, one -> {
-                if (one.survives(response.compactRevision(), stream.version())) {
-                    one.watch().interrupted(one);
-                } else {
-                    one.watch().compacted(one);
-                }
-            });
+            long firstKept = response.compactRevision() + (stream.version().losesDeletions() ? 1 : 0);
+            tell(group, one -> one.watch().compacted(one, firstKept));
         }
     }
 

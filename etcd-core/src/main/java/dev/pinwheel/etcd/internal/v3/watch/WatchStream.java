@@ -145,7 +145,7 @@ final class WatchStream {
                         isCompacted -> after(Duration.ZERO, () -> {
                             if (isCompacted) {
                                 members.withdraw(one);
-                                one.watch().compacted(one);
+                                one.watch().compacted(one, Long.MAX_VALUE);
                                 createNextOrClose();
                             } else {
                                 send(one, request);
