@@ -284,14 +284,14 @@ final class WatchRules {
                             .anyMatch(one -> one.meets(watch.opening.client, Duration.ZERO, moment.time()));
             return judge.allows(Allowance.COMPACTED_CHANGE, nextRevision() <= compacted)
                     || judge.allows(Allowance.COMPACTED_POSITION, mayHaveResumed)
-                    || judge.allows(Allowance.OVERTAKEN_WATCH, wasOvertaken(moment));
+                    || judge.allows(Allowance.OVERTAKEN_WATCH, wasOvertaken(reached, moment));
         }
 
         /** The member does not say whether the revisions that it has skipped had a change for the watch. */
-        private boolean wasOvertaken(Moment moment) {
+        private boolean wasOvertaken(long reached, Moment moment) {
             return judge.journal.notes(Overtaken.class).stream()
                     .filter(one -> one.client().equals(watch.opening.client) && !moment.isBefore(one.time()))
-                    .anyMatch(one -> past.compactedAt(new Moment(one.time(), Long.MAX_VALUE)) > complete);
+                    .anyMatch(one -> past.compactedAt(new Moment(one.time(), Long.MAX_VALUE)) > reached);
         }
 
         private void skipTo(long revision) {
