@@ -24,6 +24,9 @@ final class IdleRules {
     /** How long the work of a call or of a change in the store may go on in the background. */
     private static final Duration AFTER_EFFECTS = Duration.ofSeconds(2);
 
+    /** The watches that a compaction has ended are created again one by one. On a slow day, that is ten round trips. */
+    private static final Duration AFTER_SLOW_COMPACTION = Duration.ofSeconds(6);
+
     private static final Duration SHORTEST_REST = Duration.ofSeconds(2);
 
     /**
@@ -59,12 +62,18 @@ final class IdleRules {
         }
         Duration to = journal.healed.time();
         Duration from = lastActivity(judge, to).plus(AFTER_EFFECTS);
-        if (to.minus(from).compareTo(SHORTEST_REST) >= 0) {
+        if (to.minus(from).compareTo(SHORTEST_REST) >= 0 && !followsSlowCompaction(judge, from, to)) {
             journal.requests.keySet().stream()
                     .filter(client -> !mayHaveBacklog(journal, client))
                     .sorted()
                     .forEach(client -> check(judge, client, from, to));
         }
+    }
+
+    private static boolean followsSlowCompaction(Judge judge, Duration from, Duration to) {
+        return !judge.journal.disturbances.isEmpty()
+                && judge.past.compactedAt(new Moment(to, Long.MAX_VALUE))
+                        > judge.past.compactedAt(new Moment(from.minus(AFTER_SLOW_COMPACTION), Long.MAX_VALUE));
     }
 
     /** With two permits and slow responses, the work that calls have left behind takes many seconds. */
