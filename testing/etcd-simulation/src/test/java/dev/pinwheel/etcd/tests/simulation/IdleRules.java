@@ -40,6 +40,9 @@ final class IdleRules {
     /** Both connections are probed four times a second while a request waits for that token. */
     private static final int FOR_A_SLOW_LOGIN = 8;
 
+    /** A request for a lease that takes over half a second looks like a stopped member. Six addresses get a probe. */
+    private static final int FOR_A_SLOW_LEASE = 6;
+
     /** A contender watches its own key and the one before it, and has to create these watches on that stream, too. */
     private static final int FOR_A_CONTENDER = 2;
 
@@ -100,11 +103,18 @@ final class IdleRules {
                 .count();
         boolean hasSlowLogin = judge.journal.disturbances.stream()
                 .anyMatch(one -> one.name().equals(Hindrance.Kind.SLOW_LOGIN.name()) && one.meets(client, from, to));
+        boolean hasSlowLease = !judge.journal.disturbances.isEmpty()
+                && judge.journal.notes(Sent.class).stream()
+                        .filter(sent ->
+                                sent.client().equals(client) && sent.method().startsWith("Lease/"))
+                        .anyMatch(sent -> sent.time().compareTo(from.minusSeconds(1)) >= 0
+                                && sent.time().compareTo(to) < 0);
         judge.count("idle clients");
         judge.require(
                 count
                         <= ONCE
                                 + (hasSlowLogin ? FOR_A_SLOW_LOGIN : 0)
+                                + (hasSlowLease ? FOR_A_SLOW_LEASE : 0)
                                 + FOR_A_CONTENDER * waiting
                                 + FOR_A_MIRROR * mirrors
                                 + keys
