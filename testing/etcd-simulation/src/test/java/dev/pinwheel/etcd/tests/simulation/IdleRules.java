@@ -40,8 +40,11 @@ final class IdleRules {
     /** Both connections are probed four times a second while a request waits for that token. */
     private static final int FOR_A_SLOW_LOGIN = 8;
 
-    /** A request for a lease that takes over half a second looks like a stopped member. Six addresses get a probe. */
-    private static final int FOR_A_SLOW_LEASE = 6;
+    /**
+     * A slow request for a lease looks like a stopped member. So six addresses get two probes each: at once (F13.8),
+     * and again 5 s later (O3).
+     */
+    private static final int FOR_A_SLOW_LEASE = 24;
 
     /** A contender watches its own key and the one before it, and has to create these watches on that stream, too. */
     private static final int FOR_A_CONTENDER = 2;
