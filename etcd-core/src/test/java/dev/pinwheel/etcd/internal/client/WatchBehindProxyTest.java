@@ -68,6 +68,17 @@ class WatchBehindProxyTest {
         }
     }
 
+    /** The proxy has merged the watch with another client's. A resumed watch would join that one, and stay silent. */
+    @Test // V4.2
+    void compactionOfAMergedWatch_isAGap() throws InterruptedException {
+        try (Watcher watcher = client.kv().watch(KeyRange.all())) {
+            requested(etcd).send(created(0, 1), put(0, 2), put(0, 3), FakeWatches.compacted(0, 2));
+            assertThat(watcher.next(SOON)).isPresent();
+            assertThat(watcher.next(SOON)).isPresent();
+            assertThatThrownBy(() -> watcher.next(SOON)).isInstanceOf(WatchGapException.class);
+        }
+    }
+
     @Test // V1.3
     void compactedWatch_doesNotHoldUpTheNext() throws InterruptedException {
         compact();

@@ -133,7 +133,8 @@ final class WatchResponses implements GrpcStream.Listener {
         } else if (!group.isEmpty()) {
             stream.cancel(response.id()); // Until then, etcd keeps the watch and reports no progress.
             long firstKept = response.compactRevision() + (stream.version().losesDeletions() ? 1 : 0);
-            tell(group, one -> one.watch().compacted(one, firstKept));
+            // A proxy would merge a resumed watch with the one that has just ended, and it would stay silent.
+            tell(group, one -> one.watch().compacted(one, members.isProxy() ? Long.MAX_VALUE : firstKept));
         }
     }
 
