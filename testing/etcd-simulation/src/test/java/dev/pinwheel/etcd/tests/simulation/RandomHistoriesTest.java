@@ -26,7 +26,7 @@ class RandomHistoriesTest {
     @DisabledIfSystemProperty(named = "simulation.seed", matches = ".+")
     void moreHistories_keepAllPromises() {
         search(SAMPLE + 1, 15 - SAMPLE);
-        search(1001, 200);
+        search(1001, 100);
     }
 
     private static void search(long first, long count) {

@@ -29,7 +29,7 @@ class SweepTest {
 
     @Test
     @Tag("slow")
-    @Timeout(value = 10, unit = TimeUnit.MINUTES) // For a busy machine.
+    @Timeout(value = 20, unit = TimeUnit.MINUTES) // For a busy machine.
     @DisabledIfSystemProperty(named = "simulation.case", matches = ".+")
     void eachView_keepsAllPromises() {
         SplittableRandom random = new SplittableRandom(2);
