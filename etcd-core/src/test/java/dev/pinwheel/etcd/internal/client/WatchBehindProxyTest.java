@@ -69,7 +69,7 @@ class WatchBehindProxyTest {
     }
 
     /** The proxy has merged the watch with another client's. A resumed watch would join that one, and stay silent. */
-    @Test // V4.2
+    @Test // V4.3
     void compactionOfAMergedWatch_isAGap() throws InterruptedException {
         try (Watcher watcher = client.kv().watch(KeyRange.all())) {
             requested(etcd).send(created(0, 1), put(0, 2), put(0, 3), FakeWatches.compacted(0, 2));
