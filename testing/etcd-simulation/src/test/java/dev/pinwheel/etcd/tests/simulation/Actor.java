@@ -36,6 +36,9 @@ final class Actor {
         }
     }
 
+    /** Two times to live that a fault can outlast, the default of locks, and one that outlasts the run. */
+    private static final List<Integer> TTL_SECONDS = List.of(3, 5, 15, 90);
+
     final Run run;
     final Journal journal;
     final String client;
@@ -293,9 +296,8 @@ final class Actor {
         return !run.stage.await(run.releasing, time) && !Thread.currentThread().isInterrupted();
     }
 
-    /** Returns a time to live: one that a fault can outlast, or one that outlasts the run. */
     Duration ttl() {
-        return Duration.ofSeconds(random.nextBoolean() ? 5 : 90);
+        return Duration.ofSeconds(TTL_SECONDS.get(random.nextInt(TTL_SECONDS.size())));
     }
 
     String dataKey() {

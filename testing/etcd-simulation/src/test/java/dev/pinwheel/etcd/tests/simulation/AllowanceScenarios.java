@@ -9,14 +9,6 @@ import java.util.List;
 /** Tests of an allowance run a history that needs it, and then expect an objection without its cause. */
 abstract class AllowanceScenarios {
     static final String FAILS = "a call fails while the cluster works";
-    static final View ONCE = new View(false, false, 0, View.Writes.ONCE);
-    static final View FUTURES = new View(true, false, 0, View.Writes.PLAIN);
-    static final View IN_NAMESPACE = new View(false, true, 0, View.Writes.PLAIN);
-    static final View FUTURES_IN_NAMESPACE = new View(true, true, 0, View.Writes.PLAIN);
-
-    static boolean uses(Run.Result result, Allowance allowance) {
-        return result.judgement().counts().containsKey("allowed: " + allowance.text);
-    }
 
     static void assertUses(Run.Result result, Allowance allowance) {
         assertThat(result.judgement().counts()).containsKey("allowed: " + allowance.text);

@@ -2,6 +2,7 @@ package dev.pinwheel.etcd.tests.simulation;
 
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * Threads of all clients take short turns at one lock. Other usages often keep their locks until the end of the run, so
@@ -17,9 +18,15 @@ final class CrowdUsages {
     private CrowdUsages() {}
 
     static List<Usage> all() {
+        return Stream.concat(atLocks().stream(), atRecipes().stream()).toList();
+    }
+
+    static List<Usage> atLocks() {
+        return List.of(crowd("crowdAtLock", LockUsages::acquire), crowd("crowdAtElection", LockUsages::campaign));
+    }
+
+    static List<Usage> atRecipes() {
         return List.of(
-                crowd("crowdAtLock", LockUsages::acquire),
-                crowd("crowdAtElection", LockUsages::campaign),
                 crowd("crowdAtReadWriteLock", RecipeUsages::readWriteLock),
                 crowd("crowdAtSemaphore", RecipeUsages::onePermit));
     }
@@ -27,7 +34,7 @@ final class CrowdUsages {
     private static Usage crowd(String name, Consumer<Actor> turn) {
         Usage turns = Usage.other("a thread of " + name, actor -> takeTurns(actor, turn));
         return Usage.other(name, actor -> {
-            Crowd crowd = new Crowd(name, actor.journal.hadTrouble);
+            Crowd crowd = new Crowd(name, hasTrouble(actor.journal));
             if (!actor.journal.notes(Crowd.class).contains(crowd)) {
                 actor.journal.note(crowd);
                 gather(actor, turns);
@@ -42,11 +49,16 @@ final class CrowdUsages {
         int threads = actor.random.nextInt(2, MAX_THREADS + 1);
         for (int i = 0; i < threads && !clients.isEmpty(); i++) {
             String client = clients.get(i % clients.size());
-            if (actor.journal.hadTrouble && i < clients.size()) {
+            if (hasTrouble(actor.journal) && i < clients.size()) {
                 actor.run.performNow(client, new Script.Disturb(Fault.LATE_WRITES, actor.random.nextInt(1000)));
             }
             actor.run.performNow(client, new Script.Use(turns, actor.view, actor.random.nextInt(1000)));
         }
+    }
+
+    /** A run with only the fault of one member stays so, because the judge demands more of it. */
+    private static boolean hasTrouble(Journal journal) {
+        return journal.hadTrouble && !journal.hasOnlyFaultOfMember();
     }
 
     private static void takeTurns(Actor actor, Consumer<Actor> turn) {

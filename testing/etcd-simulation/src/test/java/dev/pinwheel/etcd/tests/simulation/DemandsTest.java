@@ -20,6 +20,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The judge demands success after a disturbance that a client can get past, and checks what the client says. */
 class DemandsTest {
@@ -30,7 +33,7 @@ class DemandsTest {
     private static final long WITHOUT_SAMPLERS = 4;
 
     /** A variant with which a usage keeps a lock of 5 s until the end. */
-    private static final int SHORT_TTL_FOR_LONG = 4;
+    private static final int SHORT_TTL_FOR_LONG = 38;
 
     @Test
     void read_afterOneFailedAttempt_hasToSucceed() {
@@ -46,7 +49,7 @@ class DemandsTest {
                 hit(100, Mishap.REQUEST_LOST),
                 use(100, "get", View.PLAIN, 0));
 
-        assertThat(result.judgement().counts()).containsEntry("allowed: " + Allowance.ALL_ENDPOINTS.text, 1L);
+        assertThat(result.judgement().counts()).containsEntry("allowed: " + Allowance.TROUBLE.text, 1L);
         assertFinds(result, FAILS, journal -> journal.disturbances.clear());
     }
 
@@ -66,16 +69,62 @@ class DemandsTest {
         assertFinds(result, FAILS, journal -> fail(journal.calls.get(1), Outcome.UNKNOWN));
     }
 
+    @ParameterizedTest
+    @EnumSource(names = {"STOP_MEMBER", "FREEZE_MEMBER", "CUT_OFF_MEMBER"})
+    void read_afterAFaultOfAnyOneMember_hasToSucceed(Fault fault) {
+        for (int member = 0; member < 3; member++) {
+            Run.Result result = play(WorldOptions.of(1), fault(100, fault, member), use(110, "get", View.PLAIN, 0));
+
+            assertFinds(result, FAILS, journal -> fail(journal.calls.get(0), Outcome.NOT_APPLIED));
+        }
+    }
+
     @Test
-    void outage_excusesOnlyItsClientAndItsTime() {
+    void read_afterTwoFaults_mayFailUntilTheRecovery() {
+        Run.Result result = play(
+                WorldOptions.of(1),
+                fault(0, Fault.RESET_CONNECTIONS, 0),
+                fault(50, Fault.RESET_CONNECTIONS, 0),
+                use(100, "get", View.PLAIN, 0));
+        List<Call> calls = result.journal().calls;
+
+        fail(calls.get(0), Outcome.NOT_APPLIED);
+        assertThat(rules(result)).doesNotContain(FAILS);
+
+        Call recovered = calls.stream()
+                .filter(call -> !call.start.isBefore(result.journal().recovered))
+                .findFirst()
+                .orElseThrow();
+        assertFinds(result, FAILS, unused -> fail(recovered, Outcome.UNKNOWN));
+    }
+
+    @Test
+    void outage_excusesNoOtherClientAndNoEarlierCall() {
         Run.Result result = play(WorldOptions.of(1), use(5_000, "get", View.PLAIN, 0));
         Journal journal = result.journal();
         journal.disturb(Kind.UNREACHABLE, "b", Duration.ZERO, Duration.ofSeconds(6));
-        journal.disturb(Kind.UNREACHABLE, "a", Duration.ZERO, Duration.ofSeconds(1));
+        journal.disturb(Kind.UNREACHABLE, "a", Duration.ofSeconds(6), Duration.ofSeconds(7));
 
         assertFinds(result, FAILS, unused -> fail(journal.calls.get(0), Outcome.NOT_APPLIED));
-        journal.disturb(Kind.UNREACHABLE, "a", Duration.ZERO, Duration.ofSeconds(6));
+        journal.disturb(Kind.UNREACHABLE, "a", Duration.ZERO, Duration.ofSeconds(1));
         assertThat(rules(result)).doesNotContain(FAILS);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"acquire", "close"})
+    void waitWithoutALimit_hasToOutlastAnOutage(String name) {
+        Run.Result result = play(
+                WorldOptions.of(1),
+                use(0, "get", View.PLAIN, 0),
+                fault(100, Fault.OUTAGE, 3),
+                use(200, "acquire", View.PLAIN, 0));
+        Call call = result.journal().calls.stream()
+                .filter(one -> one.name.equals(name))
+                .findFirst()
+                .orElseThrow();
+        result.journal().recovered = result.journal().released;
+
+        assertFinds(result, FAILS, unused -> fail(call, Outcome.NOT_APPLIED));
     }
 
     @Test
@@ -94,7 +143,7 @@ class DemandsTest {
         Run.Result result = play(
                 WorldOptions.of(WITHOUT_SAMPLERS),
                 use(100, "acquire", View.PLAIN, SHORT_TTL_FOR_LONG),
-                new Step(new At(200), "a", new Disturb(Fault.CUT_OFF_CLIENT, 3)));
+                fault(200, Fault.CUT_OFF_CLIENT, 3));
         Journal.Holding held = result.journal().holdings.get(0);
         assertThat(held.doubted.hasCome()).isFalse();
 
@@ -110,7 +159,7 @@ class DemandsTest {
         Run.Result result = play(
                 WorldOptions.of(1),
                 use(100, "acquire", View.PLAIN, SHORT_TTL_FOR_LONG),
-                new Step(new At(200), "a", new Disturb(Fault.CUT_OFF_CLIENT, 3)));
+                fault(200, Fault.CUT_OFF_CLIENT, 3));
 
         assertFinds(
                 result,
@@ -136,7 +185,7 @@ class DemandsTest {
         Run.Result result = play(
                 WorldOptions.of(1),
                 use(100, "mirror", View.PLAIN, 0),
-                new Step(new At(200), "a", new Disturb(Fault.OTHERS_PUT, 0)));
+                fault(200, Fault.OTHERS_PUT, 0));
         Journal.Age told = result.journal().notes(Journal.Age.class).get(0);
 
         assertFinds(
@@ -152,6 +201,10 @@ class DemandsTest {
 
     private static Step use(int millis, String usage, View view, int variant) {
         return new Step(new At(millis), "a", new Use(Usage.named(usage), view, variant));
+    }
+
+    private static Step fault(int millis, Fault fault, int variant) {
+        return new Step(new At(millis), "a", new Disturb(fault, variant));
     }
 
     private static Step hit(int millis, Mishap mishap) {

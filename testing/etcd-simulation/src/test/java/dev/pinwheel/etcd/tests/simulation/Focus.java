@@ -47,8 +47,20 @@ record Focus(String usagePattern, Set<Day> days) {
         return matching(usagePattern);
     }
 
+    /** Unless the search is limited to some usages, the seeds take the features in turn. */
+    List<Usage> usagesOf(long seed) {
+        return usagePattern.equals(EVERYTHING.usagePattern) ? Feature.usagesOf(seed) : usages();
+    }
+
     Set<Day> daysOf(long seed) {
         return days.isEmpty() ? Day.random(seed) : days;
+    }
+
+    /** Does the same, but a seed chooses no slow day, because the judge demands no success on those. */
+    Set<Day> quickDaysOf(long seed) {
+        return daysOf(seed).stream()
+                .filter(day -> days.contains(day) || !day.isSlow())
+                .collect(Collectors.toSet());
     }
 
     /** Returns the options with which a test draws the same scripts, each after a space. */

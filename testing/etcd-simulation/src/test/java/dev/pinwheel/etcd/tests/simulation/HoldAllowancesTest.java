@@ -61,7 +61,7 @@ class HoldAllowancesTest extends AllowanceScenarios {
                         new Step(new At(0), "a", new Use(Usage.named("get"), View.PLAIN, 0)),
                         new Step(new At(100), "a", new Disturb(Fault.OTHER_CLUSTER, member)),
                         new Step(new At(200), "a", new Hit(Mishap.RESPONSE_LOST, 1)),
-                        new Step(new At(200), "a", new Use(Usage.named("claim"), View.PLAIN, 791))))
+                        new Step(new At(200), "a", new Use(Usage.named("claim"), View.PLAIN, 10))))
                 .filter(run -> !run.journal().notes(Journal.LostLease.class).isEmpty())
                 .findFirst()
                 .orElseThrow();
@@ -94,21 +94,35 @@ class HoldAllowancesTest extends AllowanceScenarios {
     }
 
     @Test
-    void waiter_mayWaitBehindAKeyThatARestoreHasBroughtBack() {
-        Usage semaphore = Usage.named("semaphore");
-
+    void closedClient_mayLeaveALeaseOnlyIfItWasInTrouble() {
         Run.Result result = allowed(
-                WorldOptions.random(1798441831),
-                new Step(new At(4), "a", new Use(semaphore, FUTURES_IN_NAMESPACE, 462)),
-                new Step(new AtRequestAfter(6, 1), "a", new Disturb(Fault.OTHERS_DELETE, 472)),
-                new Step(new At(12), "a", new Disturb(Fault.CANCEL, 758)),
-                new Step(new At(14), "a", new Use(Usage.named("grant"), View.PLAIN, 394)),
-                new Step(new At(1224), "c", new Use(Usage.named("crowdAtSemaphore"), View.PLAIN, 327)),
-                new Step(new At(1526), "c", new Use(semaphore, IN_NAMESPACE, 422)),
-                new Step(new AtRequest(0), "c", new Disturb(Fault.RESTORE, 483)),
-                new Step(new At(4036), "c", new Disturb(Fault.RESTORE, 443)),
-                new Step(new At(4041), "b", new Use(semaphore, FUTURES_IN_NAMESPACE, 502)));
+                new Step(new At(100), "a", new Use(Usage.named("acquire"), View.PLAIN, 13)),
+                new Step(new At(3_000), "a", new Disturb(Fault.CUT_OFF_CLIENT, 3)),
+                new Step(new At(3_100), "a", new Disturb(Fault.CLOSE_CLIENT, 1)));
+        assertUses(result, Allowance.CLOSED_IN_TROUBLE);
 
+        result.journal().disturbances.clear();
+
+        assertThat(result.violations()).extracting(Judge.Violation::promise).contains(Judge.Promise.NOTHING_REMAINS);
+    }
+
+    @Test
+    void waiter_mayWaitForAFreePermitOnlyBehindADeadOne() {
+        // With this variant, the usage waits without a limit, and holds one permit with a long time to live for 2.5 s.
+        Use permit = new Use(Usage.named("semaphore"), View.PLAIN, 145);
+        Run.Result result = allowed(
+                new Step(new At(100), "b", permit),
+                new Step(new At(100), "b", permit),
+                new Step(new At(120), "a", permit),
+                new Step(new At(150), "a", new Disturb(Fault.CUT_OFF_CLIENT, 3)),
+                new Step(new At(500), "a", new Disturb(Fault.CLOSE_CLIENT, 1)),
+                new Step(new At(2_500), "c", permit));
         assertUses(result, Allowance.DEAD_WAITER);
+
+        result.journal().disturbances.clear();
+
+        assertThat(result.violations())
+                .extracting(Judge.Violation::rule)
+                .contains("a contender of a recipe waits behind no other");
     }
 }

@@ -88,6 +88,13 @@ final class Journal {
         disturbances.add(new Disturbance(kind, kind.name(), client, from, to));
     }
 
+    /** Returns whether the clients have several endpoints, and nothing but one member has failed so far. */
+    boolean hasOnlyFaultOfMember() {
+        return hasSeveralEndpoints
+                && disturbances.stream().anyMatch(one -> one.kind() == Disturbance.Kind.FAULTY_MEMBER)
+                && Trouble.haveOneCause(disturbances);
+    }
+
     /** Returns whether the cluster has served the client, so that the client knows which one is its own. */
     boolean wasServed(String client) {
         return wasServedBefore(client, Moment.NEVER);

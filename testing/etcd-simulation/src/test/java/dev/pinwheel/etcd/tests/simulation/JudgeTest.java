@@ -85,14 +85,12 @@ class JudgeTest {
     }
 
     @Test
-    void requests_withoutAPause_areFound() {
+    void requestsWithoutAPause_afterTheRecovery_areFound() {
         assertFinds(
                 Promise.EVERYTHING_ENDS,
                 "get",
-                journal -> journal.requests
-                        .get("a")
-                        .addAll(Collections.nCopies(
-                                500, journal.calls.get(0).start.time())));
+                journal -> Collections.nCopies(500, new RequestRules.Sent("a", journal.current.time()))
+                        .forEach(journal::note));
     }
 
     @Test

@@ -23,6 +23,8 @@ import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** When leases and their keys end, and what their methods do if a response is late or missing. */
 class LeaseTimesTest {
@@ -40,6 +42,21 @@ class LeaseTimesTest {
 
                 assertThat(lease.isAlive()).isTrue();
                 assertThat(client.kv().get("kept")).isPresent();
+            }
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {3, 5, 15})
+    void renewalWithoutAResponse_isRepeatedInTime(int seconds) {
+        World.run(ONE_MEMBER, world -> {
+            Duration ttl = ofSeconds(seconds);
+            try (Lease lease = world.client("client").leases().grant(ttl)) {
+                hitNext(world, 1, "Lease/LeaseKeepAlive", Mishap.REQUEST_SWALLOWED);
+
+                world.sleep(ttl.multipliedBy(2));
+
+                assertThat(lease.isAlive()).isTrue();
             }
         });
     }

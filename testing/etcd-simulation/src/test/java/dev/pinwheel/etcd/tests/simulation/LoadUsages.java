@@ -91,7 +91,6 @@ final class LoadUsages {
         Runnable callback =
                 () -> actor.call("get", 1, () -> actor.await(actor.asyncKv().get(key)));
         Call call = actor.begin("callbacks", 2);
-        call.size = CALLBACKS;
         actor.make(
                 call,
                 () -> actor.await(CompletableFuture.allOf(IntStream.range(0, CALLBACKS)

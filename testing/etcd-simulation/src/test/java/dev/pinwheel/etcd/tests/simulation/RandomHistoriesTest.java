@@ -11,7 +11,7 @@ import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 
 /** Three clients use all features on a few keys, while the world fails at random. */
 class RandomHistoriesTest {
-    private static final int SAMPLE = 8;
+    private static final int SAMPLE = Feature.ROTATION;
 
     @Test
     void histories_keepAllPromises() {
@@ -25,8 +25,7 @@ class RandomHistoriesTest {
     @Timeout(value = 10, unit = TimeUnit.MINUTES) // For a busy machine.
     @DisabledIfSystemProperty(named = "simulation.seed", matches = ".+")
     void moreHistories_keepAllPromises() {
-        search(SAMPLE + 1, 15 - SAMPLE);
-        search(1001, 100);
+        search(1001, 200);
     }
 
     private static void search(long first, long count) {

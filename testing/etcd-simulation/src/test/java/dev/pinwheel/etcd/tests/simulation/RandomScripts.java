@@ -2,6 +2,7 @@ package dev.pinwheel.etcd.tests.simulation;
 
 import dev.pinwheel.etcd.tests.simulation.Script.At;
 import dev.pinwheel.etcd.tests.simulation.Script.Step;
+import dev.pinwheel.etcd.tests.simulation.world.Access;
 import dev.pinwheel.etcd.tests.simulation.world.Day;
 import dev.pinwheel.etcd.tests.simulation.world.Mishap;
 import dev.pinwheel.etcd.tests.simulation.world.WorldOptions;
@@ -13,9 +14,24 @@ import java.util.stream.Stream;
 
 /**
  * Draws a history of three clients. Each seed uses its own few usages and faults: subsets find more than all at once.
- * One seed in four has no trouble, so that nothing excuses a failure.
  */
 public final class RandomScripts {
+
+    /** How much goes wrong in a history. */
+    private enum Troubles {
+        /** Nothing excuses a failure. */
+        NONE,
+        /** The common case: one member of three fails, and the clients have an endpoint for each. */
+        ONE_MEMBER,
+        MANY
+    }
+
+    /** The entries are equally likely. */
+    private static final List<Troubles> TROUBLES = List.of(
+            Troubles.NONE, Troubles.ONE_MEMBER, Troubles.ONE_MEMBER, Troubles.MANY, Troubles.MANY, Troubles.MANY);
+
+    private static final List<Fault> OF_ONE_MEMBER =
+            List.of(Fault.STOP_MEMBER, Fault.FREEZE_MEMBER, Fault.CUT_OFF_MEMBER, Fault.LOSE_MEMBER);
 
     private static final List<String> CLIENTS = List.of("a", "b", "c");
 
@@ -32,6 +48,8 @@ public final class RandomScripts {
 
     /** These are trouble only if they meet a request. */
     private static final List<Fault> MAY_TROUBLE = List.of(
+            Fault.SLOW_DISK,
+            Fault.ROTATE_CONNECTIONS,
             Fault.ROLE_AWAY,
             Fault.CUT_LARGE_MESSAGES,
             Fault.DOUBTFUL_WRITES,
@@ -61,6 +79,9 @@ public final class RandomScripts {
             List.of(Fault.OUTAGE, Fault.OUTAGE, Fault.CUT_OFF_CLIENT, Fault.NEW_TERM, Fault.NEW_TERM);
 
     private final SplittableRandom random;
+    private final Troubles troubles;
+    private final WorldOptions world;
+    private final Set<Day> days;
     private final List<Step> steps = new ArrayList<>();
     private final List<Usage> usages;
     private final List<Usage> loads;
@@ -77,12 +98,17 @@ public final class RandomScripts {
     private String client = CLIENTS.get(0);
     private int millis;
 
-    private RandomScripts(long seed, Focus focus, Set<Day> days) {
+    private RandomScripts(long seed, Focus focus) {
         random = new SplittableRandom(seed);
-        boolean hasTrouble = random.nextInt(4) != 0;
-        List<Usage> light = usages(focus, false);
+        troubles = one(TROUBLES);
+        world = troubles == Troubles.ONE_MEMBER
+                ? WorldOptions.random(seed).withMembers(3).withAccess(Access.MEMBERS)
+                : WorldOptions.random(seed);
+        days = troubles == Troubles.ONE_MEMBER ? focus.quickDaysOf(seed) : focus.daysOf(seed);
+        boolean hasTrouble = troubles == Troubles.MANY;
+        List<Usage> light = filter(focus.usagesOf(seed), false);
         usages = light.isEmpty() ? List.of(Usage.named("put")) : some(light, 1, 8);
-        loads = usages(focus, true);
+        loads = filter(focus.usagesOf(seed), true);
         needsLoad = light.isEmpty();
         faults = new ArrayList<>(some(
                 Stream.of(Fault.values())
@@ -106,21 +132,24 @@ public final class RandomScripts {
     }
 
     static Script of(long seed, Focus focus) {
-        Set<Day> days = focus.daysOf(seed);
-        return new Script(WorldOptions.random(seed), new RandomScripts(seed, focus, days).draw()).on(days);
+        return new RandomScripts(seed, focus).draw();
     }
 
-    private List<Step> draw() {
+    private Script draw() {
         if (random.nextInt(4) == 0) {
             CLIENTS.forEach(
                     name -> steps.add(new Step(new At(0), name, new Script.Use(Usage.named("sync"), View.PLAIN, 0))));
         }
         int count = random.nextInt(15, 45);
-        int load = random.nextInt(needsLoad ? count : count * 6); // One history in six has a step with this number.
+        int load = random.nextInt(needsLoad ? count : count * 6); // One history in six has such a step.
+        int memberFault = random.nextInt(count / 2);
         for (int i = 0; i < count; i++) {
             // Most steps follow the one before so closely that they meet its requests.
             millis += random.nextInt(random.nextInt(3) == 0 ? longestPause : 6);
             client = random.nextBoolean() ? client : one(CLIENTS);
+            if (i == memberFault && troubles == Troubles.ONE_MEMBER) {
+                failOneMember();
+            }
             if (i == load && !loads.isEmpty()) {
                 load();
             } else if (random.nextInt(3) == 0) {
@@ -136,7 +165,14 @@ public final class RandomScripts {
         if (!mishaps.isEmpty() && random.nextInt(3) == 0) {
             interruptRecovery();
         }
-        return List.copyOf(steps);
+        return new Script(world, List.copyOf(steps)).on(days);
+    }
+
+    /** The member fails at one of the first requests of a usage. */
+    private void failOneMember() {
+        Script.Trigger trigger = new Script.AtRequestAfter(millis, random.nextInt(3));
+        steps.add(new Step(trigger, client, new Script.Disturb(one(OF_ONE_MEMBER), random.nextInt(1000))));
+        use(one(usages));
     }
 
     /** Lets each client reconnect and log in for all that it has open, and interrupts that at one of its requests. */
@@ -221,8 +257,8 @@ public final class RandomScripts {
         steps.add(new Step(new At(millis), client, action));
     }
 
-    private static List<Usage> usages(Focus focus, boolean areLoads) {
-        return focus.usages().stream()
+    private static List<Usage> filter(List<Usage> usages, boolean areLoads) {
+        return usages.stream()
                 .filter(usage -> (usage.kind() == Usage.Kind.LOAD) == areLoads)
                 .toList();
     }

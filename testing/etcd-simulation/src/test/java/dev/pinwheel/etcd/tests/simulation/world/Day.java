@@ -32,6 +32,10 @@ public enum Day {
         return days;
     }
 
+    public boolean isSlow() {
+        return this == SLOW_LOGINS || this == SLOW_RESPONSES || this == NARROW_LINKS || this == LONG_ELECTIONS;
+    }
+
     boolean needsLogin() {
         return this == LEAST_RIGHTS || this == SIMPLE_TOKENS || this == SIGNED_TOKENS || this == SLOW_LOGINS;
     }

@@ -24,8 +24,6 @@ public record Hindrance(Kind kind, String client, Duration from, Duration to) {
         /** A member of another cluster has refused a write, for example because it does not know the lease. */
         FOREIGN_REFUSAL,
         /** A member has refused a read, because its revision was compacted. */
-        COMPACTED_READ,
-        /** A busy member has let a current watch fall behind, and a compaction has overtaken it. */
-        OVERTAKEN_WATCH
+        COMPACTED_READ
     }
 }
