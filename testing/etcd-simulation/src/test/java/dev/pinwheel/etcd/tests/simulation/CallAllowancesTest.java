@@ -7,26 +7,17 @@ import dev.pinwheel.etcd.Outcome;
 import dev.pinwheel.etcd.RefusedException;
 import dev.pinwheel.etcd.tests.simulation.Script.At;
 import dev.pinwheel.etcd.tests.simulation.Script.AtRequest;
-import dev.pinwheel.etcd.tests.simulation.Script.AtRequestAfter;
 import dev.pinwheel.etcd.tests.simulation.Script.Disturb;
 import dev.pinwheel.etcd.tests.simulation.Script.Hit;
 import dev.pinwheel.etcd.tests.simulation.Script.Step;
 import dev.pinwheel.etcd.tests.simulation.Script.Use;
-import dev.pinwheel.etcd.tests.simulation.world.Access;
-import dev.pinwheel.etcd.tests.simulation.world.Day;
 import dev.pinwheel.etcd.tests.simulation.world.Mishap;
-import dev.pinwheel.etcd.tests.simulation.world.WorldOptions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.stream.IntStream;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 /** The failures and results of calls that no client can prevent. */
 class CallAllowancesTest extends AllowanceScenarios {

@@ -182,10 +182,8 @@ class DemandsTest {
 
     @Test
     void mirror_thatIsOlderThanItsAge_isFound() {
-        Run.Result result = play(
-                WorldOptions.of(1),
-                use(100, "mirror", View.PLAIN, 0),
-                fault(200, Fault.OTHERS_PUT, 0));
+        Run.Result result =
+                play(WorldOptions.of(1), use(100, "mirror", View.PLAIN, 0), fault(200, Fault.OTHERS_PUT, 0));
         Journal.Age told = result.journal().notes(Journal.Age.class).get(0);
 
         assertFinds(

@@ -5,8 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.pinwheel.etcd.DeadlineExceededException;
 import dev.pinwheel.etcd.Outcome;
 import dev.pinwheel.etcd.tests.simulation.Script.At;
-import dev.pinwheel.etcd.tests.simulation.Script.AtRequest;
-import dev.pinwheel.etcd.tests.simulation.Script.AtRequestAfter;
 import dev.pinwheel.etcd.tests.simulation.Script.Disturb;
 import dev.pinwheel.etcd.tests.simulation.Script.Hit;
 import dev.pinwheel.etcd.tests.simulation.Script.Step;

@@ -12,6 +12,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Disturbs the reads of {@link ScanUsages}. A sample of {@link SweepTest} mostly hits the writes before them. */
 @Tag("slow")
+@Tag("nightly")
 class ScanSweepTest {
     private static final int KINDS = Mishap.all().size() + Fault.values().length;
     private static final int LAST_REQUESTS = 6;

@@ -29,6 +29,7 @@ class SweepTest {
 
     @Test
     @Tag("slow")
+    @Tag("nightly")
     @Timeout(value = 20, unit = TimeUnit.MINUTES) // For a busy machine.
     @DisabledIfSystemProperty(named = "simulation.case", matches = ".+")
     void eachView_keepsAllPromises() {
