@@ -18,10 +18,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
 
 /** Calls on interrupted threads, with each transport (F12, T2.2). */
+@Tag("each-transport") // CI runs these again, with more interrupts.
 class InterruptTest {
     private static final int INTERRUPTS =
             System.getProperty("excludedGroups", "").contains("slow") ? 50 : 300;

@@ -8,6 +8,7 @@ import dev.pinwheel.etcd.embedded.EmbeddedEtcd;
 import dev.pinwheel.etcd.testing.Ports;
 import dev.pinwheel.etcd.testing.RealEtcd;
 import dev.pinwheel.etcd.testing.Relay;
+import dev.pinwheel.etcd.tests.support.EachTransport;
 import dev.pinwheel.etcd.tests.support.Timeouts;
 import dev.pinwheel.etcd.tests.support.V3Clients;
 import dev.pinwheel.etcd.v3.EtcdClient;
@@ -23,14 +24,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.FieldSource;
 
 /** Streams and logins have the same view of the endpoints as calls (C3, C7, K4). */
 class ChangingEndpointsTest {
 
     @ParameterizedTest // C3
     @Tag("real-etcd")
-    @FieldSource(V3Clients.EACH_TRANSPORT)
+    @EachTransport
     @Tag("real-time")
     @Execution(ExecutionMode.CONCURRENT)
     void syncedEndpointsFail_streamsUseThoseOfTheBuilder(String transport) {
@@ -50,7 +50,7 @@ class ChangingEndpointsTest {
     }
 
     @ParameterizedTest
-    @FieldSource(V3Clients.EACH_TRANSPORT)
+    @EachTransport
     @Execution(ExecutionMode.CONCURRENT)
     void watchFromBeforeSync_leavesHungMemberAsSuspect(String transport) {
         try (EmbeddedEtcd etcd = EmbeddedEtcd.start(3);
@@ -80,7 +80,7 @@ class ChangingEndpointsTest {
 
     @ParameterizedTest // C7
     @Tag("real-dns")
-    @FieldSource(V3Clients.EACH_TRANSPORT)
+    @EachTransport
     @Tag("real-time")
     @Execution(ExecutionMode.CONCURRENT)
     void allEndpointsFail_srvRecordsAreReadAgain(String transport) {

@@ -10,6 +10,7 @@ import dev.pinwheel.etcd.embedded.EmbeddedEtcd;
 import dev.pinwheel.etcd.testing.ClientLog;
 import dev.pinwheel.etcd.testing.RealEtcd;
 import dev.pinwheel.etcd.testing.Relay;
+import dev.pinwheel.etcd.tests.support.EachTransport;
 import dev.pinwheel.etcd.tests.support.Timeouts;
 import dev.pinwheel.etcd.tests.support.V3Clients;
 import dev.pinwheel.etcd.v3.EtcdClient;
@@ -25,7 +26,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.FieldSource;
 
 /** Endpoints lead to another cluster (C10). That one is real, because all embedded clusters have the same id. */
 @Tag("real-etcd")
@@ -60,7 +60,7 @@ class OtherClusterTest {
     }
 
     @ParameterizedTest
-    @FieldSource(V3Clients.EACH_TRANSPORT)
+    @EachTransport
     @Tag("real-time")
     void memberStartsAnew_watchAndLockStayWithTheirCluster(String transport) {
         try (EtcdClient client = client(transport).build()) {
@@ -78,7 +78,7 @@ class OtherClusterTest {
     }
 
     @ParameterizedTest
-    @FieldSource(V3Clients.EACH_TRANSPORT)
+    @EachTransport
     void clusterIsReplaced_watchHasGapAndLockIsLost(String transport) {
         try (EtcdClient client = Timeouts.lengthen(client(transport)).build()) {
             Application application = startOnFirstMember(client);

@@ -2,6 +2,7 @@ package dev.pinwheel.etcd.tests.network;
 
 import dev.pinwheel.etcd.embedded.EmbeddedEtcd;
 import dev.pinwheel.etcd.testing.Relay;
+import dev.pinwheel.etcd.tests.support.EachTransport;
 import dev.pinwheel.etcd.tests.support.V3Clients;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import java.net.URI;
@@ -12,7 +13,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.FieldSource;
 
 /** The client has one endpoint, and its connections fall silent while new ones would work (F19). */
 class SilentConnectionTest {
@@ -35,7 +35,7 @@ class SilentConnectionTest {
     }
 
     @ParameterizedTest
-    @FieldSource(V3Clients.EACH_TRANSPORT)
+    @EachTransport
     @Tag("real-time")
     @Execution(ExecutionMode.CONCURRENT)
     void connectionsForgotten_watchLeaseAndLockCarryOn(String transport) {
@@ -49,7 +49,7 @@ class SilentConnectionTest {
     }
 
     @ParameterizedTest
-    @FieldSource(V3Clients.EACH_TRANSPORT)
+    @EachTransport
     @Tag("real-time")
     @Execution(ExecutionMode.CONCURRENT)
     void memberBehindBalancerHangs_watchLeaseAndLockCarryOn(String transport) {

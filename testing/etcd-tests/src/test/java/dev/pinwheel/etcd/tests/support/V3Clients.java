@@ -23,9 +23,6 @@ public final class V3Clients {
                     ? List.of(TRANSPORT)
                     : List.of("jdk", "apache", "okhttp", "jetty");
 
-    /** The name of {@link #TRANSPORTS} for a {@code FieldSource}. */
-    public static final String EACH_TRANSPORT = "dev.pinwheel.etcd.tests.support.V3Clients#TRANSPORTS";
-
     /** For a lease whose renewal a test waits for. That comes within 3.4 s, and the lease outlasts a stall of 5 s. */
     public static final Duration SHORT_TTL = Duration.ofSeconds(10);
 

@@ -15,6 +15,7 @@ import dev.pinwheel.etcd.embedded.tls.Identity;
 import dev.pinwheel.etcd.embedded.tls.PemFiles;
 import dev.pinwheel.etcd.embedded.tls.ServerTls.ClientAuth;
 import dev.pinwheel.etcd.examples.transport.ExampleTransportFactory;
+import dev.pinwheel.etcd.tests.support.EachTransport;
 import dev.pinwheel.etcd.tests.support.Timeouts;
 import dev.pinwheel.etcd.tests.support.Transports;
 import dev.pinwheel.etcd.tests.support.V3Clients;
@@ -32,7 +33,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.FieldSource;
 
 /** Client certificates that are replaced while clients use them. etcd takes their common names as the users. */
 @Tag("real-etcd")
@@ -67,7 +67,7 @@ class ChangedCertificatesTest {
     }
 
     @ParameterizedTest
-    @FieldSource(V3Clients.EACH_TRANSPORT)
+    @EachTransport
     void newConnections_showTheNewCertificate(String transport) throws IOException {
         PemFiles files = PemFiles.write(dir, AUTHORITY, ANN);
         Tls tls = tls(files);
@@ -89,7 +89,7 @@ class ChangedCertificatesTest {
     }
 
     @ParameterizedTest
-    @FieldSource(V3Clients.EACH_TRANSPORT)
+    @EachTransport
     void newConnections_trustOnlyTheNewAuthority(String transport) throws IOException {
         PemFiles files = PemFiles.write(dir, AUTHORITY, ANN);
         Tls tls = tls(files);
@@ -106,7 +106,7 @@ class ChangedCertificatesTest {
      * Many lost connections have other reasons. So a client that has had responses names only an outdated certificate.
      */
     @ParameterizedTest
-    @FieldSource(V3Clients.EACH_TRANSPORT)
+    @EachTransport
     void certificateThatExpires_isNamedByARunningClient(String transport) throws IOException {
         PemFiles files = PemFiles.write(dir, AUTHORITY, ANN);
         try (EtcdClient etcd = closingIdleConnections(transport, tls(files))) {

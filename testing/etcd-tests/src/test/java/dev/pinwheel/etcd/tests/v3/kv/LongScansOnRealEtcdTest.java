@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pinwheel.etcd.testing.RealEtcd;
 import dev.pinwheel.etcd.testing.RealEtcdCommand;
+import dev.pinwheel.etcd.tests.support.EachTransport;
 import dev.pinwheel.etcd.tests.support.GrpcProxy;
 import dev.pinwheel.etcd.tests.support.V3Clients;
 import dev.pinwheel.etcd.v3.EtcdClient;
@@ -21,7 +22,6 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.FieldSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Long scans on real servers (K5.2, K5.3). */
@@ -59,7 +59,7 @@ class LongScansOnRealEtcdTest {
     }
 
     @ParameterizedTest
-    @FieldSource(V3Clients.EACH_TRANSPORT)
+    @EachTransport
     void pagesThatAreCutOff_doNotDisturbOtherCalls(String transport) throws IOException {
         List<Object> failures = new CopyOnWriteArrayList<>();
         try (RealEtcd server = RealEtcd.startVersion("3.7", 1);

@@ -3,6 +3,7 @@ package dev.pinwheel.etcd.tests.v3.kv;
 import static dev.pinwheel.etcd.tests.v3.kv.LongRange.ALL;
 
 import dev.pinwheel.etcd.embedded.EmbeddedEtcd;
+import dev.pinwheel.etcd.tests.support.EachTransport;
 import dev.pinwheel.etcd.tests.support.V3Clients;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import dev.pinwheel.etcd.v3.kv.Get;
@@ -19,7 +20,6 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.FieldSource;
 
 /** Long scans over sockets, on the embedded cluster (K5.2, K5.3). */
 @Tag("slow")
@@ -44,7 +44,7 @@ class LongScansTest {
     }
 
     @ParameterizedTest
-    @FieldSource(V3Clients.EACH_TRANSPORT)
+    @EachTransport
     void scanMirrorAndSnapshot_readAllPages(String transport) {
         try (EtcdClient etcd = builder().transport(transport).build()) {
             LongRange.assertSame(kv(etcd).scan(ALL).stream().toList(), expected);

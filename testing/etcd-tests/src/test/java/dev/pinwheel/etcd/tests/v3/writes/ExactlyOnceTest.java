@@ -6,19 +6,19 @@ import dev.pinwheel.etcd.embedded.EmbeddedEtcd;
 import dev.pinwheel.etcd.embedded.fault.Fault;
 import dev.pinwheel.etcd.embedded.request.Requests;
 import dev.pinwheel.etcd.examples.ExactlyOnceExample;
+import dev.pinwheel.etcd.tests.support.EachTransport;
 import dev.pinwheel.etcd.tests.support.V3Clients;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import dev.pinwheel.etcd.v3.kv.KeyValue;
 import dev.pinwheel.etcd.v3.kv.Kv;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.FieldSource;
 
 /** Exactly-once writes on the embedded cluster, over every transport. */
 class ExactlyOnceTest {
     private static final Requests TRANSACTIONS = Requests.method("POST").withPath("/etcdserverpb.KV/Txn");
 
     @ParameterizedTest // K7
-    @FieldSource(V3Clients.EACH_TRANSPORT)
+    @EachTransport
     void lostResponses_writesTakeEffectOnce(String transport) {
         try (EmbeddedEtcd etcd = EmbeddedEtcd.start(3);
                 EtcdClient client = V3Clients.builder()
