@@ -23,6 +23,7 @@ final class CurrentApi {
     private static final Pattern AUTOMATIC_MODULE = Pattern.compile("(?<=<Automatic-Module-Name>)[^<]+");
     private static final Pattern CLASSIFIER = Pattern.compile("(?<=<shadedClassifierName>)[^<]+");
     private static final Pattern BUILT_MODULE = Pattern.compile("(?<=build_once )\\S+");
+    private static final Pattern MODULE_OF_TEST_CLASSES = Pattern.compile("[\\w-]+(?=/target/test-classes)");
     private static final Pattern OPTION = Pattern.compile("(?<![\\w-])--[a-z][a-z-]*");
     private static final Pattern OPTION_IN_JAVA = Pattern.compile("(?<=\")--[a-z-]+(?=\")");
 
@@ -91,13 +92,17 @@ final class CurrentApi {
         String comment = script.lines().takeWhile(line -> line.startsWith("#")).collect(Collectors.joining("\n"));
         List<String> known =
                 matches(OPTION, script.substring(comment.length()) + read(command.resolveSibling("toolchain.sh")));
-        for (String module : matches(BUILT_MODULE, script)) {
-            sources(Project.module(module).resolve("src/main"))
-                    .forEach(source -> known.addAll(matches(OPTION_IN_JAVA, read(source))));
-        }
+        matches(BUILT_MODULE, script).forEach(module -> known.addAll(optionsIn(module, "src/main")));
+        matches(MODULE_OF_TEST_CLASSES, script).forEach(module -> known.addAll(optionsIn(module, "src/test")));
         add(
                 "command bin/" + command.getFileName(),
                 matches(OPTION, comment).stream().filter(known::contains));
+    }
+
+    private static List<String> optionsIn(String module, String folder) {
+        return sources(Project.module(module).resolve(folder))
+                .flatMap(source -> matches(OPTION_IN_JAVA, read(source)).stream())
+                .toList();
     }
 
     private void add(String subject, Stream<String> facts) {
