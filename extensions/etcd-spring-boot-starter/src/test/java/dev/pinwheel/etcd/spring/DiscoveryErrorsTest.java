@@ -91,16 +91,38 @@ class DiscoveryErrorsTest extends DiscoveryFixture {
     }
 
     @Test
-    @Tag("slow") // Waits for the pause after a failure.
-    void refusedFirstRead_failsTheProbeUntilTheRightIsThere(CapturedOutput output) {
-        add("pay", "a");
+    void serviceThatOnlyRegisters_passesTheProbeUntilALookup(CapturedOutput output) {
+        ApplicationContext context = startWithRightTo("services/shop/");
+        DiscoveryClient discovery = context.getBean(DiscoveryClient.class);
+        ReactiveDiscoveryClient reactive = context.getBean(ReactiveDiscoveryClient.class);
+        awaitLog(output, "registered in etcd");
+
+        discovery.probe();
+        assertThat(discovery.getServices()).isEmpty();
+        assertThat(reactive.reactiveProbe().toFuture()).succeedsWithin(LIMIT);
+        assertThat(output).containsOnlyOnce("discovery cannot read");
+
+        assertThat(reactive.getInstances("pay").collectList().block(LIMIT)).isEmpty();
+        assertThatThrownBy(discovery::probe).isInstanceOf(RefusedException.class);
+    }
+
+    private ApplicationContext startWithRightTo(String prefix) {
         etcd.auth().users().add("app", SECRET);
         etcd.auth().roles().add("app");
+        etcd.auth().roles().grant("app", PermissionType.READ_WRITE, KeyRange.prefix(prefix));
         etcd.auth().users().grant("app", "app");
         enableAuthentication();
-        ApplicationContext context =
-                startShop(HOST, PORT, "pinwheel.etcd.username=app", "pinwheel.etcd.password=" + SECRET);
+        return startShop(HOST, PORT, "pinwheel.etcd.username=app", "pinwheel.etcd.password=" + SECRET);
+    }
+
+    @Test
+    @Tag("slow") // Waits for the pause after a failure.
+    void refusedLookup_failsTheProbeUntilTheRightIsThere(CapturedOutput output) {
+        add("pay", "a");
+        ApplicationContext context = startWithRightTo("other/");
         DiscoveryClient discovery = context.getBean(DiscoveryClient.class);
+
+        assertThat(hosts(context, "pay")).isEmpty();
 
         assertThatThrownBy(discovery::probe)
                 .isInstanceOf(RefusedException.class)
@@ -111,7 +133,6 @@ class DiscoveryErrorsTest extends DiscoveryFixture {
                 .failsWithin(LIMIT)
                 .withThrowableThat()
                 .withCauseInstanceOf(RefusedException.class);
-        assertThat(hosts(context, "pay")).isEmpty();
         awaitLog(output, "the right to read and write services/shop/");
 
         try (EtcdClient root = builder(member.uri().toString())

@@ -39,6 +39,7 @@ final class ServiceDirectory implements AutoCloseable {
     private final Thread thread = new Thread(this::run, "etcd-discovery");
     private volatile Map<String, List<ServiceInstance>> services = Map.of();
     private volatile boolean isClosed;
+    private volatile boolean hasLookedUp;
 
     /** Why the services are unknown. Null after the first read, and while etcd is merely away. */
     private volatile @Nullable RefusedException refusal;
@@ -70,13 +71,18 @@ final class ServiceDirectory implements AutoCloseable {
     }
 
     List<ServiceInstance> instances(String service) {
+        hasLookedUp = true;
         return services.getOrDefault(service, List.of());
     }
 
-    /** Throws if etcd refuses the first read, so that Spring Cloud's health indicator shows a mistake in the rights. */
+    /**
+     * Throws if etcd refuses the first read, so that Spring Cloud's health indicator shows a mistake in the rights.
+     * That is a mistake only after a lookup, because an application that only registers needs no right to read all
+     * services.
+     */
     List<String> names() {
         RefusedException refused = refusal;
-        if (refused != null) {
+        if (refused != null && hasLookedUp) {
             throw new RefusedException(
                     refused.reason(), "discovery cannot read " + prefix + ": " + failures.reason(refused));
         }
