@@ -32,35 +32,19 @@ class PolledLockTest extends ApplicationFixture {
     }
 
     @Test
-    void afterATimeout_waitsForTheSameHolderWithoutWriting() {
+    void afterATimeout_getsItsTurnBeforeTheHolderLocksAgain() throws InterruptedException {
         Lock holder = leader(start(NAME, REGISTRY));
-        Lock follower = leader(start(NAME, REGISTRY));
+        Lock poller = leader(start(NAME, REGISTRY));
         assertThat(holder.tryLock()).isTrue();
+        assertThat(poller.tryLock(1, MILLISECONDS)).isFalse();
+        await().until(() -> contenders() == 1);
 
-        awaitTryWithoutWrite(follower);
-        FutureTask<Boolean> next = new FutureTask<>(() -> follower.tryLock(5, MINUTES));
-        Thread waiting = new Thread(next);
-        waiting.start();
-        await().until(() -> waiting.getState() == Thread.State.TIMED_WAITING);
-        holder.unlock();
-
-        assertThat(next).succeedsWithin(LIMIT).isEqualTo(true);
-    }
-
-    @Test
-    void afterATimeout_joinsTheQueueBehindAnotherHolder() {
-        Lock holder = leader(start(NAME, REGISTRY));
-        Lock follower = leader(start(NAME, REGISTRY));
-        assertThat(holder.tryLock()).isTrue();
-        awaitTryWithoutWrite(follower);
-        holder.unlock();
-        assertThat(holder.tryLock()).isTrue();
-
-        FutureTask<Boolean> next = new FutureTask<>(() -> follower.tryLock(5, MINUTES));
+        FutureTask<Boolean> next = new FutureTask<>(() -> poller.tryLock(5, MINUTES));
         new Thread(next).start();
 
         await().until(() -> contenders() == 2);
         holder.unlock();
+        assertThat(holder.tryLock()).isFalse();
         assertThat(next).succeedsWithin(LIMIT).isEqualTo(true);
     }
 
@@ -108,19 +92,7 @@ class PolledLockTest extends ApplicationFixture {
         assertThat(lock.tryLock(1, MINUTES)).isTrue();
     }
 
-    /** The first try joins the queue, and so does one that ends before it has seen the holder. */
-    private void awaitTryWithoutWrite(Lock follower) {
-        await().pollInSameThread().until(() -> {
-            long before = revision();
-            return !follower.tryLock(200, MILLISECONDS) && revision() == before;
-        });
-    }
-
     private long contenders() {
         return etcd.kv().get(Get.prefix("locks/")).count();
-    }
-
-    private long revision() {
-        return etcd.kv().get(Get.prefix("locks/")).position().revision();
     }
 }
