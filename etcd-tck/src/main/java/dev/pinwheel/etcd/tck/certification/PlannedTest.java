@@ -43,6 +43,6 @@ record PlannedTest(Class<?> chapter, Method method, boolean onCaller) {
     }
 
     boolean certifies(Rule rule) {
-        return onCaller ? rule == Rule.T2_8 : Certification.rulesOf(method).anyMatch(certified -> certified == rule);
+        return Certification.rulesOf(method).anyMatch(certified -> certified == rule);
     }
 }

@@ -14,6 +14,7 @@ import dev.pinwheel.etcd.tck.certification.RealTime;
 import dev.pinwheel.etcd.tck.fixture.DaemonThread;
 import dev.pinwheel.etcd.tck.fixture.Fixture;
 import dev.pinwheel.etcd.tck.fixture.RecordingListener;
+import dev.pinwheel.etcd.tck.rule.BrokenRuleError;
 import dev.pinwheel.etcd.tck.rule.Certifies;
 import dev.pinwheel.etcd.tck.rule.Rule;
 import dev.pinwheel.etcd.tck.server.RawServer;
@@ -91,11 +92,16 @@ public abstract class CallerChapter {
         return caller;
     }
 
+    /** Names only T2.8 if it fails, because a call that does not end says nothing about the limit of connections. */
     private static void assertEndsSoon(RecordingListener listener, Thread caller, Fixture fixture)
             throws InterruptedException {
-        assertTrue(listener.endsWithin(fixture.timeouts().shortTimeout()), "a terminal signal comes soon");
-        listener.awaitFailure(Kind.CANCELLED);
-        caller.join(fixture.timeouts().shortTimeout().toMillis());
-        assertTrue(!caller.isAlive(), "executeOnCaller returns after the terminal signal");
+        try {
+            assertTrue(listener.endsWithin(fixture.timeouts().shortTimeout()), "a terminal signal comes soon");
+            listener.awaitFailure(Kind.CANCELLED);
+            caller.join(fixture.timeouts().shortTimeout().toMillis());
+            assertTrue(!caller.isAlive(), "executeOnCaller returns after the terminal signal");
+        } catch (AssertionError failed) {
+            throw new BrokenRuleError(Set.of(Rule.T2_8), String.valueOf(failed.getMessage()), failed);
+        }
     }
 }

@@ -40,7 +40,7 @@ final class ReferenceTransportFactory implements TransportFactory {
         if (flaws.one().filter(Flaw::isAboutGrpc).isPresent()) {
             return Set.of(Capability.THREAD_PER_EXCHANGE, Capability.GRPC);
         }
-        // Whatever is broken would be broken on the caller's thread too, and count as T2.8.
+        // With CALLER_RUNS, most tests would run twice and find the same flaw.
         return flaws.one().isPresent() && !flaws.one().get().isAboutCalls()
                 ? Set.of(Capability.THREAD_PER_EXCHANGE)
                 : Set.of(Capability.THREAD_PER_EXCHANGE, Capability.CALLER_RUNS, Capability.GRPC);

@@ -1,0 +1,133 @@
+package dev.pinwheel.etcd.tck.reference;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.platform.engine.discovery.DiscoverySelectors.selectClass;
+
+import dev.pinwheel.etcd.spi.Capability;
+import dev.pinwheel.etcd.spi.Transport;
+import dev.pinwheel.etcd.spi.TransportConfig;
+import dev.pinwheel.etcd.spi.TransportFactory;
+import dev.pinwheel.etcd.tck.TransportTck;
+import dev.pinwheel.etcd.tck.rule.BrokenRuleError;
+import dev.pinwheel.etcd.tck.rule.Rule;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.platform.engine.FilterResult;
+import org.junit.platform.engine.TestDescriptor;
+import org.junit.platform.engine.TestExecutionResult;
+import org.junit.platform.engine.support.descriptor.MethodSource;
+import org.junit.platform.launcher.PostDiscoveryFilter;
+import org.junit.platform.testkit.engine.EngineTestKit;
+
+/** The tests that the suite repeats with {@code executeOnCaller} certify their own rules. */
+class ExecuteOnCallerTest {
+    private static final Path REPORTS = Path.of("target", "etcd-tck", "on-caller");
+    private static final String TEST_OF_HEADERS = "headers_keepOrderAndDuplicates";
+
+    /** The first flaw fails an assertion of the test. The listener finds the second one, which breaks another rule. */
+    @ParameterizedTest
+    @CsvSource({"LOSES_DUPLICATE_HEADERS, T3_3", "SIGNALS_THE_HEAD_TWICE, T2_3"})
+    void failureOnCaller_namesBrokenRuleAndItsHint(Flaw flaw, Rule rule) throws IOException {
+        List<BrokenRuleError> failures = run(flaw, test -> FilterResult.includedIf(isOnCaller(test)));
+
+        assertThat(failures).hasSize(1);
+        assertThat(failures.get(0).rules()).containsExactly(rule);
+        assertThat(failures.get(0))
+                .hasMessageContaining("check: " + rule.hint())
+                .hasMessageContaining("seen: with executeOnCaller, ");
+        assertThat(report())
+                .startsWith("# Transport \"flawed\": not compliant: breaks " + rule.id() + "\n")
+                .contains("### " + rule.id() + " in " + TEST_OF_HEADERS + " with executeOnCaller\n");
+    }
+
+    @Test
+    void flawOfBothMethods_failsWithExecuteFirst() {
+        List<BrokenRuleError> failures = run(Flaw.LOSES_DUPLICATE_HEADERS, test -> FilterResult.included("all"));
+
+        assertThat(failures).hasSize(2);
+        assertThat(failures.get(0)).hasMessageNotContaining("executeOnCaller");
+        assertThat(failures.get(1)).hasMessageContaining("executeOnCaller");
+    }
+
+    @Test
+    void filteredTestsOnCaller_countForTheirOwnRule() throws IOException {
+        Flaw unrelated = Flaw.NEVER_EVICTS;
+
+        run(unrelated, test -> FilterResult.includedIf(!isOnCaller(test)));
+
+        // The rule has two methods, and each of them runs in both ways.
+        assertThat(report()).containsPattern("T3\\.3 .*\\| incomplete: passed 1, methods not run 3 ");
+    }
+
+    /** Runs the test of headers where the filter allows it, and returns the failures in their order. */
+    private static List<BrokenRuleError> run(Flaw flaw, PostDiscoveryFilter filter) {
+        PostDiscoveryFilter method = test -> FilterResult.includedIf(test.getSource()
+                .filter(source -> source instanceof MethodSource one
+                        && one.getMethodName().equals(TEST_OF_HEADERS))
+                .isPresent());
+        return EngineTestKit.engine("junit-jupiter")
+                .configurationParameter(FlawParameters.FLAW, flaw.name())
+                .selectors(selectClass(Suite.class))
+                .filters(method, filter)
+                .execute()
+                .testEvents()
+                .failed()
+                .map(event -> event.getRequiredPayload(TestExecutionResult.class)
+                        .getThrowable()
+                        .orElseThrow())
+                .map(BrokenRuleError.class::cast)
+                .toList();
+    }
+
+    private static boolean isOnCaller(TestDescriptor test) {
+        return test.getUniqueId().getSegments().stream()
+                .anyMatch(segment -> segment.getValue().equals("ExecuteOnCaller"));
+    }
+
+    private static String report() throws IOException {
+        return Files.readString(REPORTS.resolve("flawed.md"));
+    }
+
+    private record RunningOnCaller(Flaw flaw) implements TransportFactory {
+        @Override
+        public String name() {
+            return "flawed";
+        }
+
+        @Override
+        public Set<Capability> capabilities() {
+            return Set.of(Capability.THREAD_PER_EXCHANGE, Capability.CALLER_RUNS);
+        }
+
+        @Override
+        public Transport create(TransportConfig config) {
+            return new ReferenceTransportFactory(Flaws.only(flaw)).create(config);
+        }
+    }
+
+    @ExtendWith(FlawParameters.class)
+    static class Suite extends TransportTck {
+        private final Flaw flaw;
+
+        Suite(Flaw flaw) {
+            this.flaw = flaw;
+        }
+
+        @Override
+        protected TransportFactory factory() {
+            return new RunningOnCaller(flaw);
+        }
+
+        @Override
+        protected Path reports() {
+            return REPORTS;
+        }
+    }
+}
