@@ -2,6 +2,7 @@ package dev.pinwheel.etcd.tck.certification;
 
 import dev.pinwheel.etcd.spi.Capability;
 import dev.pinwheel.etcd.tck.fixture.OptionRefusedSkip;
+import dev.pinwheel.etcd.tck.fixture.Plural;
 import dev.pinwheel.etcd.tck.rule.Level;
 import dev.pinwheel.etcd.tck.rule.Rule;
 import java.time.Duration;
@@ -40,7 +41,7 @@ final class ComplianceReport {
     private String markdown() {
         return "Capabilities: " + capabilities() + ". Time factor "
                 + settings.timeouts().factor() + (settings.scale() ? ", at scale" : ", without scale") + ", Java "
-                + Runtime.version() + ", " + results.tests() + " tests, " + seconds(results.duration()) + ".\n\n"
+                + Runtime.version() + ", " + Plural.of(results.tests(), "test") + ", " + seconds(results.duration()) + ".\n\n"
                 + "| rule | text | level | result | time |\n|---|---|---|---|---|\n"
                 + Arrays.stream(Rule.values()).map(this::row).collect(Collectors.joining())
                 + failures()

@@ -5,6 +5,7 @@ import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.WRITE;
 
 import dev.pinwheel.etcd.spi.TransportFactory;
+import dev.pinwheel.etcd.tck.fixture.Plural;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.Channels;
@@ -46,7 +47,7 @@ public final class ReportFile {
     }
 
     public void publishPassed(RandomTest test, int samples) {
-        publish(test, "passed " + samples + " samples");
+        publish(test, "passed " + Plural.of(samples, "sample"));
     }
 
     public void publishFailed(RandomTest test, String seed) {

@@ -205,7 +205,7 @@ public abstract class GrpcExchangeChapter {
             long started = System.nanoTime();
             listener.exchange().send(bytes("head"), false);
             listener.exchange().send(bytes("rest."), false);
-            fixture.timeouts().await(() -> listener.body().length() > answers, "the answer to an open request");
+            fixture.timeouts().await(() -> listener.body().length() > answers, "an open request is answered");
             long back = System.nanoTime() - arrival.get();
             times.add(Duration.ofNanos(arrival.get() - started - back).toMillis());
         }

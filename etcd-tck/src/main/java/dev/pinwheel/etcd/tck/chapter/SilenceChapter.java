@@ -8,6 +8,7 @@ import dev.pinwheel.etcd.tck.certification.RequiresCapability;
 import dev.pinwheel.etcd.tck.certification.SilentExchanges;
 import dev.pinwheel.etcd.tck.certification.SilentStream;
 import dev.pinwheel.etcd.tck.fixture.Fixture;
+import dev.pinwheel.etcd.tck.fixture.Plural;
 import dev.pinwheel.etcd.tck.fixture.RecordingListener;
 import dev.pinwheel.etcd.tck.rule.Certifies;
 import dev.pinwheel.etcd.tck.rule.Rule;
@@ -35,7 +36,7 @@ public abstract class SilenceChapter {
         long seconds = stream.age().toSeconds();
         assertTrue(
                 stream.pingsWithStream() <= seconds / 10,
-                () -> stream.pingsWithStream() + " pings in " + seconds + " s");
+                () -> Plural.of(stream.pingsWithStream(), "ping") + " in " + seconds + " s");
         assertEquals(0, stream.pingsWhileIdle(), "pings without a stream");
     }
 }

@@ -6,6 +6,7 @@ import dev.pinwheel.etcd.embedded.tls.CertificateSpec;
 import dev.pinwheel.etcd.spi.HttpRequest;
 import dev.pinwheel.etcd.spi.Route;
 import dev.pinwheel.etcd.tck.fixture.Fixture;
+import dev.pinwheel.etcd.tck.fixture.Plural;
 import dev.pinwheel.etcd.tck.server.Http2Peer;
 import dev.pinwheel.etcd.tck.server.RawServer;
 import dev.pinwheel.etcd.tck.server.ReceivedRequest;
@@ -112,6 +113,6 @@ final class TellingServer {
     }
 
     void awaitOpenConnections(int count) throws InterruptedException {
-        fixture.timeouts().await(() -> server.openConnections() == count, count + " connections are open");
+        fixture.timeouts().await(() -> server.openConnections() == count, "the server has " + Plural.of(count, "open connection"));
     }
 }

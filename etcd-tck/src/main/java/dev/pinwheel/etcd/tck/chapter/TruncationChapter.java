@@ -117,7 +117,7 @@ public abstract class TruncationChapter {
         assertEquals(
                 Map.of(),
                 wrong,
-                () -> (reset ? "RST" : "FIN") + " after so many bytes of a response " + response + ", " + type);
+                () -> (reset ? "RST" : "FIN") + " after so many bytes of the response " + response + ", connection " + type);
     }
 
     private static String endOf(RecordingListener listener) throws InterruptedException {

@@ -125,7 +125,7 @@ public final class ExchangeCheck implements AutoCloseable {
             throw broken(violation.rule(), violation.what());
         }
         if (!listener.isEnded()) {
-            throw broken(Rule.T2_4, "no terminal signal; so far " + listener.signals());
+            throw broken(Rule.T2_4, "no terminal signal; the signals so far: " + listener.signals());
         }
         if (!body(0, script.length()).startsWith(listener.body())) {
             throw broken(Rule.T3_7, "the body has bytes that were not sent");

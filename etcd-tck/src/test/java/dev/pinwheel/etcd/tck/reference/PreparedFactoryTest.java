@@ -37,7 +37,7 @@ class PreparedFactoryTest {
     void factoryFromBeforeProperty_isTestedAndReported() throws IOException {
         runV3(WithGrpc.class).assertStatistics(tests -> tests.succeeded(1).failed(0));
 
-        assertThat(Files.readString(REPORTS.resolve("prepared.md"))).contains("v3 API | passed 1 samples");
+        assertThat(Files.readString(REPORTS.resolve("prepared.md"))).contains("v3 API | passed 1 sample |");
     }
 
     @Test
