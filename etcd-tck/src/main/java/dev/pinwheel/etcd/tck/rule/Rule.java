@@ -68,7 +68,8 @@ public enum Rule {
     T2_6(
             REQUIRED,
             "every method may be called inside every callback",
-            "does the adapter hold a lock in a callback, wait for its own thread, or call onData inside request?"),
+            "does the adapter hold a lock in a callback, wait for its own thread, or call onData inside request? does"
+                    + " send work on the stack's own thread?"),
     T2_7(
             REQUIRED,
             "a listener that throws ends its exchange with LISTENER and harms nothing else",
@@ -109,7 +110,8 @@ public enum Rule {
     T3_7(
             REQUIRED,
             "bytes are delivered as sent, without content decoding",
-            "switch content decoding off; keep trailers and chunk extensions out of the body"),
+            "switch content decoding off; keep trailers and chunk extensions out of the body; keep all bytes that wait"
+                    + " for demand, in order"),
     T3_8(
             REQUIRED,
             "without demand at most 128 KiB are held beyond kernel and HTTP/2 windows",
@@ -117,7 +119,8 @@ public enum Rule {
     T3_9(
             REQUIRED,
             "bytes that have arrived and are demanded are delivered at once",
-            "does a read wait until its buffer is full? deliver the bytes that have arrived"),
+            "does a read wait until its buffer is full? deliver the bytes that have arrived; does a paused stream go"
+                    + " on, and widen its window again?"),
     T3_10(
             REQUIRED,
             "the end is signalled without further demand",

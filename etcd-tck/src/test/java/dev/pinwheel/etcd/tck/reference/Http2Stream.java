@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 /** One exchange on an HTTP/2 connection. Used only by the loop, except for the methods of {@code Stack}. */
 final class Http2Stream implements SerialExchange.Stack {
     private static final int CANCEL = 8;
+    private static final int CHUNKS_OF_A_PAUSE = 32; // Half a window.
 
     private record Part(ByteBuffer data, boolean isLast) {}
 
@@ -40,6 +41,8 @@ final class Http2Stream implements SerialExchange.Stack {
     private boolean isReading;
     private boolean isRequestComplete;
     private boolean isResponseComplete;
+    private boolean hasPaused;
+    private volatile @Nullable Thread signalling; // The loop's thread, from the head on.
 
     Http2Stream(
             int id, Http2Connection connection, HttpRequest request, SerialExchange exchange, Loop loop, Flaws flaws) {
@@ -124,6 +127,7 @@ final class Http2Stream implements SerialExchange.Stack {
                 .orElse(0);
         if (status >= 200) {
             hasHead = true;
+            signalling = Thread.currentThread();
             exchange.headers(new ResponseHead(status, "HTTP/2.0", headers));
         }
     }
@@ -131,7 +135,14 @@ final class Http2Stream implements SerialExchange.Stack {
     void dataReceived(byte[] payload) {
         hasBody = true;
         if (payload.length > 0) {
-            undelivered.add(payload);
+            if (request.hasOpenBody() && undelivered.size() >= CHUNKS_OF_A_PAUSE) {
+                hasPaused = true;
+            }
+            if (hasPaused && flaws.has(Flaw.REORDERS_CHUNKS_OF_A_PAUSED_STREAM)) {
+                undelivered.addFirst(payload);
+            } else {
+                undelivered.add(payload);
+            }
             deliver();
         }
     }
@@ -182,7 +193,8 @@ final class Http2Stream implements SerialExchange.Stack {
         } else if (chunk != null && isReading) {
             undelivered.remove();
             isReading = false;
-            if (!isResponseComplete) {
+            boolean staysShut = hasPaused && flaws.has(Flaw.KEEPS_THE_WINDOW_SHUT_AFTER_A_PAUSE);
+            if (!isResponseComplete && !staysShut) {
                 connection.widen(id, chunk.length);
             }
             if (flaws.has(Flaw.SHARES_ONE_WINDOW)) {
@@ -202,6 +214,9 @@ final class Http2Stream implements SerialExchange.Stack {
 
     @Override
     public void send(byte[] data, boolean isLast) {
+        if (flaws.has(Flaw.LOSES_PARTS_SENT_INSIDE_SIGNALS) && Thread.currentThread() == signalling) {
+            return;
+        }
         loop.execute(() -> {
             unsent.add(new Part(ByteBuffer.wrap(data), isLast));
             sendBody();
