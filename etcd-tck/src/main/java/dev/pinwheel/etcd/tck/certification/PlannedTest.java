@@ -8,7 +8,9 @@ import java.lang.reflect.Method;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Nested;
 import org.junit.platform.commons.support.AnnotationSupport;
@@ -18,7 +20,11 @@ import org.junit.platform.commons.support.HierarchyTraversalMode;
  * A test method that a complete run includes. JUnit does not tell an extension which tests a filter has removed, so the
  * suite lists its tests itself.
  */
-record PlannedTest(Class<?> chapter, Method method, boolean onCaller) {
+record PlannedTest(Class<?> chapter, Method method, boolean onCaller, Set<Rule> rules) {
+    PlannedTest(Class<?> chapter, Method method, boolean onCaller) {
+        this(chapter, method, onCaller, Certification.rulesOf(method).collect(Collectors.toUnmodifiableSet()));
+    }
+
     /** Finds the tests of a suite, without the chapters and methods that do not apply. */
     static List<PlannedTest> findAll(Class<?> suite, Predicate<AnnotatedElement> applies) {
         return find(suite, false, applies).toList();
@@ -43,6 +49,6 @@ record PlannedTest(Class<?> chapter, Method method, boolean onCaller) {
     }
 
     boolean certifies(Rule rule) {
-        return Certification.rulesOf(method).anyMatch(certified -> certified == rule);
+        return rules.contains(rule);
     }
 }

@@ -2,6 +2,7 @@ package dev.pinwheel.etcd.tck.reference;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.platform.engine.discovery.DiscoverySelectors.selectClass;
+import static org.junit.platform.engine.discovery.DiscoverySelectors.selectUniqueId;
 
 import dev.pinwheel.etcd.tck.rule.BrokenRuleError;
 import dev.pinwheel.etcd.tck.rule.Certifies;
@@ -24,10 +25,10 @@ import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.Timeout;
-import org.junit.platform.engine.FilterResult;
+import org.junit.platform.engine.DiscoverySelector;
+import org.junit.platform.engine.TestDescriptor;
 import org.junit.platform.engine.TestExecutionResult;
 import org.junit.platform.engine.support.descriptor.MethodSource;
-import org.junit.platform.launcher.PostDiscoveryFilter;
 import org.junit.platform.testkit.engine.EngineTestKit;
 import org.junit.platform.testkit.engine.Event;
 
@@ -41,6 +42,13 @@ import org.junit.platform.testkit.engine.Event;
 class FlawedTransportsTest {
     private static final int SUITES_AT_ONCE = 16;
     private static final double SHORT_TIMEOUTS = 0.4; // Most of the time is spent waiting for events that never come.
+
+    // Discovered once, because that takes more CPU time than the tests of most flaws.
+    private final Set<? extends TestDescriptor> suite = EngineTestKit.engine("junit-jupiter")
+            .selectors(selectClass(FlawedTransportTck.class))
+            .discover()
+            .getEngineDescriptor()
+            .getDescendants();
 
     /** The rules that failed, with the tests that found them. */
     private record Result(Map<Rule, Set<String>> broken, List<String> otherFailures, long tests) {
@@ -75,7 +83,7 @@ class FlawedTransportsTest {
                 .containsExactlyInAnyOrderElementsOf(flaw.breaks());
     }
 
-    private static Map<Flaw, Result> runAll(Set<Flaw> flaws, boolean wholeSuite) throws Exception {
+    private Map<Flaw, Result> runAll(Set<Flaw> flaws, boolean wholeSuite) throws Exception {
         Map<Flaw, Result> results = new EnumMap<>(Flaw.class);
         if (flaws.remove(Flaw.USES_THE_SYSTEM_PROXY)) { // Alone, because it sets a proxy for the whole JVM.
             results.put(Flaw.USES_THE_SYSTEM_PROXY, run(Flaw.USES_THE_SYSTEM_PROXY, wholeSuite, 1));
@@ -97,18 +105,29 @@ class FlawedTransportsTest {
         return results;
     }
 
-    private static Result run(Flaw flaw, boolean wholeSuite, double timeFactor) {
-        PostDiscoveryFilter tests = test -> FilterResult.includedIf(wholeSuite
-                || test.getSource()
-                        .filter(MethodSource.class::isInstance)
-                        .map(source -> ((MethodSource) source).getJavaMethod().getAnnotation(Certifies.class))
-                        .filter(certifies -> !Collections.disjoint(flaw.breaks(), List.of(certifies.value())))
-                        .isPresent());
+    private DiscoverySelector[] select(Flaw flaw, boolean wholeSuite) {
+        if (wholeSuite) {
+            return new DiscoverySelector[] {selectClass(FlawedTransportTck.class)};
+        }
+        return suite.stream()
+                .filter(test -> certifiesAny(flaw.breaks(), test))
+                .map(test -> selectUniqueId(test.getUniqueId()))
+                .toArray(DiscoverySelector[]::new);
+    }
+
+    private static boolean certifiesAny(Set<Rule> rules, TestDescriptor test) {
+        return test.getSource()
+                .filter(MethodSource.class::isInstance)
+                .map(source -> ((MethodSource) source).getJavaMethod().getAnnotation(Certifies.class))
+                .filter(certifies -> !Collections.disjoint(rules, List.of(certifies.value())))
+                .isPresent();
+    }
+
+    private Result run(Flaw flaw, boolean wholeSuite, double timeFactor) {
         var results = EngineTestKit.engine("junit-jupiter")
                 .configurationParameter(FlawParameters.FLAW, flaw.name())
                 .configurationParameter(FlawParameters.TIME_FACTOR, String.valueOf(timeFactor))
-                .selectors(selectClass(FlawedTransportTck.class))
-                .filters(tests)
+                .selectors(select(flaw, wholeSuite))
                 .execute();
         Map<Rule, Set<String>> broken = new EnumMap<>(Rule.class);
         List<String> otherFailures = new ArrayList<>();
