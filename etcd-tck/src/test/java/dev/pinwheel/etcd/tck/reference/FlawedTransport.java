@@ -7,6 +7,7 @@ import dev.pinwheel.etcd.spi.ResponseListener;
 import dev.pinwheel.etcd.spi.Transport;
 import dev.pinwheel.etcd.spi.TransportException;
 import dev.pinwheel.etcd.spi.TransportException.Kind;
+import dev.pinwheel.etcd.tck.fixture.DaemonThread;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.URI;
@@ -14,6 +15,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
 
 /** Passes calls to the reference transport, and adds flaws. */
 final class FlawedTransport implements Transport {
@@ -105,7 +107,9 @@ final class FlawedTransport implements Transport {
         if (flaws.has(Flaw.RETURNS_FROM_CALLS_EARLY)) {
             transport.execute(request, listener);
         } else if (flaws.has(Flaw.HANDS_CALLS_TO_ANOTHER_THREAD)) {
-            CompletableFuture.runAsync(() -> transport.executeOnCaller(request, listener))
+            // Not the common pool, whose few and lasting threads would break other rules.
+            Executor newThread = task -> DaemonThread.start("tck-other-caller", task);
+            CompletableFuture.runAsync(() -> transport.executeOnCaller(request, listener), newThread)
                     .join();
         } else {
             transport.executeOnCaller(request, new FlawedListener(listener, flaws, kept));
