@@ -41,7 +41,8 @@ final class ComplianceReport {
     private String markdown() {
         return "Capabilities: " + capabilities() + ". Time factor "
                 + settings.timeouts().factor() + (settings.scale() ? ", at scale" : ", without scale") + ", Java "
-                + Runtime.version() + ", " + Plural.of(results.tests(), "test") + ", " + seconds(results.duration()) + ".\n\n"
+                + Runtime.version() + ", " + Plural.of(results.tests(), "test") + ", " + seconds(results.duration())
+                + ".\n\n"
                 + "| rule | text | level | result | time |\n|---|---|---|---|---|\n"
                 + Arrays.stream(Rule.values()).map(this::row).collect(Collectors.joining())
                 + failures()

@@ -113,6 +113,9 @@ final class TellingServer {
     }
 
     void awaitOpenConnections(int count) throws InterruptedException {
-        fixture.timeouts().await(() -> server.openConnections() == count, "the server has " + Plural.of(count, "open connection"));
+        fixture.timeouts()
+                .await(
+                        () -> server.openConnections() == count,
+                        "the server has " + Plural.of(count, "open connection"));
     }
 }

@@ -117,7 +117,8 @@ public abstract class TruncationChapter {
         assertEquals(
                 Map.of(),
                 wrong,
-                () -> (reset ? "RST" : "FIN") + " after so many bytes of the response " + response + ", connection " + type);
+                () -> (reset ? "RST" : "FIN") + " after so many bytes of the response " + response + ", connection "
+                        + type);
     }
 
     private static String endOf(RecordingListener listener) throws InterruptedException {
