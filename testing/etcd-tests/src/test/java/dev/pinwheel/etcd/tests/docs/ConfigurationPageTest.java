@@ -1,0 +1,35 @@
+package dev.pinwheel.etcd.tests.docs;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pinwheel.etcd.testing.Project;
+import dev.pinwheel.etcd.v3.EtcdClient;
+import java.io.IOException;
+import java.lang.reflect.Method;
+import java.nio.file.Files;
+import java.util.Arrays;
+import java.util.List;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
+
+/** The page "Configuring the client" has one row for each option of the builder. */
+class ConfigurationPageTest {
+    /** Matches a row with an option, its default, and the reason to change it. */
+    private static final Pattern OPTION = Pattern.compile("(?m)^\\| `(\\w+)\\(…?\\)` \\| [^|]+ \\| [^|]+ \\|$");
+
+    @Test
+    void everyMethodOfTheBuilder_hasOneRow() throws IOException {
+        List<String> options = Arrays.stream(EtcdClient.Builder.class.getMethods())
+                .map(Method::getName)
+                .filter(name -> !name.equals("build"))
+                .distinct()
+                .toList();
+
+        List<String> rows = OPTION.matcher(Files.readString(Project.file("docs/start/configuration.md")))
+                .results()
+                .map(row -> row.group(1))
+                .toList();
+
+        assertThat(rows).containsExactlyInAnyOrderElementsOf(options);
+    }
+}
