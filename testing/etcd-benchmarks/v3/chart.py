@@ -1,65 +1,78 @@
 #!/usr/bin/env python3
-"""Draws the README's picture from the tables that "faults" and "speed" have printed, and prints it as SVG.
+"""Draws the README's picture from the figures in the manual, and prints it as SVG.
 
-    bin/bench-v3 faults --drivers jdk,jetcd,clientv3 --faults pause-follower --rounds 3 >faults.md
-    bin/bench-v3 speed --drivers jdk,jetcd,clientv3 --operations get --callers 64 >speed.md
-    bin/bench-v3 chart faults.md speed.md >docs/production/comparison.svg
+    bin/bench-v3 chart docs/production/faults.md docs/production/performance.md >docs/production/comparison.svg
 """
 import argparse
 
-CLIENTS = {"jdk": "Pinwheel", "jetcd": "jetcd", "clientv3": "Go's clientv3"}
-WIDTH, PANEL_HEIGHT, ROW_HEIGHT, LABEL_WIDTH, BAR_WIDTH = 560, 140, 28, 130, 330
+CLIENTS = {"Pinwheel": "Pinwheel", "jetcd": "jetcd", "clientv3": "Go's clientv3"}
+WIDTH, PANEL_HEIGHT, ROW_HEIGHT, LABEL_WIDTH, BAR_WIDTH = 520, 130, 28, 130, 280
 
 
-def table(lines, heading):
-    """Returns the rows of the Markdown table whose first column has this heading, each as a dictionary."""
-    rows = []
-    for line in lines:
-        cells = [cell.strip() for cell in line.strip().strip("|").split("|")]
-        if rows and not line.startswith("|"):
-            break
-        if rows or cells[0] == heading:
-            rows.append(cells)
-    return [dict(zip(rows[0], row)) for row in rows[2:]]
+def first_cell(text, row_name, column_name):
+    """Returns this cell of the first Markdown table that has it, or None."""
+    for block in text.split("\n\n"):
+        rows = [[cell.strip(" *`") for cell in line.strip("|").split("|")] for line in block.splitlines() if line.startswith("|")]
+        for row in rows[2:]:
+            if row[0] == row_name and column_name in rows[0]:
+                return row[rows[0].index(column_name)]
+    return None
 
 
-def pauses(lines):
-    """Returns each client's longest pause of reads in any round. A cell looks like "0.8–1.0 / 2.1 / 2.1"."""
-    return {row["client"]: float(row["client: get / put / cas"].split("/")[0].split("–")[-1])
-            for row in table(lines, "fault") if row["fault"] == "pause-follower"}
+def pauses(text, fault):
+    """Returns each client's pause of reads, which is the first figure of a cell such as "0.8–1.0 / 2.1 / 2.1"."""
+    cells = {client: first_cell(text, fault, client) for client in CLIENTS}
+    return {client: cell.split("/")[0].strip() for client, cell in cells.items() if cell}
 
 
-def rates(lines):
-    return {row["calls per second"]: float(row["get, 64"].replace(",", ""))
-            for row in table(lines, "calls per second") if "get, 64" in row}
+def rates(text):
+    """Returns each client's gets per second, as a multiple of clientv3's."""
+    cells = {client: first_cell(text, client, "get, 64") for client in CLIENTS}
+    return {client: cell for client, cell in cells.items() if cell} | {"clientv3": "1.00"}
 
 
-def panel(top, title, values, form):
-    """Yields a title and one bar for each client. All bars begin at zero."""
+def bounds(figure):
+    """Returns the lowest and the highest value of a figure such as "0.8–1.0" or "15.2"."""
+    values = [float(value) for value in figure.split("–")]
+    return values[0], values[-1]
+
+
+def highest(*panels):
+    return max(bounds(figure)[1] for figures in panels for figure in figures.values())
+
+
+def panel(top, title, figures, unit, full_scale):
+    """Yields a title and one bar for each client. A bar begins at zero, and is pale between the two ends of a range."""
     yield f'<text x="20" y="{top + 30}" font-weight="bold">{title}</text>'
     for row, (client, label) in enumerate(CLIENTS.items()):
-        y = top + 46 + row * ROW_HEIGHT
-        length = round(BAR_WIDTH * values[client] / max(values[name] for name in CLIENTS))
+        y = top + 44 + row * ROW_HEIGHT
+        low, high = (max(1, round(BAR_WIDTH * value / full_scale)) for value in bounds(figures[client]))
+        color = "#0b69c7" if client == "Pinwheel" else "#8c959f"
         yield f'<text x="20" y="{y + 15}">{label}</text>'
-        yield f'<rect x="{LABEL_WIDTH}" y="{y}" width="{length}" height="20" fill="{"#0b69c7" if client == "jdk" else "#8c959f"}"/>'
-        yield f'<text x="{LABEL_WIDTH + length + 8}" y="{y + 15}">{form.format(values[client])}</text>'
+        yield f'<rect x="{LABEL_WIDTH}" y="{y}" width="{low}" height="20" fill="{color}"/>'
+        if high > low:
+            yield f'<rect x="{LABEL_WIDTH + low}" y="{y}" width="{high - low}" height="20" fill="{color}" opacity="0.45"/>'
+        yield f'<text x="{LABEL_WIDTH + high + 8}" y="{y + 15}">{figures[client]}{unit}</text>'
 
 
 def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    for name in ("faults", "speed"):
-        parser.add_argument(name, type=argparse.FileType(encoding="utf-8"), help=f'what "{name}" has printed')
+    for name in ("faults", "performance"):
+        parser.add_argument(name, type=argparse.FileType(encoding="utf-8"), help=f"the page {name}.md")
     options = parser.parse_args()
-    pause, rate = pauses(options.faults), rates(options.speed)
-    for values, file, what in ((pause, options.faults, "pause-follower"), (rate, options.speed, "gets with 64 callers")):
-        if missing := [client for client in CLIENTS if client not in values]:
-            parser.error(f"{file.name} has no figure for {what} of {', '.join(missing)}; --help shows the commands that measure it")
-    height = 2 * PANEL_HEIGHT + 6
+    faults = options.faults.read()
+    hang, crash, rate = pauses(faults, "pause-follower"), pauses(faults, "kill-follower"), rates(options.performance.read())
+    for figures, file, what in ((hang, options.faults, "pause-follower"), (crash, options.faults, "kill-follower"),
+                                (rate, options.performance, "gets with 64 callers")):
+        if missing := [client for client in CLIENTS if client not in figures]:
+            parser.error(f"{file.name} has no figure for {what} of {', '.join(missing)}; --help shows which pages to give")
+    height = 3 * PANEL_HEIGHT + 12
     print(f'<svg xmlns="http://www.w3.org/2000/svg" width="{WIDTH}" height="{height}" viewBox="0 0 {WIDTH} {height}" '
           'font-family="sans-serif" font-size="15" fill="#1f2328">',
           f'<rect width="{WIDTH}" height="{height}" rx="8" fill="#f6f8fa"/>',  # Keeps the text readable on a dark page.
-          *panel(0, "Pause of reads after a member stops (shorter is better)", pause, "{:.1f} s"),
-          *panel(PANEL_HEIGHT, "Gets per second with 64 callers (longer is better)", rate, "{:,.0f}"),
+          *panel(0, "Pause of reads when a member hangs for 15 s", hang, " s", highest(hang, crash)),
+          *panel(PANEL_HEIGHT, "Pause of reads when a member crashes", crash, " s", highest(hang, crash)),
+          *panel(2 * PANEL_HEIGHT, "Gets per second with 64 callers, relative to clientv3", rate, "", highest(rate)),
           "</svg>", sep="\n")
 
 

@@ -25,13 +25,27 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("programs")
 class GuideProgramsTest {
     /** Has only the transport of the README, because the programs name none. */
-    private static final String CLASS_PATH = Stream.of(
+    static final String CLASS_PATH = Stream.of(
                     System.getProperty("java.class.path").split(File.pathSeparator))
             .filter(entry -> !entry.matches(".*etcd-(transport-(?!jdk)|tests).*"))
             .collect(Collectors.joining(File.pathSeparator));
 
     @TempDir
     private Path dir;
+
+    @Test
+    void firstProgramOfReadme_writesAndReads() throws Exception {
+        Matcher block = Pattern.compile("(?s)```java\n(.*?)```").matcher(Files.readString(Project.file("README.md")));
+        assertThat(block.find()).as("the README has a program").isTrue();
+        String source = "import dev.pinwheel.etcd.v3.EtcdClient; class First { public static void main(String[] args) {"
+                + block.group(1).replace("\"http://localhost:2379\"", "args") + "} }";
+        Path program = Files.writeString(dir.resolve("First.java"), source);
+
+        try (EmbeddedEtcd cluster = EmbeddedEtcd.start(1)) {
+            assertThat(java(program.toString(), cluster.endpoints().get(0).toString()))
+                    .contains("hello");
+        }
+    }
 
     @Test
     void readmeProgram_writesWatchesRegistersAndLocks() throws Exception {
@@ -77,7 +91,7 @@ class GuideProgramsTest {
     }
 
     private String save(String page, String file) throws IOException {
-        Matcher block = Pattern.compile("(?s)```\\w+\n(.*?)```").matcher(Files.readString(Project.file(page)));
+        Matcher block = Pattern.compile("(?s)```\\w+\n(import .*?)```").matcher(Files.readString(Project.file(page)));
         assertThat(block.find()).as("%s has a program", page).isTrue();
         return Files.writeString(dir.resolve(file), block.group(1)).toString();
     }
