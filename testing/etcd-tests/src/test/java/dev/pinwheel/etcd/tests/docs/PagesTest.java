@@ -17,6 +17,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The links and the line lengths of the documentation. */
 class PagesTest {
@@ -55,6 +56,19 @@ class PagesTest {
         assertThat(Files.readAllLines(page).stream().filter(line -> line.length() > MAX_LINE))
                 .as("lines of %s with more than %d characters", page, MAX_LINE)
                 .isEmpty();
+    }
+
+    /** The site has no sources, so its readers could not follow such a link. */
+    @ParameterizedTest
+    @ValueSource(strings = {"docs/start", "docs/programming", "docs/production"})
+    void guides_doNotLinkToTests(String folder) throws IOException {
+        for (Path page : pages()) {
+            if (page.startsWith(ROOT.resolve(folder))) {
+                assertThat(links(page))
+                        .as("the links in %s", page)
+                        .noneMatch(link -> ROOT.relativize(link.file()).toString().contains("src/test"));
+            }
+        }
     }
 
     @Test
