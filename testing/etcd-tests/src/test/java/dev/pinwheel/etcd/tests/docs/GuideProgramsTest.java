@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("programs")
 class GuideProgramsTest {
     /** Has only the transport of the README, because the programs name none. */
-    static final String CLASS_PATH = Stream.of(
+    private static final String CLASS_PATH = Stream.of(
                     System.getProperty("java.class.path").split(File.pathSeparator))
             .filter(entry -> !entry.matches(".*etcd-(transport-(?!jdk)|tests).*"))
             .collect(Collectors.joining(File.pathSeparator));

@@ -66,7 +66,8 @@ class PagesTest {
             if (page.startsWith(ROOT.resolve(folder))) {
                 assertThat(links(page))
                         .as("the links in %s", page)
-                        .noneMatch(link -> ROOT.relativize(link.file()).toString().contains("src/test"));
+                        .noneMatch(
+                                link -> ROOT.relativize(link.file()).toString().contains("src/test"));
             }
         }
     }
