@@ -110,6 +110,9 @@ final class HoldingRules {
         Duration due = journal.afterRunning(opening.client, held.lost().time(), Trouble.SOON);
         judge.require(held.lossReports > 0 || !closing.isAfter(due), BELIEFS_ARE_TRUE, "onLost did not run", held);
         judge.require(!held.hasJob || !closing.isAfter(due), BELIEFS_ARE_TRUE, "a job goes on without its lock", held);
+        if (held.isLostAtEndOfJob) {
+            checkActionOfJob(held);
+        }
         judge.require(
                 !held.hasJob || !opening.isDenied(),
                 OUTCOMES_ARE_TRUE,
@@ -118,6 +121,17 @@ final class HoldingRules {
         if (judge.knowsPastOf(opening)) {
             checkEnd(held);
         }
+    }
+
+    /** The end of a job is no {@code close()} by the application, so it drops no action (L11). */
+    private void checkActionOfJob(Holding held) {
+        String client = held.opening.client;
+        Duration due = journal.afterRunning(client, held.closing.time(), Trouble.SOON);
+        judge.require(
+                held.lossReports > 0 || !journal.closingOf(client).isAfter(due),
+                BELIEFS_ARE_TRUE,
+                "the end of a job has dropped its onLost",
+                held);
     }
 
     private void checkHandover(Holding held) {

@@ -201,6 +201,9 @@ final class Journal {
         /** Whether a job holds it, which the client has to interrupt at a loss. */
         boolean hasJob;
 
+        /** Whether it was no longer held when its job ended. */
+        boolean isLostAtEndOfJob;
+
         Holding(Kind kind, Call opening, long id, Duration ttl, BooleanSupplier belief) {
             this.kind = kind;
             this.opening = opening;

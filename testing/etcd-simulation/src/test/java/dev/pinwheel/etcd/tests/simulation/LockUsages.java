@@ -144,7 +144,10 @@ final class LockUsages {
         Optional<Holding> held = note(actor, call, ttl, lock);
         held.ifPresent(noted -> noted.hasJob = true);
         boolean isComplete = actor.rest(actor.holdingTime());
-        held.ifPresent(noted -> noted.closing = actor.run.now());
+        held.ifPresent(noted -> {
+            noted.closing = actor.run.now();
+            noted.isLostAtEndOfJob = !lock.isHeld();
+        });
         return isComplete;
     }
 
