@@ -154,6 +154,18 @@ class DemandsTest {
         assertFinds(result, "onLost runs late", journal -> held.reported = journal.recovered);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"whileHeld", "lead"})
+    void actionOfAJob_thatEndsAtTheLoss_hasToRun(String usage) {
+        Run.Result result = play(
+                WorldOptions.of(1),
+                use(100, usage, View.PLAIN, SHORT_TTL_FOR_LONG),
+                fault(200, Fault.CUT_OFF_CLIENT, 3));
+
+        assertFinds(
+                result, "the end of a job has dropped its onLost", journal -> journal.holdings.get(0).lossReports = 0);
+    }
+
     @Test
     void belief_withinTheMargin_isFound() {
         Run.Result result = play(
