@@ -4,7 +4,8 @@ package dev.pinwheel.etcd.recipes;
  * This process as one of several that share shards. After it has lost its lease, it interrupts its jobs, and joins
  * again when they have ended. Thread-safe.
  *
- * <p>Close it before its client. A closing client interrupts the jobs, too, but does not wait for them.
+ * <p>Close it before its client, so that the jobs keep their shards until they have ended. A closing client interrupts
+ * them, too, but gives them only as much time to stop as after a loss.
  */
 public interface Worker extends AutoCloseable {
 

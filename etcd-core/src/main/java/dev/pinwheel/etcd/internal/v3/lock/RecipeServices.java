@@ -97,7 +97,7 @@ record RecipeServices(Queues queues) implements RecipeSupport {
 
     @Override
     public boolean isClosed() {
-        return queues.leases().isClosed();
+        return queues.leases().jobs().isClosed();
     }
 
     @Override
