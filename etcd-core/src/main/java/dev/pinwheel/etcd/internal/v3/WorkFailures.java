@@ -16,6 +16,11 @@ public final class WorkFailures {
                 : !(failure instanceof IllegalStateException || failure instanceof IllegalArgumentException);
     }
 
+    /** Whether a copy of a write with this failure may still reach etcd. */
+    public static boolean mayArriveLate(Throwable failure) {
+        return mayBeApplied(failure) && !Refusals.hasNoLateCopy(failure);
+    }
+
     /** Returns a failure like the given one, for work that may have changed something before it failed. */
     public static EtcdException unknown(Throwable failure) {
         String earlier = "; but the outcome of the whole call is UNKNOWN: a part of it may have been applied";
