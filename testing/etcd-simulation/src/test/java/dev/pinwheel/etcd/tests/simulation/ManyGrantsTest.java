@@ -1,14 +1,42 @@
 package dev.pinwheel.etcd.tests.simulation;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.pinwheel.etcd.tests.simulation.Script.Step;
+import dev.pinwheel.etcd.tests.simulation.world.World;
 import dev.pinwheel.etcd.tests.simulation.world.WorldOptions;
+import dev.pinwheel.etcd.v3.EtcdClient;
+import dev.pinwheel.etcd.v3.kv.Put;
+import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** A write with many times to live has many grants under way. Simulated threads have small stacks. */
+/** Writes with times to live can have many grants under way. Simulated threads have small stacks. */
 class ManyGrantsTest {
+
+    @Test
+    void putIfAbsent_ofAnExistingKey_leavesNoBacklogOfLeases() {
+        World.run(WorldOptions.of(1).withMembers(1), world -> {
+            EtcdClient client = world.client("a");
+            client.kv().put("key", "first");
+            world.network().slowDown(Duration.ofMillis(50));
+            Put put = Put.of("key", "second").withTtl(Duration.ofMinutes(10));
+
+            for (int burst = 0; burst < 3; burst++) {
+                CompletableFuture<?>[] calls = Stream.generate(
+                                () -> client.async().kv().putIfAbsent(put))
+                        .limit(100)
+                        .toArray(CompletableFuture[]::new);
+                assertTrue(world.await(CompletableFuture.allOf(calls), Duration.ofSeconds(1)));
+            }
+            world.sleep(Duration.ofMillis(100));
+
+            assertEquals(0, world.remains().leases().size());
+        });
+    }
 
     @Test
     void putAll_endedDuringItsGrants_doesNotOverflowTheStack() {
