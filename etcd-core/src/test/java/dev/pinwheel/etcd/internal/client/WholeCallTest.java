@@ -175,13 +175,13 @@ class WholeCallTest {
     }
 
     @Test
-    void putAll_withRefusedLease_revokesTheOthers() {
+    void putAll_withRefusedLease_revokesTheGrantedOne() {
         etcd.then(etcd::answer).then(request -> grpcError(8, "etcdserver: mvcc: database space exceeded"));
         List<Put> timed = puts(3).stream().map(put -> put.withTtl(SOON)).toList();
         assertThat(catchThrowableOfType(RefusedException.class, () -> kv.putAll(timed))
                         .outcome())
                 .isEqualTo(Outcome.NOT_APPLIED);
-        await().until(() -> sent("LeaseRevoke") >= 3);
+        await().until(() -> sent("LeaseRevoke") >= 1);
         assertThat(etcd.store().entries()).isEmpty();
     }
 

@@ -19,10 +19,6 @@ public interface KeyLeases {
     /** Returns how to grant a lease that is not kept alive. */
     Steps<Duration> grant(long id, Duration ttl);
 
-    /**
-     * Revokes a lease in the background.
-     *
-     * @param isGranted whether it is certain to exist
-     */
-    void discard(long id, boolean isGranted);
+    /** Revokes a lease in the background. */
+    void discard(long id);
 }

@@ -142,12 +142,7 @@ final class LeaseRules {
     private void checkEnded(long id, String rule, Object evidence) {
         past.lease(id)
                 .ifPresent(lease -> judge.require(
-                        judge.allows(Allowance.GRANTED_AGAIN, past.grantedAgain.contains(id))
-                                || judge.excusesRemainsOf(lease.client()),
-                        NOTHING_REMAINS,
-                        rule,
-                        lease.client(),
-                        evidence));
+                        judge.excusesRemainsOf(lease.client()), NOTHING_REMAINS, rule, lease.client(), evidence));
     }
 
     private void check(SessionUsages.Detached detached) {

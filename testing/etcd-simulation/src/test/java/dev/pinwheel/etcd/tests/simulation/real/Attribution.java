@@ -64,12 +64,6 @@ final class Attribution {
                 .forEach(this::endWithoutKeys);
         Past past = new Past(entries, leaseEnds, compacted);
         past.guardDeletions.addAll(guardDeletions);
-        Set<Long> asked = new HashSet<>();
-        for (Sent request : requests) {
-            if (request.isGrant() && !asked.add(request.lease())) {
-                past.grantedAgain.add(request.lease());
-            }
-        }
         return past;
     }
 

@@ -91,7 +91,7 @@ class BrokenLeaseStepsTest {
     @Test
     void grant_endsWithTheCause() {
         breakAfter("Lease/LeaseGrant");
-        assertBroken(client.async().leases().grant(TTL));
+        assertEndsWithTheCause(client.async().leases().grant(TTL)); // Its lease has no keys, and expires.
     }
 
     @Test
@@ -191,6 +191,11 @@ class BrokenLeaseStepsTest {
     }
 
     private void assertBroken(CompletableFuture<?> work) {
+        assertEndsWithTheCause(work);
+        await().until(() -> client.leases().list(), List::isEmpty);
+    }
+
+    private void assertEndsWithTheCause(CompletableFuture<?> work) {
         assertThatThrownBy(() -> work.get(10, TimeUnit.SECONDS))
                 .isInstanceOf(ExecutionException.class)
                 .cause()
@@ -198,7 +203,6 @@ class BrokenLeaseStepsTest {
                         EtcdException.class,
                         broken -> assertThat(broken.outcome()).isEqualTo(Outcome.UNKNOWN))
                 .hasCause(cause);
-        await().until(() -> client.leases().list(), List::isEmpty);
     }
 
     @SuppressWarnings("unchecked") // As Kotlin and Lombok throw checked exceptions.
