@@ -19,9 +19,6 @@ public final class KeyWatch {
     /** A watch can miss a restore, and some versions of etcd lose a deletion after a compaction. */
     private static final Duration MAX_WAIT = Duration.ofSeconds(30);
 
-    /** How many refused reads are repeated soon, in case the user's role comes back. They take about five minutes. */
-    private static final int MAX_QUICK_READS = 100;
-
     private final LeaseServices services;
     private final WatchedRange range;
     private final boolean isAligned;
@@ -35,7 +32,6 @@ public final class KeyWatch {
     private long changed; // That of the last event, which can come before the response to the same write.
     private boolean isDue;
     private boolean isRefused; // Until the next read begins, or a response shows the key.
-    private int refusals; // Since a response has shown the key.
     private int failures;
 
     /**
@@ -73,7 +69,6 @@ public final class KeyWatch {
     public void seenAt(WatchPosition position) {
         known = position.revision();
         isRefused = false;
-        refusals = 0;
         readRegularly();
         if (watch == null) {
             watch = new Changes(position);
@@ -86,8 +81,7 @@ public final class KeyWatch {
     }
 
     /**
-     * Schedules the next read after etcd has denied one. Further calls do not put it off. A user who has never seen the
-     * key probably may only write, and gets only one quick read.
+     * Stops the watch after etcd has denied a read, and leaves only the regular read. Further calls do not put it off.
      */
     public void refused() {
         if (isRefused) {
@@ -97,12 +91,7 @@ public final class KeyWatch {
         stop();
         isDue = false;
         changed = 0;
-        int quickReads = known == 0 ? 1 : MAX_QUICK_READS;
-        if (++refusals <= quickReads) {
-            failed();
-        } else {
-            readRegularly();
-        }
+        readRegularly();
     }
 
     /**

@@ -20,6 +20,8 @@ import java.util.stream.Stream;
 
 /** Checks the values of registrations and of leaders. */
 final class RegistrationRules {
+    /** How often a registration reads its key. */
+    private static final Duration REGULAR_READ = Duration.ofSeconds(30);
 
     /** How long a report may take to reach the listener. */
     private static final Duration SOON = Duration.ofSeconds(1);
@@ -186,6 +188,7 @@ final class RegistrationRules {
         Duration due = Trouble.dueAfter(journal, opening.client, entry.time());
         if (entry.origin() == Origin.OTHERS
                 && keepsLease
+                && !mayHaveNoWatch(opening.client, entry.time())
                 && opening.hasReturned()
                 && Stream.of(registered.closing, journal.closingOf(opening.client))
                         .allMatch(end -> end.isAfter(due))) {
@@ -198,6 +201,13 @@ final class RegistrationRules {
                     registered,
                     entry);
         }
+    }
+
+    /** After a denied read, a registration watches its key again only after its next regular read. */
+    private boolean mayHaveNoWatch(String client, Duration time) {
+        return journal.disturbances.stream()
+                .filter(one -> one.kind() == Disturbance.Kind.NO_RIGHTS)
+                .anyMatch(one -> one.meets(client, time.minus(REGULAR_READ), Trouble.dueAfter(journal, client, time)));
     }
 
     /**

@@ -123,23 +123,7 @@ class ReturningRoleTest {
     }
 
     @Test
-    void registration_afterADeniedRead_watchesAgainSoon() {
-        World.run(LEAST_RIGHTS, world -> {
-            register(world, ofSeconds(60));
-            world.sleep(ofSeconds(29));
-            world.cluster().setRole("a", false);
-            world.sleep(ofSeconds(2));
-            world.cluster().setRole("a", true);
-
-            world.cluster().delete(KEY);
-
-            assertThat(world.awaitUntil(() -> !world.history().current().isEmpty(), ofSeconds(5)))
-                    .isTrue();
-        });
-    }
-
-    @Test
-    void registration_whoseRoleReturnsDuringRegister_watches() {
+    void registration_whoseRoleReturns_watchesAfterItsNextRead() {
         World.run(LEAST_RIGHTS, world -> {
             world.mishaps(request -> {
                 world.cluster().setRole("a", !request.method().equals("KV/Txn"));
@@ -148,6 +132,7 @@ class ReturningRoleTest {
             register(world, ofSeconds(60));
             world.mishaps(request -> Mishap.NONE);
             world.cluster().setRole("a", true);
+            world.sleep(ofSeconds(30));
 
             world.cluster().delete(KEY);
 
@@ -165,7 +150,7 @@ class ReturningRoleTest {
             world.cluster().setRole("a", false);
             world.sleep(ofSeconds(2));
             world.cluster().setRole("a", true);
-            Duration end = world.now().plusSeconds(10);
+            Duration end = world.now().plusSeconds(35);
             for (int i = 0; i < 2; i++) {
                 world.spawn("a", () -> {
                     while (world.now().compareTo(end) < 0) {
@@ -174,7 +159,7 @@ class ReturningRoleTest {
                     return true;
                 });
             }
-            world.sleep(ofSeconds(5));
+            world.sleep(ofSeconds(30)); // Until the next regular read is due.
 
             AtomicInteger plainPuts = new AtomicInteger();
             world.mishaps(request -> {
@@ -192,7 +177,7 @@ class ReturningRoleTest {
         World.run(LEAST_RIGHTS, world -> {
             register(world, Duration.ofHours(1));
             world.cluster().setRole("a", false);
-            world.sleep(Duration.ofMinutes(8));
+            world.sleep(ofSeconds(31));
             AtomicInteger reads = new AtomicInteger();
             world.mishaps(request -> {
                 reads.addAndGet(Set.of("KV/Txn", "KV/Range").contains(request.method()) ? 1 : 0);
