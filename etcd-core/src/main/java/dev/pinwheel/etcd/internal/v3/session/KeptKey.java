@@ -201,10 +201,10 @@ final class KeptKey {
                 .withLease(with.id());
         if (change != null) {
             change.sending();
-        } else if (key.needsWriteCheck()) {
+        } else if (key.rights().needsWriteCheck()) {
             send(
                     calls.startInBackground(host.writes().checkWrite(put)),
-                    allowed -> key.writeAllowed(),
+                    allowed -> key.rights().writeCheckPassed(),
                     failure -> writeFailed(put, with, failure, null));
             return;
         }

@@ -50,7 +50,10 @@ record KeyWrites(KvOperations operations, Bytes key) {
                 .mapWithResponse((result, response) -> Answer.of(result, result.position(), response.isRepeated()));
     }
 
-    /** Changes nothing, but needs the right to write: etcd also checks the branch that it does not take. */
+    /**
+     * Tests the right to write, without changing or reading anything. A transaction without conditions never takes its
+     * second branch, but etcd checks the rights for both.
+     */
     ApiCall<Txn.Result> checkWrite(Put put) {
         return operations.commitRepeatably(Txn.when().otherwise(put));
     }
