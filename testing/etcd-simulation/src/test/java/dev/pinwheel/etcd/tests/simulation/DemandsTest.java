@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.pinwheel.etcd.DeadlineExceededException;
 import dev.pinwheel.etcd.LockLostException;
 import dev.pinwheel.etcd.Outcome;
+import dev.pinwheel.etcd.RefusedException;
 import dev.pinwheel.etcd.tests.simulation.Disturbance.Kind;
 import dev.pinwheel.etcd.tests.simulation.Script.At;
 import dev.pinwheel.etcd.tests.simulation.Script.Disturb;
@@ -125,6 +126,44 @@ class DemandsTest {
         result.journal().recovered = result.journal().released;
 
         assertFinds(result, FAILS, unused -> fail(call, Outcome.NOT_APPLIED));
+    }
+
+    @Test
+    void laterRestore_excusesNoEarlierRead() {
+        Run.Result result = play(WorldOptions.of(1), use(0, "get", View.PLAIN, 0), fault(20_000, Fault.RESTORE, 0));
+
+        assertFinds(result, FAILS, journal -> fail(journal.calls.get(0), Outcome.NOT_APPLIED));
+    }
+
+    @Test
+    void expiredToken_excusesNoRefusalOfAWait() {
+        Run.Result result = play(
+                WorldOptions.of(1).withLogin(true),
+                use(0, "get", View.PLAIN, 0),
+                fault(150, Fault.EXPIRE_TOKENS, 0),
+                use(200, "acquire", View.PLAIN, 0));
+
+        assertFinds(
+                result,
+                FAILS,
+                journal -> journal.calls.get(1).failure =
+                        Optional.of(new RefusedException(RefusedException.Reason.WRONG_PASSWORD, "forged")));
+    }
+
+    @Test
+    void earlierFaults_excuseNoEndOfAWatchAfterTheRecovery() {
+        Run.Result result = play(
+                WorldOptions.of(1),
+                fault(0, Fault.RESET_CONNECTIONS, 0),
+                fault(50, Fault.RESET_CONNECTIONS, 0),
+                use(100, "watchWithConsumer", View.PLAIN, 0));
+
+        assertFinds(result, "a watch ends for no documented reason", journal -> {
+            Journal.Watched watch = journal.watches.get(0);
+            watch.deliveries.clear();
+            watch.failure = Optional.of(new DeadlineExceededException("forged", Outcome.NOT_APPLIED));
+            watch.closing = journal.current;
+        });
     }
 
     @Test
