@@ -49,6 +49,7 @@ final class Journal {
     int targets = 1;
 
     boolean hasSeveralEndpoints;
+    boolean needsLogin;
 
     /** When the cluster was last restored from a backup. */
     Moment restored = Moment.NEVER;

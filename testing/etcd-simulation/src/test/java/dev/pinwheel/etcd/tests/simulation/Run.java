@@ -95,6 +95,7 @@ public final class Run {
     private void play() {
         journal.targets = stage.targets();
         journal.hasSeveralEndpoints = stage.hasSeveralEndpoints();
+        journal.needsLogin = script.world().needsLogin();
         stage.onCondition(recorder::onCondition);
         for (Step step : script.steps()) {
             clients.computeIfAbsent(step.client(), this::connect);
