@@ -73,6 +73,19 @@ class JobEndsTest extends JobScenarios {
         });
     }
 
+    @Test
+    void whileHeld_closedUnderItsRunningJob_throws() {
+        run((world, client) -> {
+            Job<?> call = JobKind.WHILE_HELD.start(world, client, "it", lock -> {
+                world.spawn("a", () -> catchThrowable(lock::close));
+                world.sleep(ofMillis(100));
+            });
+            world.sleep(ofSeconds(1));
+
+            assertThatThrownBy(() -> call.result().getNow(null)).hasCauseInstanceOf(LockLostException.class);
+        });
+    }
+
     /** Only the release shows the loss, and the job has ended before its response. */
     @Test
     void whileHeld_closedByAnotherThread_stillReportsALoss() {
