@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import dev.pinwheel.etcd.CallCancelledException;
 import dev.pinwheel.etcd.recipes.Recipes;
 import dev.pinwheel.etcd.tests.simulation.world.Job;
 import dev.pinwheel.etcd.tests.simulation.world.Mishap;
@@ -198,6 +199,21 @@ class ClosingWithJobsTest extends JobScenarios {
                     .isInstanceOf(IllegalStateException.class)
                     .hasMessageContaining("closed");
             assertThat(events).isEmpty();
+        });
+    }
+
+    @Test
+    void shards_thatWaitOutAnOutage_areCancelledByTheClose() {
+        run((world, client) -> {
+            world.keep(client.locks().acquire("other")); // Its revocation keeps close() waiting.
+            world.mishaps(request -> Mishap.NOT_SENT);
+            Job<?> call = world.spawn("a", () -> JobKind.SHARD.run(client, "it", shard -> {}));
+            world.sleep(ofSeconds(3));
+
+            client.close();
+            world.sleep(ofSeconds(5));
+
+            assertThatThrownBy(() -> call.result().getNow(null)).hasCauseInstanceOf(CallCancelledException.class);
         });
     }
 
