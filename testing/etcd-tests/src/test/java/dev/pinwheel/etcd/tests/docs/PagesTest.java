@@ -60,7 +60,7 @@ class PagesTest {
 
     /** The site has no sources, so its readers could not follow such a link. */
     @ParameterizedTest
-    @ValueSource(strings = {"docs/start", "docs/programming", "docs/production"})
+    @ValueSource(strings = {"docs/start", "docs/programming", "docs/production", "docs/migration"})
     void guides_doNotLinkToTests(String folder) throws IOException {
         for (Path page : pages()) {
             if (page.startsWith(ROOT.resolve(folder))) {
