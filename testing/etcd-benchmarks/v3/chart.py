@@ -9,20 +9,20 @@ CLIENTS = {"Pinwheel": "Pinwheel", "jetcd": "jetcd", "clientv3": "Go's clientv3"
 WIDTH, PANEL_HEIGHT, ROW_HEIGHT, LABEL_WIDTH, BAR_WIDTH = 520, 130, 28, 130, 280
 
 
-def first_cell(text, row_name, column_name):
-    """Returns this cell of the first Markdown table that has it, or None."""
+def first_cell(text, row_name, column_name, table_name=""):
+    """Returns this cell of the first Markdown table that has it, or None. A table's name is the heading of its first column."""
     for block in text.split("\n\n"):
         rows = [[cell.strip(" *`") for cell in line.strip("|").split("|")] for line in block.splitlines() if line.startswith("|")]
         for row in rows[2:]:
-            if row[0] == row_name and column_name in rows[0]:
+            if rows[0][0] == table_name and row[0] == row_name and column_name in rows[0]:
                 return row[rows[0].index(column_name)]
     return None
 
 
 def pauses(text, fault):
-    """Returns each client's pause of reads, which is the first figure of a cell such as "0.8–1.0 / 2.1 / 2.1"."""
-    cells = {client: first_cell(text, fault, client) for client in CLIENTS}
-    return {client: cell.split("/")[0].strip() for client, cell in cells.items() if cell}
+    """Returns each client's pause of reads, such as "0.8–1.0"."""
+    cells = {client: first_cell(text, fault, client, "pause of reads") for client in CLIENTS}
+    return {client: cell for client, cell in cells.items() if cell}
 
 
 def rates(text):

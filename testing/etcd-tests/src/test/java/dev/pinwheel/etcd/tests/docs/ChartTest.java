@@ -17,10 +17,10 @@ class ChartTest {
 
     @Test
     void chart_hasTheFiguresOfThePages() throws IOException {
-        List<String> expected = new ArrayList<>(firstFigures("faults.md", "`pause-follower`"));
-        expected.addAll(firstFigures("faults.md", "`kill-follower`"));
-        expected.add(firstFigures("performance.md", "**Pinwheel**").get(COLUMN_OF_64_GETS));
-        expected.add(firstFigures("performance.md", "jetcd").get(COLUMN_OF_64_GETS));
+        List<String> expected = new ArrayList<>(figures("faults.md", "`pause-follower`"));
+        expected.addAll(figures("faults.md", "`kill-follower`"));
+        expected.add(figures("performance.md", "**Pinwheel**").get(COLUMN_OF_64_GETS));
+        expected.add(figures("performance.md", "jetcd").get(COLUMN_OF_64_GETS));
         expected.add("1.00");
 
         List<String> drawn = FIGURE.matcher(read("comparison.svg"))
@@ -31,8 +31,8 @@ class ChartTest {
         assertThat(drawn).as("the figures that bin/bench-v3 chart has drawn").isEqualTo(expected);
     }
 
-    /** Returns the first figure of each cell, in the first row with this name. */
-    private static List<String> firstFigures(String page, String name) throws IOException {
+    /** Returns the figures of the first row with this name. The first table of faults.md is that of reads. */
+    private static List<String> figures(String page, String name) throws IOException {
         String row = read(page)
                 .lines()
                 .filter(line -> line.startsWith("| " + name + " |"))
