@@ -25,7 +25,7 @@ class RandomHistoriesTest {
     @Timeout(value = 10, unit = TimeUnit.MINUTES) // For a busy machine.
     @DisabledIfSystemProperty(named = "simulation.seed", matches = ".+")
     void moreHistories_keepAllPromises() {
-        search(1001, 6 * SAMPLE);
+        search(1001, 6L * SAMPLE);
     }
 
     private static void search(long first, long count) {

@@ -65,6 +65,6 @@ class SlowDayTest {
     }
 
     private static WorldOptions worldOf(Day day, Access access) {
-        return WorldOptions.of(access.ordinal()).withAccess(access).withDays(Set.of(day));
+        return WorldOptions.of(1).withAccess(access).withDays(Set.of(day));
     }
 }
