@@ -37,6 +37,7 @@ class ManyHoldsTest {
 
     @Test
     @Tag("slow")
+    @Tag("nightly")
     @Timeout(value = 10, unit = TimeUnit.MINUTES) // For a busy machine.
     void withoutTheGuard_theLedgerFindsAViolation() {
         // Not each pause meets a hold, and the others make about a thousand holds during one.
