@@ -56,7 +56,7 @@ final class KeyRights {
         if (hadCondition) {
             readDenied();
         } else {
-            // The user has no right at all. The role may come back with both rights, so begin anew.
+            // The user has no right at all. The role may come back with both rights, so begin again.
             assumeReadAllowed();
             forgetWriteCheck();
         }
