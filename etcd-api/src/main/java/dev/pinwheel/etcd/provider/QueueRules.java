@@ -27,6 +27,14 @@ public interface QueueRules {
         return Optional.empty();
     }
 
+    /**
+     * Returns whether a {@link #peek} that gets no response in an outage fails with {@code ClusterException}. Programs
+     * for the released versions expect {@code DeadlineExceededException} from the recipes.
+     */
+    default boolean reportsOutageOfPeek() {
+        return false;
+    }
+
     /** Returns the first transaction of a lease without keys. */
     Send enter(long lease, RandomGenerator random);
 

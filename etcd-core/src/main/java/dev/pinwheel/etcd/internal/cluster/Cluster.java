@@ -86,7 +86,7 @@ public final class Cluster {
 
     /** Syncs once. */
     public Steps<List<URI>> sync() {
-        return BackgroundWork.bounded("sync", sync::run);
+        return BackgroundWork.boundedAsCall("sync", sync::run);
     }
 
     /** Syncs at once, and then at intervals until closed. */

@@ -44,13 +44,24 @@ public record BackgroundWork<A, T>(
 
     /** Returns a step that lets the future of the work fail at the deadline. */
     public static <T> Steps<T> bounded(String what, Supplier<CompletableFuture<T>> work) {
+        return bounded(what, work, false);
+    }
+
+    /** Returns such a step for work that only waits for responses. In a silent outage, it fails as a call does. */
+    public static <T> Steps<T> boundedAsCall(String what, Supplier<CompletableFuture<T>> work) {
+        return bounded(what, work, true);
+    }
+
+    private static <T> Steps<T> bounded(String what, Supplier<CompletableFuture<T>> work, boolean isCall) {
         return options -> {
             CompletableFuture<T> started = work.get();
             options.deadline().ifPresent(until -> {
                 String text = what + " did not end within its deadline of "
                         + until.allowed().toMillis() + " ms";
-                Runnable fail =
-                        () -> started.completeExceptionally(new DeadlineExceededException(text, Outcome.NOT_APPLIED));
+                Runnable fail = () -> started.completeExceptionally(
+                        isCall
+                                ? options.timedOut(text, until.allowed(), Outcome.NOT_APPLIED)
+                                : new DeadlineExceededException(text, Outcome.NOT_APPLIED));
                 options.timer().after(until.left(), fail).cancelWhenDone(started);
             });
             return of(what, () -> started, Outcome.NOT_APPLIED).start(options);

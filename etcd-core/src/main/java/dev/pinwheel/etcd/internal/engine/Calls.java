@@ -117,11 +117,14 @@ public record Calls(CallOptions options, Supplier<Optional<Deadline>> deadlines,
 
     /** Starts work of the client itself, as {@link #onEngine} does. If the client is closed, the future fails. */
     public <T> CompletableFuture<T> startInBackground(Steps<T> work) {
-        return startInBackground(work, Optional.empty());
+        return with(options.inBackground()).startForCaller(work, Optional.empty());
     }
 
-    /** Starts work in the same way. If this is the thread that waits for it, it runs the first exchange (T2.8). */
-    public <T> CompletableFuture<T> startInBackground(Steps<T> work, Optional<Caller> waiting) {
+    /**
+     * Starts work in the same way, but as a step of the application's call. If this is the thread that waits for it, it
+     * runs the first exchange (T2.8).
+     */
+    public <T> CompletableFuture<T> startForCaller(Steps<T> work, Optional<Caller> waiting) {
         try {
             Optional<Caller> forExchanges = options.settings().callerRuns() ? waiting : Optional.empty();
             return with(options.on(Runnable::run, forExchanges)).start(work);

@@ -75,6 +75,12 @@ public final class ClusterIdentity {
         return true;
     }
 
+    /** Returns whether a response comes from the cluster before a reset, and no other has been named since. */
+    boolean isForgotten(Origin origin) {
+        Known now = known();
+        return now.id() == 0 && now.before() == origin.cluster();
+    }
+
     /** Notes that a target has shown the client's id. Returns whether that is new, and others have yet to show it. */
     public boolean addWitness(URI target, EndpointRing ring) {
         if (isConfirmed || shownBy.contains(target)) {

@@ -47,7 +47,6 @@ final class EndpointPreparation {
     private Begun begun() {
         Begun known = begun.get();
         if (known != null) {
-            lookups.used();
             return known;
         }
         CompletableFuture<Boolean> end = new CompletableFuture<>();

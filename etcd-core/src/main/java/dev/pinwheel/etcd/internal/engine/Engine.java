@@ -155,6 +155,7 @@ public final class Engine implements AutoCloseable {
 
     /** Lets the client belong to the cluster that its endpoints name next, because the user has set them. */
     public void forgetCluster() {
+        health.membership().reconnectForeign();
         shared.identity().reset();
         shared.preparation().reset();
     }

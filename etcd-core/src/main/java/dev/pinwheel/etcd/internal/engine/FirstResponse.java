@@ -12,14 +12,17 @@ import java.time.Duration;
  */
 public final class FirstResponse {
     private static final Duration MIN_TIMEOUT = Duration.ofSeconds(20);
+    private static final long RESOLUTION = Duration.ofMillis(10).toNanos();
 
     private final ClientRuntime runtime;
     private volatile boolean received;
     private volatile boolean etcdHasAnswered;
     private volatile long receivedAt;
+    private volatile long lastAt;
 
     public FirstResponse(ClientRuntime runtime) {
         this.runtime = runtime;
+        this.lastAt = runtime.nanoTime();
     }
 
     void received() {
@@ -27,6 +30,18 @@ public final class FirstResponse {
             receivedAt = runtime.nanoTime();
             received = true;
         }
+    }
+
+    /** A part of a response has arrived at this time. */
+    void arrived(long now) {
+        if (now - lastAt > RESOLUTION) { // A read costs less than a write when many threads do it.
+            lastAt = now;
+        }
+    }
+
+    /** Returns for how many nanoseconds nothing has arrived from any endpoint. */
+    long silence() {
+        return runtime.nanoTime() - lastAt;
     }
 
     /** Whether the client has received any response. Until then, it may still be loading classes (F11). */

@@ -24,7 +24,9 @@ import java.util.regex.Pattern;
  * fail (C7). One lookup runs at a time, on a thread that ends with it. Thread-safe.
  */
 public final class Lookups {
-    private static final Duration IN_USE = Duration.ofSeconds(30);
+    /** An idle client must not keep the addresses of pods that are long gone. */
+    private static final Duration INTERVAL = Duration.ofSeconds(30);
+
     private static final Duration AFTER_FAILURE = Duration.ofSeconds(1);
     private static final Duration BETWEEN_DISCOVERIES = Duration.ofSeconds(3);
 
@@ -39,12 +41,11 @@ public final class Lookups {
     private final Timer timer;
     private final ThreadFactory threads;
     private final SharedWork<Boolean> lookups = new SharedWork<>();
-    private final AtomicBoolean isOld = new AtomicBoolean();
     private final AtomicBoolean mayRepeat = new AtomicBoolean(true);
     private final AtomicBoolean mayDiscover = new AtomicBoolean(true);
     private final AtomicBoolean isDiscoveryDue = new AtomicBoolean();
     private volatile Optional<Runnable> discovery = Optional.empty();
-    private volatile Timer.Task ageing = Timer.Task.NEVER;
+    private volatile Timer.Task nextLookup = Timer.Task.NEVER;
     private volatile CompletableFuture<Boolean> running = CompletableFuture.completedFuture(true);
     private volatile boolean isClosed;
 
@@ -72,13 +73,6 @@ public final class Lookups {
             }
             return true;
         });
-    }
-
-    /** The client sends a request. An idle client looks nothing up. */
-    void used() {
-        if (isOld.get() && isOld.compareAndSet(true, false)) {
-            var unused = lookUp();
-        }
     }
 
     /** An attempt has failed, perhaps because an address is out of date. */
@@ -139,8 +133,10 @@ public final class Lookups {
             }
         }
         rings.useAddresses(found);
-        ageing.cancel();
-        ageing = timer.after(IN_USE, () -> isOld.set(true));
+        nextLookup.cancel();
+        nextLookup = timer.after(INTERVAL, () -> {
+            var unused = lookUp();
+        });
     }
 
     /** Ends the lookup as soon as the name service lets it. */

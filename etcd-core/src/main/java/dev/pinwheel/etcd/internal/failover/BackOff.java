@@ -1,21 +1,40 @@
 package dev.pinwheel.etcd.internal.failover;
 
+import dev.pinwheel.etcd.internal.runtime.Durations;
 import java.time.Duration;
 import java.util.random.RandomGenerator;
 
-/** How long a watch or stream waits before it tries again. */
-public final class BackOff {
-    private static final Duration FIRST = Duration.ofMillis(50);
-    private static final int DOUBLINGS = 7;
+/** Pauses that begin with {@code first}, and double with each repetition until they reach {@code max}. */
+public record BackOff(Duration first, Duration max) {
+    /** The pauses of streams and calls that connect again. */
+    public static final BackOff RECONNECTS = new BackOff(Duration.ofMillis(50), Duration.ofMillis(6_400));
 
-    private BackOff() {}
+    /** Any pause has reached its maximum by then, and none overflows. */
+    private static final int MAX_DOUBLINGS = 20;
+
+    /** Returns a back-off with another longest pause. */
+    public BackOff upTo(Duration other) {
+        return new BackOff(first, other);
+    }
+
+    /** Returns the pause with this number. The first has the number 1, and there is no pause before it. */
+    public Duration pause(int number) {
+        if (number < 1) {
+            return Duration.ZERO;
+        }
+        return Durations.min(max, first.multipliedBy(1L << Math.min(number - 1, MAX_DOUBLINGS)));
+    }
+
+    /**
+     * Returns between half and all of that pause, so that clients which have failed together do not return together.
+     */
+    public Duration randomPause(int number, RandomGenerator random) {
+        long half = pause(number).toNanos() / 2;
+        return half == 0 ? Duration.ZERO : Duration.ofNanos(half + random.nextLong(half));
+    }
 
     /** The time before the next attempt: none after one failure, then longer each time, up to 6.4 s, with jitter. */
     public static Duration before(int failures, RandomGenerator random) {
-        if (failures < 2) {
-            return Duration.ZERO;
-        }
-        long longest = FIRST.toNanos() << Math.min(failures - 2, DOUBLINGS);
-        return Duration.ofNanos(longest / 2 + random.nextLong(longest / 2));
+        return RECONNECTS.randomPause(failures - 1, random);
     }
 }

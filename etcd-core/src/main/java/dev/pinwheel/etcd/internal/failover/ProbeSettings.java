@@ -31,9 +31,17 @@ public record ProbeSettings(Duration livenessAfter, Duration quorumInterval) {
         return !hasLivenessProbes() && !hasQuorumProbes();
     }
 
+    /** Returns how long a call waits before the first probe. */
+    long livenessNanos() {
+        return nanos(livenessAfter);
+    }
+
     /** Returns the time between two quorum probes, or between two probes of a suspect. */
     public long intervalNanos() {
-        Duration interval = hasQuorumProbes() ? quorumInterval : DEFAULT_INTERVAL;
-        return (interval.compareTo(MAX_INTERVAL) < 0 ? interval : MAX_INTERVAL).toNanos();
+        return nanos(hasQuorumProbes() ? quorumInterval : DEFAULT_INTERVAL);
+    }
+
+    private static long nanos(Duration time) {
+        return (time.compareTo(MAX_INTERVAL) < 0 ? time : MAX_INTERVAL).toNanos();
     }
 }

@@ -1,119 +1,99 @@
 package dev.pinwheel.etcd.internal.health;
 
 import dev.pinwheel.etcd.internal.engine.Connection;
-import dev.pinwheel.etcd.internal.failover.Evidence;
+import dev.pinwheel.etcd.internal.failover.FailoverPolicy;
 import dev.pinwheel.etcd.internal.failover.Moment;
 import dev.pinwheel.etcd.internal.failover.Probe;
+import dev.pinwheel.etcd.internal.failover.ProbeLog;
 import dev.pinwheel.etcd.internal.runtime.Futures;
 import dev.pinwheel.etcd.internal.runtime.Timer;
 import java.time.Duration;
-import java.util.function.BiConsumer;
 
-/** Sends the probes of one connection, and adds their results to its {@link Evidence}. Runs on the timer's thread. */
+/** Sends the probes of one connection, and writes their results into its logs. Runs on the timer's thread. */
 final class ConnectionProbes {
+    private final EndpointMonitor monitor;
     private final Connection connection;
-    private final Evidence evidence;
     private final Probes probes;
     private final Timer timer;
-    private final BiConsumer<Probe, Probe.Result> whenProbed;
-    private LastProbe liveness;
-    private LastProbe quorum;
-    private LastProbe term;
-    private boolean hasToken; // The last quorum probe.
-    private boolean isTokenDoubted;
+    private final ProbeLog liveness;
+    private final ProbeLog quorum;
+    private long termAskedAt;
+    private volatile Term term;
 
-    ConnectionProbes(Connection connection, Probes probes, Timer timer, BiConsumer<Probe, Probe.Result> whenProbed) {
+    /** The raft term that the member has told; 0 if it has not responded, or knows no leader. */
+    private record Term(long number, long askedAt) {}
+
+    ConnectionProbes(EndpointMonitor monitor, Connection connection, Probes probes, long now) {
+        this.monitor = monitor;
         this.connection = connection;
-        this.evidence = connection.evidence();
         this.probes = probes;
-        this.timer = timer;
-        this.whenProbed = whenProbed;
-        this.liveness = LastProbe.none(timer.runtime().nanoTime());
-        this.quorum = liveness;
-        this.term = liveness;
+        this.timer = probes.options().timer();
+        this.liveness = new ProbeLog(Probe.LIVENESS, connection.evidence(), now);
+        this.quorum = new ProbeLog(Probe.QUORUM, connection.evidence(), now);
+        this.termAskedAt = now - FailoverPolicy.MIN_STEP;
+        this.term = new Term(0, termAskedAt);
     }
 
-    LastProbe last(Probe probe) {
+    Connection connection() {
+        return connection;
+    }
+
+    ProbeLog log(Probe probe) {
         return probe == Probe.LIVENESS ? liveness : quorum;
     }
 
-    boolean hasAskedSince(long time) {
-        return liveness.sentAt() - time >= 0 || quorum.sentAt() - time >= 0;
+    void send(Probe probe, Moment now) {
+        send(probe, false, now);
     }
 
-    boolean isAnyOpen() {
-        return liveness.isOpen() || quorum.isOpen() || term.isOpen();
-    }
-
-    /** Sends a probe, unless one is open or has ended less than the pause ago. Returns whether it has. */
-    boolean ask(Probe probe, long pause, Moment now) {
-        boolean isFree = last(probe).isFree(pause, now);
-        if (isFree) {
-            send(probe, false, now);
-        }
-        return isFree;
-    }
-
-    /**
-     * Sends a liveness probe if nothing has arrived for the time. An open one is superseded, because it may be lost.
-     */
-    void askIfQuiet(long time, Moment now) {
-        if (!evidence.isUnanswered() && now.hasPassed(time, evidence.heardAt())) {
-            send(Probe.LIVENESS, false, now);
+    /** Sends a probe, unless one is open or has ended less than the pause ago. */
+    void sendAfter(long pause, Probe probe, Moment now) {
+        if (log(probe).isIdleFor(pause, now)) {
+            send(probe, now);
         }
     }
 
-    /** Sends the regular quorum probe, unless one is open or was sent within the interval. */
-    void askRegularly(long interval, Moment now) {
-        if (!quorum.isOpen() && now.hasPassed(interval, quorum.sentAt())) {
-            send(Probe.QUORUM, !isTokenDoubted && probes.needsToken(connection.endpoint()), now);
-        }
+    /** Sends a probe for which no call waits. These come all day, so they must not fill etcd's log (F13.11). */
+    void sendRegular(Probe probe, Moment now) {
+        send(probe, probe == Probe.QUORUM && probes.needsToken(connection.endpoint()), now);
     }
 
-    /** Repeats a late probe without its token: after a restore, a member can wait for ever to learn an old token. */
-    void dropLateToken(Moment now) {
-        if (quorum.isOpen() && hasToken && evidence.lacksQuorumFor(evidence.probeTime(Probe.QUORUM), now)) {
-            send(Probe.QUORUM, false, now);
-        }
-    }
-
-    /** Asks for the raft term, once for all the writes that wait (F20). */
-    void askForTerm(long pause, Moment now) {
-        long sentAt = now.nanoTime();
-        if (!term.isOpen() && now.hasPassed(pause, term.sentAt())) {
-            term = term.sent(sentAt);
-            evidence.askedForTerm(sentAt);
-            Futures.onSuccess(
-                    probes.askTerm(connection),
-                    told -> timer.after(Duration.ZERO, () -> {
-                        term = term.ended(sentAt, Probe.Result.INCONCLUSIVE, sentAt);
-                        evidence.toldTerm(told, sentAt);
-                        whenProbed.accept(Probe.LIVENESS, Probe.Result.INCONCLUSIVE);
-                    }));
-        }
-    }
-
+    /** After a restore, a member can wait for ever to learn an old token. So a probe with one holds back no other. */
     private void send(Probe probe, boolean withToken, Moment now) {
         long sentAt = now.nanoTime();
-        if (probe == Probe.QUORUM) {
-            quorum = quorum.sent(sentAt);
-            hasToken = withToken;
-        } else {
-            liveness = liveness.sent(sentAt);
-        }
-        evidence.asked(probe, sentAt);
+        log(probe).sent(sentAt, !withToken);
+        liveness.expectAnswer(sentAt);
+        monitor.lookSoon();
         Futures.onSuccess(probes.send(connection, probe, withToken), result -> {
             long endedAt = timer.runtime().nanoTime();
             timer.after(Duration.ZERO, () -> {
-                if (probe == Probe.QUORUM) {
-                    quorum = quorum.ended(sentAt, result, endedAt);
-                    isTokenDoubted = result != Probe.Result.HEALTHY;
-                } else {
-                    liveness = liveness.ended(sentAt, result, endedAt);
-                }
-                evidence.probed(probe, result, sentAt, endedAt);
-                whenProbed.accept(probe, result);
+                log(probe).ended(result, sentAt, endedAt);
+                monitor.probed(connection, probe, result);
             });
         });
+    }
+
+    /**
+     * Returns the raft term if the member was asked for it after the given time; otherwise 0. Asks once a step for all
+     * the writes that wait (F20).
+     */
+    long termAfter(long time, long now) {
+        Term known = term;
+        if (known.askedAt() == termAskedAt && now - termAskedAt >= FailoverPolicy.MIN_STEP) {
+            termAskedAt = now;
+            Futures.onSuccess(probes.askTerm(connection), number -> term = new Term(number, now));
+        }
+        return known.askedAt() - time >= 0 ? known.number() : 0;
+    }
+
+    void processWasPaused(long now) {
+        liveness.processWasPaused(now);
+        quorum.processWasPaused(now);
+    }
+
+    /** Returns whether no probe is open, and the last ones are too old to count. */
+    boolean isIdle(Moment now) {
+        return liveness.isIdleFor(FailoverPolicy.PROBE_MEMORY, now)
+                && quorum.isIdleFor(FailoverPolicy.PROBE_MEMORY, now);
     }
 }

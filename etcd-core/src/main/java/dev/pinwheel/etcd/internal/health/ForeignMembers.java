@@ -26,6 +26,7 @@ final class ForeignMembers implements Health.Membership {
     private final ClusterIdentity identity;
     private final Map<URI, Mark> marks = new ConcurrentHashMap<>();
     private final ClusterProbes rounds;
+    private volatile Optional<ForeignMembers> sibling = Optional.empty();
 
     /** A foreign id, which counts only while the client's identity is the same. */
     private record Mark(long cluster, Known known) {}
@@ -40,6 +41,7 @@ final class ForeignMembers implements Health.Membership {
 
     /** Connects the checks of a client's two engines. */
     void pairWith(ForeignMembers other) {
+        sibling = Optional.of(other);
         rounds.confirmWith(other.probes);
         other.rounds.confirmWith(probes);
     }
@@ -72,6 +74,12 @@ final class ForeignMembers implements Health.Membership {
     @Override
     public Optional<String> exclusionReason(URI target) {
         return marks.isEmpty() ? Optional.empty() : markOf(target).map(ForeignMembers::describe);
+    }
+
+    @Override
+    public void reconnectForeign() {
+        marks.keySet().forEach(rounds::reconnect);
+        sibling.ifPresent(ForeignMembers::reconnectForeign);
     }
 
     @Override

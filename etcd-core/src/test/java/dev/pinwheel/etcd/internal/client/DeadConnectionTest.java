@@ -2,8 +2,10 @@ package dev.pinwheel.etcd.internal.client;
 
 import static dev.pinwheel.etcd.internal.client.VirtualTime.assertTakes;
 import static dev.pinwheel.etcd.internal.client.VirtualTime.await;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import dev.pinwheel.etcd.ClusterException;
@@ -15,9 +17,11 @@ import dev.pinwheel.etcd.v3.kv.Get;
 import java.net.URI;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Connections that die, or lead to a member that is of no use (F19). */
@@ -109,10 +113,62 @@ class DeadConnectionTest {
             client.kv().get("k");
             member.hangs = true;
             assertTakes(
-                    10_000,
-                    () -> assertThatThrownBy(() -> client.kv().get("k")).isInstanceOf(DeadlineExceededException.class));
+                    10_000, () -> assertThatThrownBy(() -> client.kv().get("k")).isInstanceOf(ClusterException.class));
         }
-        assertThat(member.count("Range")).isEqualTo(2);
+        assertThat(network.transport().sent())
+                .filteredOn(request -> !new String(request.body().orElseThrow(), ISO_8859_1).contains("health"))
+                .filteredOn(request -> FakeMember.is(request, "Range"))
+                .hasSize(2);
+    }
+
+    @Test // F11
+    void write_whileTheOnlyMemberStandsStill_succeeds() {
+        Duration end = Duration.ofSeconds(3);
+        FakeNetwork network = new FakeNetwork(at -> request -> {
+            Duration left = end.minus(VirtualTime.elapsed());
+            boolean isStalled = member.count("Range") > 0 && !left.isNegative();
+            return isStalled ? new Reaction.Late(left, member.apply(request)) : member.apply(request);
+        });
+        try (EtcdClient client = network.client("http://etcd:1").build()) {
+            client.kv().get("k");
+
+            assertTakes(3_000, () -> client.kv().put("k", "v"));
+        }
+        assertThat(member.count("Put")).isEqualTo(1);
+    }
+
+    @Test // F19.2
+    void read_atAMemberThatLivesButServesNothing_takesANewConnection() {
+        AtomicInteger chosen = new AtomicInteger();
+        AtomicBoolean isBlocked = new AtomicBoolean();
+        FakeNetwork network = new FakeNetwork(at -> chosen.getAndIncrement() > 0
+                ? member
+                : request -> isBlocked.get() && FakeMember.is(request, "Range")
+                        ? ScriptedTransport.silence()
+                        : member.apply(request));
+        try (EtcdClient client = network.client("http://balancer:1").build()) {
+            client.kv().get("k");
+            isBlocked.set(true); // As during a defragmentation.
+
+            assertTakes(2_350, () -> client.kv().get("k"));
+        }
+    }
+
+    @ParameterizedTest // F3.5
+    @CsvSource({"5, true", "6, false"})
+    void unsentWrite_atTheOnlyEndpoint_getsFiveMoreTries(int refusals, boolean isApplied) {
+        AtomicInteger left = new AtomicInteger();
+        FakeNetwork network = new FakeNetwork(
+                at -> request -> left.getAndDecrement() > 0 ? ScriptedTransport.refuse() : member.apply(request));
+        try (EtcdClient client = network.client("http://balancer:1").build()) {
+            client.kv().get("k");
+            left.set(refusals);
+
+            Throwable failure = catchThrowable(() -> client.kv().put("k", "v"));
+
+            assertThat(failure == null).isEqualTo(isApplied);
+            assertThat(member.count("Put")).isEqualTo(isApplied ? 1 : 0);
+        }
     }
 
     @Test // F19.3

@@ -49,8 +49,9 @@ class ProbesTest {
 
             assertThat(transport.count("a", "/version")).isEqualTo(1);
             assertThat(client.endpoints()).containsExactly(uri("b"), uri("a"));
-            await().untilAsserted(() ->
-                    assertThat(events.told).containsExactly("a suspect: did not answer GET /version within 500 ms"));
+            await().untilAsserted(() -> assertThat(events.told)
+                    .containsExactly(
+                            "a suspect: has not responded to GET /version for 500 ms; it may be down or hang"));
         }
     }
 
@@ -202,10 +203,8 @@ class ProbesTest {
         try (EtcdV2Client client = probing(Duration.ZERO, SOON, "a", "b", "c")) {
             await().until(() -> client.keys().get("/foo").endpoint().equals(uri("c")));
 
-            await().untilAsserted(
-                            () -> assertThat(events.told)
-                                    .containsExactly(
-                                            "a suspect: is cut off from the cluster: GET /health?exclude=NOSPACE&exclude=CORRUPT did not say that it is well"));
+            await().untilAsserted(() -> assertThat(events.told)
+                    .containsExactly("a suspect: has not reached a quorum for 500 ms; it may be busy or cut off"));
         }
     }
 

@@ -77,6 +77,20 @@ class SeveralAddressesTest {
         assertThat(second.count("Put")).isEqualTo(1);
     }
 
+    @Test // F18.2
+    void idleClient_learnsNewAddresses_beforeItsNextCall() {
+        try (EtcdClient client = client()) {
+            client.kv().get("k");
+            network.name("etcd", "127.0.0.3", "127.0.0.9");
+            first.hangs = true;
+            second.hangs = true;
+            VirtualTime.pass(Duration.ofSeconds(31));
+
+            client.kv().put("k", "v");
+        }
+        assertThat(third.count("Put")).isEqualTo(1);
+    }
+
     @Test
     void allAddressesFail_newOnesAreFound() {
         network.name("etcd", "127.0.0.8", "127.0.0.9");

@@ -16,6 +16,8 @@ import dev.pinwheel.etcd.spi.HttpRequest;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
@@ -44,14 +46,14 @@ class SlowMemberTest extends SlowScenarios {
     }
 
     @Test
-    void smallRead_behindUploadsToAStoppedMember_movesOn() {
+    void read_behindAnUploadToAStoppedMember_movesOnLater() {
         try (EtcdClient client = warm(builder(ABC))) {
             servers = (host, request) -> host.equals("a") ? silence() : member.apply(request);
             CompletableFuture<?> upload = client.async().kv().put("k", "x".repeat(1_000_000));
             pass(ofMillis(10));
 
-            assertTakes(2_000, () -> client.withDeadline(ofSeconds(4)).kv().get("k"));
-            assertThat(upload).isNotDone();
+            assertTakes(4_000 + 740, () -> client.kv().get("k")); // A megabyte takes 4 s at 2 Mbit/s.
+            assertThat(upload).isCompletedExceptionally();
         }
     }
 
@@ -96,11 +98,26 @@ class SlowMemberTest extends SlowScenarios {
     }
 
     @Test
-    void shortDeadline_getsPastAStoppedMember_inItsShare() {
+    void shortDeadline_getsPastAStoppedMember() {
         try (EtcdClient client = warm(builder(ABC))) {
             servers = (host, request) -> host.equals("a") ? silence() : member.apply(request);
-            assertTakes(167, () -> client.withDeadline(ofMillis(500)).kv().get("k"));
+            assertTakes(175, () -> client.withDeadline(ofMillis(500)).kv().get("k"));
         }
+    }
+
+    @Test
+    void slowWrites_underSteadyTraffic_succeed() {
+        try (EtcdClient client = warm(builder("http://a:1"))) {
+            servers = (host, request) -> new Reaction.Late(ofMillis(2_500), member.apply(request));
+            List<CompletableFuture<?>> puts = new ArrayList<>();
+            for (int i = 0; i < 50; i++) {
+                puts.add(client.async().kv().put("k", "v"));
+                pass(ofMillis(200));
+            }
+
+            puts.forEach(VirtualTime::join);
+        }
+        assertThat(sent("Put")).isEqualTo(50);
     }
 
     @Test
@@ -127,10 +144,10 @@ class SlowMemberTest extends SlowScenarios {
     }
 
     @Test
-    void slowRead_atTheOnlyEndpoint_usesItsDeadline() {
+    void slowRead_atTheOnlyEndpoint_isRepeatedOnlyOnce() {
         try (EtcdClient client = warm(builder("http://a:1"))) {
             servers = (host, request) -> new Reaction.Late(ofSeconds(isGet(request) ? 7 : 0), member.apply(request));
-            assertTakes(7_000, () -> client.kv().get("wanted"));
+            assertTakes(2_000 + 7_000, () -> client.kv().get("wanted"));
         }
     }
 
@@ -169,7 +186,11 @@ class SlowMemberTest extends SlowScenarios {
             Duration elected = elapsed().plusSeconds(7);
             servers = (host, request) -> {
                 boolean isHeld = FakeMember.is(request, "Range") && elapsed().compareTo(elected) < 0;
-                return host.equals("c") ? ScriptedTransport.refuse() : isHeld ? silence() : member.apply(request);
+                if (host.equals("c")) {
+                    return ScriptedTransport.refuse();
+                }
+                Reaction afterElection = ScriptedTransport.grpcError(14, "etcdserver: leader changed");
+                return isHeld ? new Reaction.Late(elected.minus(elapsed()), afterElection) : member.apply(request);
             };
             join(client.async().kv().get("k"), ofSeconds(10));
         }

@@ -57,20 +57,20 @@ class SlowWriteTest {
     }
 
     @Test
-    void electionRightAfterSending_leavesResponseTimeout() {
+    void electionRightAfterSending_endsTheWaitAfterTwoSeconds() {
         try (EtcdClient client = network.client("http://a:1").build()) {
             client.kv().get("k");
             member.term = 3;
-            assertTakes(2_000, () -> assertInDoubt(client.async().kv().put("k", "v"), "no response head within 2 s"));
+            assertTakes(2_000, () -> assertInDoubt(client.async().kv().put("k", "v"), "an election"));
         }
     }
 
     @Test
-    void memberWithoutLeader_leavesResponseTimeout() {
-        try (EtcdClient client = network.client("http://a:1").build()) {
+    void memberWithoutLeader_isAwaitedUntilDeadline() {
+        try (EtcdClient client = network.client("http://a:1").deadline(DEADLINE).build()) {
             client.kv().get("k");
             member.refusal = "etcdserver: no leader";
-            assertTakes(2_000, () -> assertInDoubt(client.async().kv().put("k", "v"), "no response head within 2 s"));
+            assertTakes(3_000, () -> assertInDoubt(client.async().kv().put("k", "v"), "within the deadline"));
         }
     }
 
@@ -79,7 +79,7 @@ class SlowWriteTest {
         try (EtcdClient client = network.client("http://a:1").deadline(DEADLINE).build()) {
             client.kv().get("k");
             member.term = 3;
-            assertInDoubt(client.async().kv().put("k", "v"), "no response head");
+            assertInDoubt(client.async().kv().put("k", "v"), "an election");
             assertTakes(
                     3_000,
                     () -> assertThatThrownBy(() -> client.kv().put("k", "v"))

@@ -2,6 +2,7 @@ package dev.pinwheel.etcd.internal.v3.hold;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.pinwheel.etcd.ClusterException;
 import dev.pinwheel.etcd.DeadlineExceededException;
 import dev.pinwheel.etcd.EtcdException;
 import dev.pinwheel.etcd.Outcome;
@@ -33,6 +34,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -123,7 +125,8 @@ final class Acquisition {
                 begin();
             }
         };
-        request(queues.calls().startInBackground(queues.operations().commit(peek.txn())), next, this::fail);
+        ApiCall<Txn.Result> read = queues.operations().commit(peek.txn());
+        request(queues.calls().startForCaller(read, Optional.empty()), next, this::fail, this::latePeek);
     }
 
     private void begin() {
@@ -142,7 +145,8 @@ final class Acquisition {
         request(
                 queues.leases().grant(queues.calls(), ttl),
                 granted -> enterWith(queues.services().pool().add(granted, ttl)),
-                failure -> failed(failure, Optional.empty()));
+                failure -> failed(failure, Optional.empty()),
+                this::lateGrant);
     }
 
     private void enterWith(LeaseUse use) {
@@ -184,7 +188,7 @@ final class Acquisition {
             }
             return found;
         });
-        return queues.calls().startInBackground(call, isEntry ? caller : Optional.empty());
+        return queues.calls().startForCaller(call, isEntry ? caller : Optional.empty());
     }
 
     /** The rules have read a response, and named the next step. */
@@ -303,20 +307,47 @@ final class Acquisition {
     }
 
     private <T> void request(CompletableFuture<T> sent, Consumer<T> onResponse, Consumer<Throwable> onFailure) {
-        run(sent, onResponse, onFailure);
-        limit.flatMap(times -> times.forRequest(queues.calls())).ifPresent(time -> failAfter(time, sent));
+        request(sent, onResponse, onFailure, time -> timedOut(time, outcome()));
     }
 
-    private void failAfter(Duration time, CompletableFuture<?> sent) {
-        Runnable late = () -> {
-            if (task == sent) {
-                fail(new DeadlineExceededException(
-                        "the time to acquire the " + rules + " is up, and no member has answered for " + time.toMillis()
-                                + " ms; if the members are slow, give more time, or a longer responseTimeout",
-                        outcome()));
-            }
-        };
-        timeout = queues.calls().timer().after(time, () -> steps.execute(late));
+    /**
+     * Waits for a request. With a time limit, the contender fails with {@code ifLate} if the request takes too long.
+     */
+    private <T> void request(
+            CompletableFuture<T> sent,
+            Consumer<T> onResponse,
+            Consumer<Throwable> onFailure,
+            Function<Duration, EtcdException> ifLate) {
+        run(sent, onResponse, onFailure);
+        limit.flatMap(times -> times.forRequest(queues.calls())).ifPresent(time -> {
+            Runnable late = () -> {
+                if (task == sent) {
+                    fail(ifLate.apply(time));
+                }
+            };
+            timeout = queues.calls().timer().after(time, () -> steps.execute(late));
+        });
+    }
+
+    private EtcdException timedOut(Duration time, Outcome outcome) {
+        return queues.calls().options().timedOut(unansweredFor(time), time, outcome);
+    }
+
+    private EtcdException latePeek(Duration time) {
+        return rules.reportsOutageOfPeek()
+                ? timedOut(time, Outcome.NOT_APPLIED)
+                : new DeadlineExceededException(unansweredFor(time), Outcome.NOT_APPLIED);
+    }
+
+    /** In an outage, the outcome is that of a call for the lease, which may have been granted. */
+    private EtcdException lateGrant(Duration time) {
+        EtcdException late = timedOut(time, outcome());
+        return late instanceof ClusterException ? timedOut(time, Outcome.UNKNOWN) : late;
+    }
+
+    private String unansweredFor(Duration time) {
+        return "the time to acquire the " + rules + " is up, and no member has answered for " + time.toMillis()
+                + " ms; if the members are slow, give more time, or a longer responseTimeout";
     }
 
     private void sleep(CompletableFuture<Void> end, Duration atMost, Runnable next) {

@@ -35,6 +35,11 @@ record LockRules(LockQueue queue) implements QueueRules {
     }
 
     @Override
+    public boolean reportsOutageOfPeek() {
+        return true;
+    }
+
+    @Override
     public boolean isEntryRepeatable() {
         return true;
     }

@@ -29,6 +29,7 @@ final class OnceFailures {
     private @Nullable EtcdException last;
     private @Nullable RefusedException refusal; // Of the write itself, or of its guard.
     private boolean isGuardRefused;
+    private boolean isGuardUnanswered;
     private boolean isClosed; // Whether the client is closing.
     private @Nullable Throwable thrown; // By a step of the client itself.
 
@@ -47,6 +48,7 @@ final class OnceFailures {
     void add(Request request, EtcdException failure) {
         last = failure;
         boolean isOfGuard = request == Request.MAKE_GUARD || request == Request.RESET_GUARD;
+        isGuardUnanswered = request == Request.MAKE_GUARD && failure instanceof ClusterException;
         if (failure instanceof RefusedException refused && (isOfGuard || request == Request.WRITE)) {
             refusal = refused;
             isGuardRefused = isOfGuard;
@@ -75,6 +77,7 @@ final class OnceFailures {
     OnceFailures of(Object itsSubject, Optional<Deadline> itsDeadline, String why) {
         OnceFailures its = new OnceFailures(itsSubject, guards, itsDeadline).cancelled(why);
         its.last = last;
+        its.isGuardUnanswered = isGuardUnanswered;
         return its;
     }
 
@@ -144,6 +147,11 @@ final class OnceFailures {
                 + (hasBegun
                         ? ""
                         : "; it has waited until it is known whether earlier writes of this client were applied");
+        if (isGuardUnanswered && cancellation.isEmpty()) {
+            return () -> {
+                throw with(failure, new ClusterException(text, List.of(), Outcome.NOT_APPLIED));
+            };
+        }
         return () -> {
             throw with(
                     failure,

@@ -36,8 +36,7 @@ record TimeLimits(Optional<Deadline> deadline) {
     }
 
     /**
-     * Returns the time for granting the guards' lease. A silent grant is repeated after half of it, which must be early
-     * enough for this write. The bounds are for other writes, which wait for the same grant.
+     * Returns the time for granting the guards' lease. The bounds are for other writes, which wait for the same grant.
      */
     Duration timeToGrant() {
         return deadline.map(TimeLimits::timeToWrite)

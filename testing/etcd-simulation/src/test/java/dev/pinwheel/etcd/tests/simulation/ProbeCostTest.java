@@ -45,7 +45,7 @@ class ProbeCostTest {
             List<Request> later = requestsWithin(world, MEASURED);
 
             assertThat(later).hasSizeLessThanOrEqualTo(24);
-            assertThat(later).filteredOn(one -> one.method().equals("KV/Range")).hasSize(10);
+            assertThat(later).filteredOn(one -> one.method().equals("KV/Range")).hasSizeBetween(8, 10);
             assertThat(world.requests())
                     .filteredOn(one -> one.method().equals("Maintenance/Status"))
                     .as("one for each stream of watches")

@@ -4,6 +4,7 @@ import static dev.pinwheel.etcd.tests.simulation.Timing.assertTakes;
 import static dev.pinwheel.etcd.tests.simulation.Timing.hitNext;
 import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pinwheel.etcd.tests.simulation.world.Mishap;
 import dev.pinwheel.etcd.tests.simulation.world.World;
@@ -17,7 +18,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class SilentRequestTest {
 
     @ParameterizedTest
-    @CsvSource({"5, 2005", "12, 4005", "60, 5005"})
+    @CsvSource({"10, 4005", "60, 4005"})
     void exactlyOnce_grantForGuardsIsSilent_succeeds(int deadlineSeconds, int millis) {
         World.run(WorldOptions.of(1), world -> {
             EtcdClient client = world.client("a").withDeadline(ofSeconds(deadlineSeconds));
@@ -25,6 +26,20 @@ class SilentRequestTest {
             hitNext(world, 1, "Lease/LeaseGrant", Mishap.REQUEST_SWALLOWED);
 
             assertTakes(world, ofMillis(millis), () -> client.kv().exactlyOnce().put("key", "value"));
+        });
+    }
+
+    @ParameterizedTest // F20
+    @CsvSource({"Lease/LeaseGrant, 1", "Lease/LeaseGrant, 2", "KV/Txn, 1", "KV/Txn, 2"})
+    void tryAcquire_ofAFreeLock_outlastsAQuickElection(String dropped, int seed) {
+        World.run(WorldOptions.of(seed), world -> {
+            EtcdClient client = world.client("a");
+            client.kv().get("key");
+            hitNext(world, 1, dropped, Mishap.REQUEST_SWALLOWED);
+            world.after(ofMillis(10), world.cluster()::newTerm);
+
+            assertThat(world.keep(client.locks().tryAcquire("lock", ofSeconds(1))))
+                    .isPresent();
         });
     }
 

@@ -1,0 +1,235 @@
+package dev.pinwheel.etcd.internal.failover;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pinwheel.etcd.EndpointFailure;
+import dev.pinwheel.etcd.internal.failover.FailoverPolicy.Limit;
+import dev.pinwheel.etcd.spi.TransportException;
+import dev.pinwheel.etcd.spi.TransportException.Kind;
+import java.net.URI;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.IntStream;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The rules of failover as tables (F11 to F14, F19, F20). Times are in milliseconds, and -1 stands for never. */
+class FailoverPolicyTest {
+    private static final int NEVER = -1;
+    private static final int WATCHED = 5_000;
+
+    /** A call begins at 0, and counts as waiting from 250 on. Both members answer each probe after the given time. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            # waiting  | probe    | own  | rival | upload | first own probes    | first rival probes  | replaced | lost
+            CALL       | QUORUM   | 1    | 1     | 0      | 250 501 754 1260    | ''                  | -1       | -1
+            CALL       | LIVENESS | -1   | 1     | 0      | 250                 | 500 751 1002 1253   | 1000     | 750
+            CALL       | QUORUM   | -1   | 1     | 0      | 250                 | 500 751 1002 1253   | 2250     | 750
+            CALL       | LIVENESS | -1   | -1    | 0      | 250                 | 500                 | 1000     | -1
+            CALL       | LIVENESS | -1   | 300   | 0      | 250                 | 500 1050 1625 2344  | 1000     | 1100
+            CALL       | LIVENESS | 600  | 300   | 0      | 250 1850 3450       | 500                 | -1       | -1
+            CALL       | LIVENESS | 3000 | 2700  | 0      | 250 4250            | 500                 | 1000     | -1
+            CALL       | LIVENESS | -1   | 1     | 250000 | 250                 | 1500 1814 2207 2698 | 2000     | 1750
+            SHORT_CALL | LIVENESS | -1   | 1     | 0      | 250                 | 275 526 777 1028    | 1000     | 301
+            STREAM     | LIVENESS | 1    | 1     | 0      | 1000 2001 3002 4003 | ''                  | -1       | -1
+            STREAM     | QUORUM   | 1    | 1     | 0      | 2000 4001           | ''                  | -1       | -1
+            STREAM     | LIVENESS | -1   | 1     | 0      | 1000                | 1250 1501 1752 2003 | 1750     | 1500
+            """)
+    void race(
+            Waiting waiting,
+            Probe probe,
+            int ownTime,
+            int rivalTime,
+            long uploadBytes,
+            String ownProbes,
+            String rivalProbes,
+            int replacedAt,
+            int lostAt) {
+        Member own = new Member(probe, ownTime, Probe.Result.HEALTHY);
+        Member rival = new Member(probe, rivalTime, Probe.Result.HEALTHY);
+        own.evidence.uploads(uploadBytes);
+
+        List<Integer> replacedAndLost = run(waiting, own, rival);
+
+        assertThat(List.of(own.firstProbes(), rival.firstProbes(), replacedAndLost))
+                .containsExactly(ownProbes, rivalProbes, List.of(replacedAt, lostAt));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"HEALTHY, 750", "UNHEALTHY, -1"})
+    void memberThatRefuses_losesOnlyToAQuorum(Probe.Result ofRival, int lostAt) {
+        Member own = new Member(Probe.QUORUM, 1, Probe.Result.UNHEALTHY);
+
+        assertThat(run(Waiting.CALL, own, new Member(Probe.QUORUM, 1, ofRival))).containsExactly(2_250, lostAt);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, 1000", "1, 1000", "2, 2000", "3, 4000", "50, 4000"})
+    void newConnections_thatNeverServe_backOff(int predecessors, int millis) {
+        Evidence evidence = new Evidence(0);
+        for (int i = 0; i < predecessors; i++) {
+            evidence = evidence.next(0);
+        }
+        Answers service = evidence.of(Probe.QUORUM);
+
+        assertThat(FailoverPolicy.needsNewConnection(nanos(millis - 1), service))
+                .isFalse();
+        assertThat(FailoverPolicy.needsNewConnection(nanos(millis), service)).isTrue();
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            # kind       | login | limit   | can follow | leaves after
+            READ         | false | RULES   | false      | 0
+            EXACTLY_ONCE | false | RULES   | true       | 0
+            READ         | true  | RULES   | false      | 2000
+            WRITE        | false | RULES   | false      | 2000
+            READ         | false | TIMEOUT | true       | 0
+            READ         | false | TIMEOUT | false      | -1
+            READ         | true  | TIMEOUT | true       | 2000
+            WRITE        | false | TIMEOUT | true       | -1
+            LOCAL_WRITE  | false | NONE    | true       | 0
+            WRITE        | false | NONE    | false      | -1
+            """)
+    void attempt_atTheLoser(CallKind kind, boolean isLogin, Limit limit, boolean canFollow, int leavesAfter) {
+        assertThat(times().filter(time -> FailoverPolicy.leaves(kind, isLogin, limit, canFollow, nanos(time)))
+                        .findFirst()
+                        .orElse(NEVER))
+                .isEqualTo(leavesAfter);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            # kind           | before | first | latest | ends after
+            WRITE            | 2      | 2     | 2      | -1
+            WRITE            | 2      | 2     | 3      | 0
+            WRITE            | 2      | 3     | 3      | 2000
+            REPEATABLE_WRITE | 2      | 3     | 3      | 0
+            WRITE            | 0      | 3     | 3      | -1
+            WRITE            | 2      | 2     | 0      | -1
+            """)
+    void write_andTheTermsOfItsMember(CallKind kind, long before, long first, long latest, int endsAfter) {
+        assertThat(times().filter(time -> FailoverPolicy.isDropped(kind, before, first, latest, nanos(time)))
+                        .findFirst()
+                        .orElse(NEVER))
+                .isEqualTo(endsAfter);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"READ, false, 2000", "READ, true, 4000", "EXACTLY_ONCE, false, 4000"})
+    void overtakenRequest_isLost_untilFiveSeconds(CallKind kind, boolean isLogin, int from) {
+        assertThat(times().filter(time -> FailoverPolicy.isLost(kind, isLogin, nanos(time)))
+                        .summaryStatistics())
+                .returns(from, all -> all.getMin())
+                .returns(4_999, all -> all.getMax());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2000, 10, true", "2000, 100, true", "2000, 101, false", "0, 1, false"})
+    void laterProbe_overtakesByFar_ifTwentyTimesQuicker(int sentAt, int took, boolean hasOvertaken) {
+        Answers answers = new Evidence(0).of(Probe.QUORUM);
+
+        answers.probePassed(nanos(sentAt), nanos(sentAt + took));
+
+        assertThat(answers.hasOvertaken(0)).isEqualTo(hasOvertaken);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            # failure       | unsent | targets | for any member | more tries
+            CONNECT_FAILED  | true   | 1       | true           | 5
+            CONNECT_FAILED  | true   | 2       | true           | 0
+            CONNECT_FAILED  | true   | 1       | false          | 0
+            UNPROCESSED     | true   | 1       | true           | 0
+            CONNECTION_LOST | true   | 1       | true           | 5
+            CONNECTION_LOST | false  | 1       | true           | 1
+            CONNECTION_LOST | false  | 1       | false          | 1
+            """)
+    void onlyTarget_getsMoreTries(Kind kind, boolean isUnsent, int targets, boolean isForAnyMember, long tries) {
+        List<URI> all = List.of(URI.create("http://a:1"), URI.create("http://b:1"));
+        TransportException error = new TransportException(kind, isUnsent, "failed", null);
+        EndpointFailure failure = isUnsent
+                ? new EndpointFailure.NotSent(all.get(0), "failed", error)
+                : new EndpointFailure.Interrupted(all.get(0), "failed", error);
+        FailoverCall failed = FailoverCall.on(new EndpointRing(all.subList(0, targets), 0, Set.of()), CallKind.READ)
+                .failed(failure, false);
+
+        assertThat(IntStream.range(0, 10)
+                        .filter(made -> FailoverPolicy.triesAgain(failed, isForAnyMember, made))
+                        .count())
+                .isEqualTo(tries);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2000, 2000, true", "1999, 60000, false", "10000, 1999, false"})
+    void deadline_isTheClustersFault(int waited, int unservedFor, boolean isOutage) {
+        assertThat(FailoverPolicy.isOutage(nanos(waited), nanos(unservedFor))).isEqualTo(isOutage);
+    }
+
+    /** Asks the policy each millisecond, and returns when it first replaces the connection, and first lets it lose. */
+    private static List<Integer> run(Waiting waiting, Member own, Member rival) {
+        long callWaitedAt = waiting.isRequest() ? nanos(250) : -nanos(WATCHED);
+        int replacedAt = NEVER;
+        int lostAt = NEVER;
+        for (int time = 250; time < WATCHED; time++) {
+            Moment now = new Moment(nanos(time), Duration.ofSeconds(1));
+            own.answerAt(time);
+            rival.answerAt(time);
+            if (FailoverPolicy.isLate(waiting, own.log, now)) {
+                FailoverPolicy.Decision decision =
+                        FailoverPolicy.race(waiting, own.log, List.of(own.log, rival.log), now);
+                for (ProbeLog log : decision.toProbe()) {
+                    (log.equals(own.log) ? own : rival).probeAt(time);
+                }
+                lostAt = lostAt == NEVER && decision.winner().isPresent() ? time : lostAt;
+            } else if (FailoverPolicy.needsProbe(waiting, own.log, callWaitedAt, ProbeSettings.defaults(), now)) {
+                own.probeAt(time);
+            }
+            if (replacedAt == NEVER && FailoverPolicy.needsNewConnection(own.log, false, now)) {
+                replacedAt = time;
+            }
+        }
+        return List.of(replacedAt, lostAt);
+    }
+
+    private static IntStream times() {
+        return IntStream.range(0, 2 * WATCHED);
+    }
+
+    private static long nanos(int millis) {
+        return Duration.ofMillis(millis).toNanos();
+    }
+
+    /** A member that ends each probe in the same way, and after the same time. */
+    private static final class Member {
+        private final Evidence evidence = new Evidence(0);
+        private final List<Integer> probes = new ArrayList<>();
+        private final ProbeLog log;
+        private final int responseTime;
+        private final Probe.Result result;
+
+        Member(Probe probe, int responseTime, Probe.Result result) {
+            this.log = new ProbeLog(probe, evidence, 0);
+            this.responseTime = responseTime;
+            this.result = result;
+        }
+
+        void probeAt(int time) {
+            probes.add(time);
+            log.sent(nanos(time), true);
+        }
+
+        void answerAt(int time) {
+            if (responseTime != NEVER && probes.contains(time - responseTime)) {
+                log.ended(result, nanos(time - responseTime), nanos(time));
+            }
+        }
+
+        String firstProbes() {
+            return String.join(
+                    " ", probes.stream().limit(4).map(String::valueOf).toList());
+        }
+    }
+}
