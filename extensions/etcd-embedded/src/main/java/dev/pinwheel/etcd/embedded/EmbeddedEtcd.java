@@ -66,7 +66,8 @@ public final class EmbeddedEtcd implements AutoCloseable {
         this.members = new EmbeddedMembers(v2, v3, tls, journal, activeFaults, tasks);
         List<Member> founders = v3.members().all();
         IntStream.range(0, ports.size()).forEach(i -> members.add(founders.get(i), ports.get(i)));
-        this.faults = new Faults(activeFaults, members.all());
+        this.faults = new Faults(
+                activeFaults, members.all(), tasks, () -> replication.leader().isPresent());
         tasks.repeat(replication::expireDue);
     }
 
@@ -324,6 +325,36 @@ public final class EmbeddedEtcd implements AutoCloseable {
      */
     public void expireDue() {
         replication.expireDue();
+    }
+
+    /**
+     * Ends all leases of the v3 API as if their time were up, and so deletes their keys, including those of locks.
+     * Clients learn of it from their watches and renewals, so a holder still believes in its lock for a moment.
+     *
+     * @throws IllegalStateException if the cluster has no leader, or the leader holds back
+     */
+    public void expireLeases() {
+        replication.storeControl().expireLeases();
+    }
+
+    /**
+     * Lets all watches of the v3 API miss some writes, so that each of them has a gap.
+     *
+     * <pre>{@code
+     * cluster.loseWatchHistory(() -> client.kv().put("color", "green"));
+     * }</pre>
+     *
+     * <p>Watches get no events while {@code writes} runs. Then the cluster compacts its whole history, and tells the
+     * watches that the revisions which they need are gone. Connections stay open. The compaction takes two revisions,
+     * for a key that is written and deleted. A member that is stopped, isolated or held back compacts only when it
+     * catches up, so its watches may have no gap.
+     *
+     * @param writes runs on this thread, and must not wait for a watch or for a lock that is held. If it throws, the
+     *     watches continue without a gap
+     * @throws IllegalStateException if the cluster has no leader after the writes, or the leader holds back
+     */
+    public void loseWatchHistory(Runnable writes) {
+        replication.storeControl().loseWatchHistory(Objects.requireNonNull(writes, "writes"));
     }
 
     /**

@@ -308,6 +308,25 @@ public final class EmbeddedMember {
         }
     }
 
+    /** Kills this member, unless the test has stopped or paused it. Returns whether it was running. */
+    boolean killIfRunning() {
+        synchronized (lock) {
+            boolean isRunning = state instanceof Running;
+            if (isRunning) {
+                kill();
+            }
+            return isRunning;
+        }
+    }
+
+    void restartIfKilled() {
+        synchronized (lock) {
+            if (state instanceof Killed) {
+                restart();
+            }
+        }
+    }
+
     /** Refuses or accepts connections, as the current faults require. A paused member does this later. */
     void applyFaults() {
         synchronized (lock) {

@@ -1,5 +1,6 @@
 package dev.pinwheel.etcd.embedded;
 
+import dev.pinwheel.etcd.embedded.cluster.Scheduler;
 import dev.pinwheel.etcd.embedded.control.ActiveFaults;
 import dev.pinwheel.etcd.embedded.control.FaultTarget;
 import dev.pinwheel.etcd.embedded.fault.Fault;
@@ -8,6 +9,8 @@ import dev.pinwheel.etcd.embedded.request.Requests;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BooleanSupplier;
 
 /**
  * The faults of a cluster. Each fault has a number of requests, a member and a pattern of requests.
@@ -30,8 +33,13 @@ import java.util.OptionalInt;
 public final class Faults {
     private final ActiveFaults activeFaults;
     private final List<EmbeddedMember> members;
+    private final Scheduler scheduler;
+    private final BooleanSupplier hasLeader;
+    private final List<RandomFaults> randomFaults = new CopyOnWriteArrayList<>();
 
-    Faults(ActiveFaults activeFaults, List<EmbeddedMember> members) {
+    Faults(ActiveFaults activeFaults, List<EmbeddedMember> members, Scheduler scheduler, BooleanSupplier hasLeader) {
+        this.scheduler = scheduler;
+        this.hasLeader = hasLeader;
         this.activeFaults = activeFaults;
         this.members = members;
     }
@@ -54,8 +62,35 @@ public final class Faults {
         return new Plan(new FaultTarget(OptionalInt.empty(), Optional.empty(), Requests.any()));
     }
 
+    /**
+     * Loses requests and responses, and restarts members, at random until it is cancelled.
+     *
+     * <pre>{@code
+     * Injection faults = cluster.faults().random(seed);
+     * runTheApplication();
+     * faults.cancel();
+     * assertThat(balance()).as("%s", faults).isEqualTo(100);
+     * }</pre>
+     *
+     * <p>About one request in twenty is lost, and as many responses, each with a reset of the connection. About once a
+     * second, a member is killed for up to 0.2 s, but not while the cluster has no leader. Cancelling restarts that
+     * member at once; the cluster may still need an election then.
+     *
+     * @param seed chooses the random numbers. Threads and timers are real, so the same seed does not repeat a run
+     * @return the faults. Their {@code toString()} lists what they did, and {@code hits()} counts it
+     */
+    public Injection random(long seed) {
+        RandomFaults started = new RandomFaults(seed, members, scheduler, hasLeader);
+        started.start(activeFaults);
+        randomFaults.add(started);
+        return started;
+    }
+
     /** Cancels all faults, see {@link Injection#cancel()}. */
     public void clear() {
+        List<RandomFaults> started = List.copyOf(randomFaults);
+        started.forEach(RandomFaults::cancel);
+        randomFaults.removeAll(started);
         activeFaults.clear();
     }
 

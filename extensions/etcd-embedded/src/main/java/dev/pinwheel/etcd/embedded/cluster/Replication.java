@@ -68,6 +68,10 @@ public final class Replication {
         return new MemberControl(this, leadership, peers.get(member));
     }
 
+    public StoreControl storeControl() {
+        return new StoreControl(this, leadership, peers);
+    }
+
     /** Starts a member that a client has added, and gives it the data of the others. */
     public void join(long member) {
         change(() -> peers.join(member));

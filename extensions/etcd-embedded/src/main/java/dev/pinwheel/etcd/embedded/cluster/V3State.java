@@ -56,6 +56,15 @@ final class V3State {
         announce(watches.recover(), notifications);
     }
 
+    void suspendWatches() {
+        watches.suspend();
+    }
+
+    void resumeWatches(Notifications notifications) {
+        watches.resume();
+        announce(streams.keySet(), notifications);
+    }
+
     /** Gives all leases their full time to live, as a new leader does. */
     void restartLeases() {
         timers.restart(store.leases(), clock.instant());

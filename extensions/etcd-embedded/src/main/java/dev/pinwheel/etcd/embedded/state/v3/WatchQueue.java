@@ -66,7 +66,8 @@ public final class WatchQueue {
 
     /** Reports the progress of all watches. From 3.5 on, does nothing unless they are up to date. */
     public void reportProgress() {
-        if (!watches.store().version().isAtLeast(EtcdVersion.V3_5) || areUpToDate(byId.values())) {
+        boolean reportsEarly = !watches.store().version().isAtLeast(EtcdVersion.V3_5) && !watches.isSuspended();
+        if (reportsEarly || areUpToDate(byId.values())) {
             messages.add(WatchMessage.progress(revision(), ALL_WATCHES));
         }
     }
@@ -85,10 +86,10 @@ public final class WatchQueue {
         return Optional.ofNullable(messages.poll());
     }
 
-    /** Reads events for one of the watches that are behind. Returns false if there is none. */
+    /** Reads events for one of the watches that are behind. Returns false if there is none, or they are suspended. */
     public boolean readHistory() {
         Iterator<Watch> all = behind.iterator();
-        boolean isBehind = all.hasNext();
+        boolean isBehind = all.hasNext() && !watches.isSuspended();
         if (isBehind) {
             Watch watch = all.next();
             all.remove();

@@ -18,6 +18,7 @@ public final class Watches {
     // The watches whose queues have all events.
     private final WatchIndex current = new WatchIndex();
     private long published;
+    private int suspensions;
 
     public Watches(Store store) {
         this.store = store;
@@ -64,12 +65,30 @@ public final class Watches {
         return queues;
     }
 
+    /** Lets all watches fall behind, also new ones. They get no events until as many calls of {@link #resume}. */
+    public void suspend() {
+        suspensions++;
+        for (Watch watch : current.clear()) {
+            watch.continueFrom(published + 1);
+            start(watch);
+        }
+    }
+
+    /** Lets the watches read from the history what they have missed. */
+    public void resume() {
+        suspensions--;
+    }
+
+    boolean isSuspended() {
+        return suspensions > 0;
+    }
+
     Store store() {
         return store;
     }
 
     void start(Watch watch) {
-        if (watch.next() > store.revision()) {
+        if (watch.next() > store.revision() && !isSuspended()) {
             current.add(watch);
         } else {
             watch.queue().addBehind(watch);
