@@ -22,6 +22,7 @@ public interface ClientBuilder<B extends ClientBuilder<B, C>, C extends ClusterC
      * Sets the endpoints: one or more members of the cluster. There is no default.
      *
      * <p>The client shuffles them once, so that many clients with the same configuration spread over the members.
+     * {@link #keepEndpointOrder} switches that off.
      *
      * @param endpoints URLs such as {@code "https://10.0.0.1:2379"}, with an optional path prefix, or {@code host:port}
      *     and {@code host} as {@code etcdctl} takes them. Without a scheme, the client uses https if it has
@@ -58,6 +59,21 @@ public interface ClientBuilder<B extends ClientBuilder<B, C>, C extends ClusterC
      */
     B discover(SrvDiscovery discovery);
 
+    /**
+     * Uses the endpoints in the given order, so that a client can prefer the member in its own zone. By default, the
+     * client shuffles them.
+     *
+     * <p>The client begins with the first endpoint. If an endpoint fails, it goes on with the next one that works, and
+     * after the last with the first. It does not return by itself when an earlier endpoint works again, but
+     * {@link ClusterClient#setEndpoints} lets it begin with the first one again.
+     *
+     * <p>This applies to {@link #endpoints} and {@code setEndpoints}. A sync follows {@link #endpointSelection}, and
+     * shuffles the endpoints if it finds other ones.
+     */
+    default B keepEndpointOrder() {
+        throw new UnsupportedOperationException("this builder cannot keep the order of the endpoints");
+    }
+
     /** Sets which endpoint calls prefer after a sync. The default is {@link EndpointSelection#RANDOM}. */
     B endpointSelection(EndpointSelection selection);
 
@@ -70,6 +86,8 @@ public interface ClientBuilder<B extends ClientBuilder<B, C>, C extends ClusterC
     /**
      * Lets a client with https endpoints take http endpoints from a sync or from DNS. By default, it skips them,
      * because it would send its password and all data in clear text.
+     *
+     * <p>Also switches off the warning for a client that has {@link #tls} and is given an http endpoint.
      */
     B allowHttpEndpoints();
 
@@ -105,7 +123,12 @@ public interface ClientBuilder<B extends ClientBuilder<B, C>, C extends ClusterC
         throw new UnsupportedOperationException("this builder does not support a supplier of credentials");
     }
 
-    /** Configures https connections. By default the platform's certificate authorities are trusted. */
+    /**
+     * Configures https connections. By default the platform's certificate authorities are trusted.
+     *
+     * <p>An {@code http://} endpoint stays in clear text. The client warns of that once, unless
+     * {@link #allowHttpEndpoints} was called.
+     */
     B tls(Tls tls);
 
     /**

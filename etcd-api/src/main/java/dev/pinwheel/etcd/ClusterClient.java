@@ -17,7 +17,9 @@ public interface ClusterClient extends AutoCloseable {
     /**
      * Replaces the endpoints. Calls in flight continue with the old ones.
      *
-     * <p>Setting the same endpoints again changes nothing, not even their order.
+     * <p>Setting the same endpoints again changes nothing, not even their order. But a client with
+     * {@link ClientBuilder#keepEndpointOrder} always takes the given order, and begins with the first endpoint that is
+     * not suspect.
      *
      * @throws IllegalArgumentException if there is no endpoint, or one of them is not usable; then nothing changes
      * @throws IllegalStateException if the client is closed

@@ -19,7 +19,10 @@ public non-sealed class RefusedException extends EtcdException {
 
     /** Why etcd refused a request, in groups that callers can act on. */
     public enum Reason {
-        /** The user name or the password is wrong. */
+        /**
+         * The user name or the password is wrong, the user has no password, or etcd refuses the token of
+         * {@code tokenFrom}.
+         */
         WRONG_PASSWORD,
         /** The user, or a client without one, may not do this. */
         PERMISSION_DENIED,

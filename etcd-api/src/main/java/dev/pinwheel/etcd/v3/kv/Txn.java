@@ -43,7 +43,12 @@ public final class Txn implements Operation {
      * @param conditions none for a transaction that always applies the {@code then} branch
      */
     public static Txn when(Condition... conditions) {
-        return new Txn(List.of(conditions), List.of(), List.of());
+        return when(List.of(conditions));
+    }
+
+    /** Starts a transaction, as {@link #when(Condition...)} does. Copies the list. */
+    public static Txn when(List<? extends Condition> conditions) {
+        return new Txn(List.copyOf(requireNonNull(conditions, "conditions")), List.of(), List.of());
     }
 
     /**
@@ -53,6 +58,12 @@ public final class Txn implements Operation {
      */
     @CheckReturnValue
     public Txn then(Operation... operations) {
+        return then(List.of(operations));
+    }
+
+    /** Adds operations, as {@link #then(Operation...)} does. Copies the list. */
+    @CheckReturnValue
+    public Txn then(List<? extends Operation> operations) {
         return new Txn(conditions, append(thenBranch, operations), otherwiseBranch);
     }
 
@@ -63,11 +74,18 @@ public final class Txn implements Operation {
      */
     @CheckReturnValue
     public Txn otherwise(Operation... operations) {
+        return otherwise(List.of(operations));
+    }
+
+    /** Adds operations, as {@link #otherwise(Operation...)} does. Copies the list. */
+    @CheckReturnValue
+    public Txn otherwise(List<? extends Operation> operations) {
         return new Txn(conditions, thenBranch, append(otherwiseBranch, operations));
     }
 
-    private static List<Operation> append(List<Operation> branch, Operation... operations) {
-        return Stream.concat(branch.stream(), Stream.of(operations)).toList();
+    private static List<Operation> append(List<Operation> branch, List<? extends Operation> operations) {
+        requireNonNull(operations, "operations");
+        return List.copyOf(Stream.concat(branch.stream(), operations.stream()).toList());
     }
 
     /** Returns the conditions. */

@@ -5,6 +5,7 @@ import dev.pinwheel.etcd.v3.kv.Put;
 import dev.pinwheel.etcd.v3.lease.Leases.Registration;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.Consumer;
 
 /**
@@ -84,6 +85,19 @@ public interface Session extends AutoCloseable {
      */
     @CheckReturnValue
     Optional<ExclusiveKey> tryClaim(Put put, Duration atMost);
+
+    /**
+     * Returns the id of the present lease, for keys that you write yourself with {@link Put#withLease(long)}.
+     *
+     * <p>Such keys end with the lease, and the session does not write them again after a loss. Each new lease has
+     * another id, so ask for each write. If the lease ends before the write arrives, etcd refuses it with
+     * {@code LEASE_NOT_FOUND}.
+     *
+     * @return empty from a loss until the session has a new lease, and after it was closed
+     */
+    default OptionalLong leaseId() {
+        throw new UnsupportedOperationException("this session does not show its lease");
+    }
 
     /** Returns the state. It becomes {@code LOST} in time even without a connection: before etcd can end the lease. */
     State state();

@@ -4,6 +4,7 @@ import dev.pinwheel.etcd.ClusterHealth;
 import dev.pinwheel.etcd.EndpointHealth;
 import dev.pinwheel.etcd.internal.cluster.Cluster;
 import dev.pinwheel.etcd.internal.engine.Calls;
+import dev.pinwheel.etcd.internal.engine.ViewText;
 import dev.pinwheel.etcd.internal.v2.RawCalls;
 import dev.pinwheel.etcd.internal.v2.V2Names;
 import dev.pinwheel.etcd.internal.v2.auth.FutureAuth;
@@ -80,5 +81,10 @@ record FutureV2Client(V2Parts parts, Calls calls) implements AsyncEtcdV2Client {
     @Override
     public AsyncEtcdV2Client withDeadline(Duration deadline) {
         return new FutureV2Client(parts, SharedClient.within(parts.calls(), deadline));
+    }
+
+    @Override
+    public String toString() {
+        return ViewText.of(AsyncEtcdV2Client.class, calls);
     }
 }

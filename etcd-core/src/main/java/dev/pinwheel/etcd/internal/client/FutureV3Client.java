@@ -3,6 +3,7 @@ package dev.pinwheel.etcd.internal.client;
 import dev.pinwheel.etcd.Outcome;
 import dev.pinwheel.etcd.internal.engine.BackgroundWork;
 import dev.pinwheel.etcd.internal.engine.Calls;
+import dev.pinwheel.etcd.internal.engine.ViewText;
 import dev.pinwheel.etcd.internal.runtime.SeparateThread;
 import dev.pinwheel.etcd.internal.v3.hold.Queues;
 import dev.pinwheel.etcd.internal.v3.kv.FutureKv;
@@ -64,5 +65,10 @@ record FutureV3Client(EtcdClient blocking, V3Parts parts, Calls calls, String na
     private <T> CompletableFuture<T> onSeparateThread(Supplier<T> work) {
         ThreadFactory threads = calls.runtime().threads("etcd-call");
         return calls.start(BackgroundWork.of("the call", () -> SeparateThread.run(threads, work), Outcome.UNKNOWN));
+    }
+
+    @Override
+    public String toString() {
+        return ViewText.of(AsyncEtcdClient.class, calls, namespace);
     }
 }

@@ -21,6 +21,7 @@ import dev.pinwheel.etcd.internal.failover.EndpointRing;
 import dev.pinwheel.etcd.internal.failover.Endpoints;
 import dev.pinwheel.etcd.internal.failover.ProbeSettings;
 import dev.pinwheel.etcd.internal.failover.Rings;
+import dev.pinwheel.etcd.internal.protocol.Secret;
 import dev.pinwheel.etcd.internal.runtime.ClientRuntime;
 import dev.pinwheel.etcd.internal.runtime.Durations;
 import dev.pinwheel.etcd.spi.Capability;
@@ -36,6 +37,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
@@ -66,6 +68,7 @@ abstract class SharedClientBuilder<B extends ClientBuilder<B, C>, C extends Clus
     private Supplier<Optional<CredentialsSource>> credentials = Optional::empty;
     private boolean isMonotonic;
     private boolean isHttpAllowed;
+    private boolean keepsOrder;
     private Optional<Executor> callbackExecutor = Optional.empty();
     private EndpointSelection selection = EndpointSelection.RANDOM;
     private MemberEndpoints memberEndpoints = MemberEndpoints.advertised();
@@ -93,8 +96,18 @@ abstract class SharedClientBuilder<B extends ClientBuilder<B, C>, C extends Clus
     }
 
     private B endpoints(List<URI> http, List<URI> https) {
-        endpoints =
-                () -> new FirstEndpoints(EndpointRing.shuffled(tls == null ? http : https, random), Optional.empty());
+        endpoints = () -> {
+            List<URI> given = tls == null ? http : https;
+            EndpointRing ring =
+                    keepsOrder ? new EndpointRing(given, 0, Set.of()) : EndpointRing.shuffled(given, random);
+            return new FirstEndpoints(ring, Optional.empty());
+        };
+        return self();
+    }
+
+    @Override
+    public B keepEndpointOrder() {
+        keepsOrder = true;
         return self();
     }
 
@@ -252,8 +265,15 @@ abstract class SharedClientBuilder<B extends ClientBuilder<B, C>, C extends Clus
 
     @Override
     public B credentialsFrom(Supplier<Credentials> supplier) {
+        return secretFrom(supplier, Secret.Password::new);
+    }
+
+    /** Replaces the credentials by the secrets that a supplier of the application leads to. */
+    <T> B secretFrom(Supplier<T> supplier, Function<T, Secret> toSecret) {
         requireNonNull(supplier, "supplier");
-        credentials = () -> Optional.of(new SuppliedCredentials(supplier, runtime));
+        Supplier<Secret> secrets =
+                () -> toSecret.apply(requireNonNull(supplier.get(), "the supplier has returned null"));
+        credentials = () -> Optional.of(new SuppliedCredentials(secrets, runtime));
         return self();
     }
 
@@ -316,6 +336,12 @@ abstract class SharedClientBuilder<B extends ClientBuilder<B, C>, C extends Clus
                 ofTransport,
                 settings,
                 new ClusterSettings(
-                        selection, memberEndpoints, ring.endpoints(), first.discovery(), tls != null, isHttpAllowed));
+                        selection,
+                        memberEndpoints,
+                        ring.endpoints(),
+                        first.discovery(),
+                        tls != null,
+                        isHttpAllowed,
+                        keepsOrder));
     }
 }

@@ -1,9 +1,7 @@
 package dev.pinwheel.etcd.internal.client;
 
-import static java.util.Objects.requireNonNull;
-
-import dev.pinwheel.etcd.Credentials;
 import dev.pinwheel.etcd.internal.engine.CredentialsSource;
+import dev.pinwheel.etcd.internal.protocol.Secret;
 import dev.pinwheel.etcd.internal.runtime.ClientClosed;
 import dev.pinwheel.etcd.internal.runtime.ClientRuntime;
 import dev.pinwheel.etcd.internal.runtime.Durations;
@@ -16,40 +14,40 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 
-/** Asks the application's supplier for credentials, each time on a new thread (K4.6). Thread-safe. */
+/** Asks the application's supplier for credentials or a token, each time on a new thread (K4.6). Thread-safe. */
 final class SuppliedCredentials implements CredentialsSource {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     /** A supplier that hangs and ignores interrupts must not use up the threads of the process. */
     private static final int MAX_THREADS = 8;
 
-    private final Supplier<Credentials> supplier;
+    private final Supplier<Secret> supplier;
     private final ThreadFactory threads;
     private final Semaphore permits = new Semaphore(MAX_THREADS);
 
-    SuppliedCredentials(Supplier<Credentials> supplier, ClientRuntime runtime) {
+    SuppliedCredentials(Supplier<Secret> supplier, ClientRuntime runtime) {
         this.supplier = supplier;
         this.threads = runtime.threads("etcd-credentials");
     }
 
     @Override
-    public CompletableFuture<Credentials> ask(Pauses pauses) {
+    public CompletableFuture<Secret> ask(Pauses pauses) {
         if (pauses.isClosed()) {
             return CompletableFuture.failedFuture(ClientClosed.exception());
         }
-        CompletableFuture<Credentials> result = SeparateThread.run(threads, this::supply);
+        CompletableFuture<Secret> result = SeparateThread.run(threads, this::supply);
         String late = "the supplier has not returned within " + Durations.text(TIMEOUT);
         pauses.after(TIMEOUT, () -> result.completeExceptionally(new TimeoutException(late)))
                 .cancelWhenDone(result);
         return result;
     }
 
-    private Credentials supply() {
+    private Secret supply() {
         if (!permits.tryAcquire()) {
             throw new IllegalStateException(MAX_THREADS + " earlier calls of the supplier have not returned");
         }
         try {
-            return requireNonNull(supplier.get(), "the supplier has returned null");
+            return supplier.get();
         } finally {
             permits.release();
         }

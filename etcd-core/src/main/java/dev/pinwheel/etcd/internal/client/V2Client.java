@@ -2,6 +2,7 @@ package dev.pinwheel.etcd.internal.client;
 
 import dev.pinwheel.etcd.ClientStats;
 import dev.pinwheel.etcd.internal.engine.Calls;
+import dev.pinwheel.etcd.internal.engine.ViewText;
 import dev.pinwheel.etcd.internal.v2.RawCalls;
 import dev.pinwheel.etcd.internal.v2.V2Names;
 import dev.pinwheel.etcd.internal.v2.auth.BlockingAuth;
@@ -79,5 +80,10 @@ final class V2Client extends SharedClient implements EtcdV2Client {
     @Override
     public ClientStats clientStats() {
         return parts.clientStats();
+    }
+
+    @Override
+    public String toString() {
+        return ViewText.of(EtcdV2Client.class, calls());
     }
 }

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import dev.pinwheel.etcd.Credentials;
 import dev.pinwheel.etcd.internal.curl.CurlTransport;
 import dev.pinwheel.etcd.internal.failover.CallKind;
+import dev.pinwheel.etcd.internal.protocol.Secret;
 import dev.pinwheel.etcd.internal.runtime.ClientRuntime;
 import dev.pinwheel.etcd.spi.Transport;
 import dev.pinwheel.etcd.v2.EtcdV2Client;
@@ -36,9 +37,7 @@ final class V2ClientBuilder extends SharedClientBuilder<EtcdV2Client.Builder, Et
 
     @Override
     public EtcdV2Client.Builder credentialsFrom(Supplier<Credentials> supplier) {
-        requireNonNull(supplier, "supplier");
-        return super.credentialsFrom(
-                () -> withoutColon(requireNonNull(supplier.get(), "the supplier has returned null")));
+        return secretFrom(supplier, who -> new Secret.Password(withoutColon(who)));
     }
 
     private static Credentials withoutColon(Credentials who) {

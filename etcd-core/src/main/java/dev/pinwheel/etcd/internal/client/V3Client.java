@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import dev.pinwheel.etcd.ClientStats;
 import dev.pinwheel.etcd.internal.engine.Calls;
+import dev.pinwheel.etcd.internal.engine.ViewText;
 import dev.pinwheel.etcd.internal.runtime.Durations;
 import dev.pinwheel.etcd.internal.v3.admin.BlockingAuth;
 import dev.pinwheel.etcd.internal.v3.admin.BlockingMaintenance;
@@ -97,5 +98,10 @@ final class V3Client extends SharedClient implements EtcdClient {
     @Override
     public ClientStats clientStats() {
         return parts.clientStats();
+    }
+
+    @Override
+    public String toString() {
+        return ViewText.of(EtcdClient.class, calls(), namespace);
     }
 }

@@ -1,12 +1,16 @@
 package dev.pinwheel.etcd.internal.client;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.pinwheel.etcd.Bytes;
 import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.runtime.ClientRuntime;
+import dev.pinwheel.etcd.internal.v3.IssuedToken;
 import dev.pinwheel.etcd.internal.v3.kv.GuardKeys;
 import dev.pinwheel.etcd.spi.Http2;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import java.time.Duration;
+import java.util.function.Supplier;
 
 /** Collects the options of a client for the v3 API. */
 final class V3ClientBuilder extends SharedClientBuilder<EtcdClient.Builder, EtcdClient> implements EtcdClient.Builder {
@@ -16,6 +20,7 @@ final class V3ClientBuilder extends SharedClientBuilder<EtcdClient.Builder, Etcd
     private static final Duration DEFAULT_FIRST_DEADLINE = Duration.ofSeconds(20);
 
     private GuardKeys guards = new GuardKeys(Bytes.utf8("pinwheel/"));
+    private String namespace = "";
 
     V3ClientBuilder(ClientRuntime runtime) {
         super(runtime);
@@ -37,6 +42,17 @@ final class V3ClientBuilder extends SharedClientBuilder<EtcdClient.Builder, Etcd
     }
 
     @Override
+    public EtcdClient.Builder namespace(String prefix) {
+        namespace = requireNonNull(prefix, "prefix");
+        return this;
+    }
+
+    @Override
+    public EtcdClient.Builder tokenFrom(Supplier<String> supplier) {
+        return secretFrom(supplier, token -> new IssuedToken(token.strip())); // Files often end with a line end.
+    }
+
+    @Override
     public EtcdClient build() {
         ClientConfig config = config(options -> options.http2(Http2.PRIOR_KNOWLEDGE));
         TransportFactories.requireGrpc(config.factory());
@@ -44,6 +60,6 @@ final class V3ClientBuilder extends SharedClientBuilder<EtcdClient.Builder, Etcd
         Calls calls = deadline()
                 .map(chosen -> parts.calls().withinChosen(chosen, true))
                 .orElseGet(() -> parts.calls().withinByDefault(DEFAULT_DEADLINE, DEFAULT_FIRST_DEADLINE));
-        return new V3Client(parts, calls, "", () -> parts.close(calls));
+        return new V3Client(parts, calls, namespace, () -> parts.close(calls));
     }
 }

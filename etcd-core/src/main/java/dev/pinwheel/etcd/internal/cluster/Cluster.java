@@ -32,6 +32,7 @@ public final class Cluster {
     private final ClusterSync sync;
     private final HealthCheck health;
     private final ClusterSettings settings;
+    private final ClearTextWarning clearText;
     private volatile boolean hasGivenEndpoints;
 
     /** Uses the same engine as the calls of the client. */
@@ -42,6 +43,8 @@ public final class Cluster {
         this.sync = new ClusterSync(calls, protocol, probes, engine.shared().lookups(), settings);
         this.health = new HealthCheck(calls, protocol, probes, engine::prepare);
         this.settings = settings;
+        this.clearText = new ClearTextWarning(settings);
+        clearText.check(settings.bootstrap());
         engine.shared().lookups().discoverWith(settings.discovery().map(search -> () -> rediscover(search)));
     }
 
@@ -53,10 +56,13 @@ public final class Cluster {
     /** Replaces the endpoints; see {@code EtcdV2Client}. */
     public void setEndpoints(List<String> endpoints) {
         engine.requireOpen();
-        EndpointRing next = EndpointRing.shuffled(Endpoints.parse(endpoints, settings.usesTls()), calls.random());
+        List<URI> given = Endpoints.parse(endpoints, settings.usesTls());
+        clearText.check(given);
         hasGivenEndpoints = true;
         engine.shared().lookups().discoverWith(Optional.empty());
-        boolean isNew = engine.rings().replace(next);
+        boolean isNew = settings.keepsOrder()
+                ? engine.rings().replaceWithOrder(new EndpointRing(given, 0, Set.of()))
+                : engine.rings().replace(EndpointRing.shuffled(given, calls.random()));
         engine.forgetCluster();
         if (isNew) {
             calls.events().endpointsChanged(endpoints());

@@ -16,6 +16,7 @@ import java.util.function.Supplier;
  * @param discovery finds these endpoints again, if they came from DNS (C7)
  * @param usesTls whether an endpoint without a scheme is an https endpoint (F1)
  * @param isHttpAllowed whether a client with https endpoints may take http ones from the cluster (C9)
+ * @param keepsOrder whether the endpoints that the application gives are used in their order (F2)
  */
 public record ClusterSettings(
         EndpointSelection selection,
@@ -23,4 +24,5 @@ public record ClusterSettings(
         List<URI> bootstrap,
         Optional<Supplier<List<URI>>> discovery,
         boolean usesTls,
-        boolean isHttpAllowed) {}
+        boolean isHttpAllowed,
+        boolean keepsOrder) {}

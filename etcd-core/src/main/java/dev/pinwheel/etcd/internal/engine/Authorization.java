@@ -1,6 +1,5 @@
 package dev.pinwheel.etcd.internal.engine;
 
-import dev.pinwheel.etcd.Credentials;
 import dev.pinwheel.etcd.Outcome;
 import dev.pinwheel.etcd.RefusedException;
 import dev.pinwheel.etcd.internal.failover.BackOff;
@@ -15,6 +14,7 @@ import dev.pinwheel.etcd.internal.protocol.Protocol;
 import dev.pinwheel.etcd.internal.protocol.RefusedLogin;
 import dev.pinwheel.etcd.internal.protocol.Request;
 import dev.pinwheel.etcd.internal.protocol.Response;
+import dev.pinwheel.etcd.internal.protocol.Secret;
 import dev.pinwheel.etcd.internal.protocol.UnreadableResponseException;
 import dev.pinwheel.etcd.internal.runtime.Deadline;
 import dev.pinwheel.etcd.internal.runtime.Durations;
@@ -38,7 +38,7 @@ public final class Authorization {
     private static final Duration MAX_BACK_OFF = Duration.ofSeconds(5);
 
     /** Refused logins in a row. Each costs etcd a password hash, so the next one waits for the back-off (K4.5). */
-    private record Refusal(Credentials credentials, RefusedLogin last, int count, Deadline backOff) {}
+    private record Refusal(Secret secret, RefusedLogin last, int count, Deadline backOff) {}
 
     private final Protocol protocol;
     private final Optional<CredentialsSource> source;
@@ -84,17 +84,17 @@ public final class Authorization {
         if (!value.equals(refused)) {
             return ended(Optional.empty());
         }
-        return renewal.startOrJoin(() -> askAndUse(target, send))
+        return renewal.startOrJoin(() -> askAndUse(target, send, true))
                 .exceptionally(
                         thrown -> Optional.of(new InternalFailure(Futures.unwrapped(thrown), Outcome.NOT_APPLIED)));
     }
 
     private CompletableFuture<Optional<CallResult>> askAndUse(
-            URI target, Function<Request, CompletableFuture<CallResult>> send) {
-        CompletableFuture<Credentials> asked = source.orElseThrow().ask(environment.pauses());
-        return asked.handle((credentials, failure) -> Optional.ofNullable(failure))
+            URI target, Function<Request, CompletableFuture<CallResult>> send, boolean mayAskAgain) {
+        CompletableFuture<Secret> asked = source.orElseThrow().ask(environment.pauses());
+        return asked.handle((secret, failure) -> Optional.ofNullable(failure))
                 .thenCompose(failure -> failure.isEmpty()
-                        ? use(asked.join(), target, send)
+                        ? use(asked.join(), target, send, mayAskAgain)
                         : ended(sourceFailed(target, Futures.unwrapped(failure.get()))));
     }
 
@@ -105,27 +105,35 @@ public final class Authorization {
         // Watches and waiting locks go on, so that perhaps no caller sees the failure.
         Level level = isSourceFailing ? Level.DEBUG : Level.WARNING;
         isSourceFailing = true;
-        System.getLogger("dev.pinwheel.etcd").log(level, "the supplier of credentialsFrom has failed", failure);
+        System.getLogger("dev.pinwheel.etcd")
+                .log(level, "the supplier of credentialsFrom or tokenFrom has failed", failure);
         return Optional.of(new NoCredentials(Targets.endpointOf(target), failure));
     }
 
     private CompletableFuture<Optional<CallResult>> use(
-            Credentials credentials, URI target, Function<Request, CompletableFuture<CallResult>> send) {
+            Secret secret, URI target, Function<Request, CompletableFuture<CallResult>> send, boolean mayAskAgain) {
         isSourceFailing = false;
-        Proof proof = protocol.proof(credentials);
+        Proof proof = secret.proof(protocol);
         if (proof instanceof Login login) {
-            Optional<Refusal> recent = refusal(credentials, target)
+            Optional<Refusal> recent = refusal(secret, target)
                     .filter(refusal -> !refusal.backOff().left().isZero());
-            return recent.isPresent()
-                    ? ended(recent.map(Refusal::last))
-                    : send.apply(login.request()).thenApply(result -> loggedIn(credentials, target, login, result));
+            if (recent.isPresent()) {
+                return ended(recent.map(Refusal::last));
+            }
+            return send.apply(login.request()).thenCompose(result -> {
+                Optional<CallResult> failure = loggedIn(secret, target, login, result);
+                boolean isRefused =
+                        failure.filter(RefusedLogin.class::isInstance).isPresent();
+                // A token may have expired while its login waited for the end of an outage (K4.8).
+                return isRefused && secret.canExpire() && mayAskAgain ? askAndUse(target, send, false) : ended(failure);
+            });
         }
         isPassword = true;
         value = ((Proof.Header) proof).value();
         return ended(Optional.empty());
     }
 
-    private Optional<CallResult> loggedIn(Credentials credentials, URI target, Login login, CallResult result) {
+    private Optional<CallResult> loggedIn(Secret secret, URI target, Login login, CallResult result) {
         if (!(result instanceof Response response)) {
             return Optional.of(result);
         }
@@ -137,16 +145,16 @@ public final class Authorization {
             return Optional.of(InvalidResponse.of(response, unreadable.fault(), unreadable.getCause()));
         } catch (RefusedException refused) {
             RefusedLogin last = new RefusedLogin(refused.reason(), String.valueOf(refused.getMessage()));
-            int count = refusal(credentials, target).map(Refusal::count).orElse(0) + 1;
+            int count = refusal(secret, target).map(Refusal::count).orElse(0) + 1;
             Duration time = Durations.min(BackOff.before(count, environment.random()), MAX_BACK_OFF);
-            refusals.put(target, new Refusal(credentials, last, count, Deadline.in(environment.runtime(), time)));
+            refusals.put(target, new Refusal(secret, last, count, Deadline.in(environment.runtime(), time)));
             return Optional.of(last);
         }
     }
 
-    private Optional<Refusal> refusal(Credentials credentials, URI target) {
+    private Optional<Refusal> refusal(Secret secret, URI target) {
         return Optional.ofNullable(refusals.get(target))
-                .filter(known -> known.credentials().equals(credentials));
+                .filter(known -> known.secret().equals(secret));
     }
 
     private static CompletableFuture<Optional<CallResult>> ended(Optional<CallResult> failure) {

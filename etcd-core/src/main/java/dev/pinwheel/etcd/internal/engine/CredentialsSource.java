@@ -1,16 +1,17 @@
 package dev.pinwheel.etcd.internal.engine;
 
 import dev.pinwheel.etcd.Credentials;
+import dev.pinwheel.etcd.internal.protocol.Secret;
 import dev.pinwheel.etcd.internal.runtime.Pauses;
 import java.util.concurrent.CompletableFuture;
 
-/** Where a client gets its user and password. */
+/** Where a client gets its user and password, or its token. */
 @FunctionalInterface
 public interface CredentialsSource {
 
     /** Returns a source whose credentials never change. */
     static CredentialsSource of(Credentials fixed) {
-        return pauses -> CompletableFuture.completedFuture(fixed);
+        return pauses -> CompletableFuture.completedFuture(new Secret.Password(fixed));
     }
 
     /**
@@ -18,5 +19,5 @@ public interface CredentialsSource {
      *
      * @param pauses limits the wait. The future ends at the latest when they are closed
      */
-    CompletableFuture<Credentials> ask(Pauses pauses);
+    CompletableFuture<Secret> ask(Pauses pauses);
 }

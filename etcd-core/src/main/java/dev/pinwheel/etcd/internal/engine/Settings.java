@@ -19,7 +19,7 @@ import javax.net.ssl.SSLContext;
  * @param isTimeoutFlexible whether that timeout is only the default, and probes can show that a longer wait is better
  * @param bodyLimit the longest body in bytes (TC5)
  * @param maxCalls how many calls may be in flight; streams, logins and probes do not count
- * @param credentials gives the user and password, if any (F10)
+ * @param credentials gives the user and password or the token, if any (F10)
  * @param isMonotonic whether a read must not return an older state than an earlier one (F16)
  * @param tls the context of https connections, unless it is that of the platform (E11)
  * @param serverName the name that the servers' certificates must have, unless it is the host of the endpoint

@@ -52,6 +52,19 @@ public final class Rings {
         return changeAll(same -> same, now -> now.hasEndpointsOf(next) ? now : next);
     }
 
+    /**
+     * Replaces the ring, also if only the order or the pin differ. Suspects stay, so that calls do not return to an
+     * endpoint that is still silent.
+     *
+     * @return whether the ring has changed
+     */
+    public boolean replaceWithOrder(EndpointRing next) {
+        return changeAll(same -> same, now -> {
+            EndpointRing ordered = next.withTargets(this::targetsOf).suspecting(now.suspects());
+            return ordered.equals(now) ? now : ordered;
+        });
+    }
+
     /** Returns the addresses of a name, as {@link #useAddresses} has set them. */
     public Addresses addressesOf(String name) {
         return addresses.getOrDefault(name, Addresses.NONE);

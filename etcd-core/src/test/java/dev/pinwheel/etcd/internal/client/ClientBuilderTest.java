@@ -2,6 +2,8 @@ package dev.pinwheel.etcd.internal.client;
 
 import static dev.pinwheel.etcd.internal.client.ScriptedClients.clientOf;
 import static dev.pinwheel.etcd.internal.client.ScriptedTransport.bar;
+import static dev.pinwheel.etcd.internal.client.ScriptedTransport.refuse;
+import static dev.pinwheel.etcd.internal.client.ScriptedTransport.silence;
 import static dev.pinwheel.etcd.internal.client.VirtualTime.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -10,9 +12,11 @@ import dev.pinwheel.etcd.Tls;
 import dev.pinwheel.etcd.spi.HttpRequest;
 import dev.pinwheel.etcd.spi.TransportFactory;
 import dev.pinwheel.etcd.v2.EtcdV2Client;
+import dev.pinwheel.etcd.v3.EtcdClient;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
+import java.util.SplittableRandom;
 import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.Test;
 
@@ -34,6 +38,68 @@ class ClientBuilderTest {
 
             secure.setEndpoints("c:3");
             assertThat(secure.endpoints()).containsExactly(URI.create("https://c:3"));
+        }
+    }
+
+    @Test // F2
+    void keptOrder_failsOverInOrder_andReturnsOnlyWhenSet() {
+        transport.on("a", refuse(), bar("get")).on("b", bar("get"), bar("get")).on("c", bar("get"));
+        try (EtcdV2Client client = clientOf(transport, "a", "b", "c", "d")
+                .random(new SplittableRandom(1))
+                .keepEndpointOrder()
+                .build()) {
+            client.keys().get("/foo");
+            client.keys().get("/foo");
+            client.setEndpoints("a,b,c,d");
+            client.keys().get("/foo");
+            client.setEndpoints("c,a,d,b");
+            client.keys().get("/foo");
+
+            assertThat(transport.hosts()).containsExactly("a", "b", "b", "a", "c");
+            assertThat(client.endpoints()).map(URI::getHost).containsExactly("c", "a", "d", "b");
+        }
+    }
+
+    @Test // F2, F14
+    void keptOrder_whenSetAgain_triesASuspectLast() {
+        transport.on("a", silence()).on("b", bar("get"));
+        try (EtcdV2Client client =
+                clientOf(transport, "a", "b", "c").keepEndpointOrder().build()) {
+            client.keys().get("/foo");
+            client.setEndpoints("a,c,b");
+
+            assertThat(client.endpoints()).map(URI::getHost).containsExactly("c", "b", "a");
+        }
+    }
+
+    @Test // E9
+    void toString_ofClientAndViews_hasEndpointsAndNamespace() {
+        try (EtcdClient client = new ScriptedEtcd()
+                        .builder()
+                        .endpoints("a:1")
+                        .credentials("ann", "secret")
+                        .namespace("shop/")
+                        .build();
+                EtcdV2Client v2 = clientOf(transport, "a").build()) {
+            EtcdClient view = client.withNamespace("eu\n").withDeadline(Duration.ofSeconds(1));
+
+            assertThat(client).hasToString("EtcdClient at [http://a:1] in the namespace \"shop/\"");
+            assertThat(List.of(
+                            view,
+                            view.kv().joined(),
+                            view.leases(),
+                            view.locks(),
+                            view.elections(),
+                            view.async(),
+                            view.async().kv(),
+                            view.async().leases(),
+                            view.async().locks(),
+                            view.async().elections()))
+                    .map(Object::toString)
+                    .allMatch(text -> text.matches("\\w+ at \\[http://a:1] in the namespace \"shop/eu.+\""));
+            assertThat(List.of(v2, v2.keys(), v2.async(), v2.async().keys()))
+                    .map(Object::toString)
+                    .allMatch(text -> text.matches("\\w+ at \\[http://a:2379]"));
         }
     }
 

@@ -27,6 +27,7 @@ import dev.pinwheel.etcd.v3.EtcdClient;
 import dev.pinwheel.etcd.v3.kv.KeyRange;
 import dev.pinwheel.etcd.v3.lock.Lock;
 import dev.pinwheel.etcd.v3.watch.Mirror;
+import dev.pinwheel.etcd.v3.watch.Watcher;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
@@ -39,8 +40,11 @@ import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.NullSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** A v3 client whose password changes (K4.5, K4.6). */
+/** A v3 client whose password or token changes (K4.5, K4.6, K4.8). */
 class PasswordChangeTest {
     private static final String LOGIN = "/etcdserverpb.Auth/Authenticate";
     private static final Reaction WRONG_PASSWORD =
@@ -250,6 +254,75 @@ class PasswordChangeTest {
                     .contains("new");
             assertThat(asked).hasValue(3);
             assertThat(mirror.entries()).isEmpty();
+        }
+    }
+
+    @Test
+    void passwordOfUserWithoutOne_isAWrongPassword() {
+        etcd.transport()
+                .onPath(
+                        "a",
+                        LOGIN,
+                        grpcError(2, "auth: authentication failed, password was given for no password user"));
+        try (EtcdClient client = client()) {
+            assertThat(catchThrowableOfType(RefusedException.class, () -> client.awaitAvailable(Duration.ofMinutes(1))))
+                    .hasMessageContaining("this user has no password")
+                    .returns(RefusedException.Reason.WRONG_PASSWORD, RefusedException::reason);
+        }
+    }
+
+    @Test
+    void refusedToken_isReplacedWithoutALogin() {
+        List<String> tokens = List.of("expired", "old\n", "new");
+        try (EtcdClient client = etcd.builder()
+                .credentials("ann", "old")
+                .tokenFrom(() -> tokens.get(asked.getAndIncrement()))
+                .build()) {
+            client.kv().put("k", "1");
+            client.kv().put("k", "2");
+            assertThat(asked).hasValue(2);
+
+            password = "new";
+            client.kv().put("k", "3");
+        }
+        assertThat(loginMillis).isEmpty();
+    }
+
+    @Test // E9
+    void secondRefusedToken_isAWrongPassword() {
+        try (EtcdClient client = etcd.builder()
+                .tokenFrom(() -> "secret" + asked.incrementAndGet())
+                .build()) {
+            assertThat(catchThrowableOfType(
+                            RefusedException.class, () -> client.kv().put("k", "v")))
+                    .hasMessageContaining("tokenFrom")
+                    .hasMessageNotContaining("secret")
+                    .returns(RefusedException.Reason.WRONG_PASSWORD, RefusedException::reason)
+                    .returns(Outcome.NOT_APPLIED, RefusedException::outcome);
+        }
+        assertThat(asked).hasValue(2);
+    }
+
+    @Test
+    void watch_whoseNextTokenIsRefusedToo_ends() throws InterruptedException {
+        try (EtcdClient client = etcd.builder().tokenFrom(() -> "old").build();
+                Watcher watcher = client.kv().watch(KeyRange.key("a"))) {
+            password = "new";
+            ScriptedWatches.requested(etcd)
+                    .send(FakeWatches.refused(
+                            "rpc error: code = Unauthenticated desc = etcdserver: invalid auth token"));
+
+            assertThat(catchThrowableOfType(RefusedException.class, () -> watcher.next(Duration.ofMinutes(1))))
+                    .returns(RefusedException.Reason.WRONG_PASSWORD, RefusedException::reason);
+        }
+    }
+
+    @ParameterizedTest // E9
+    @NullSource
+    @ValueSource(strings = {" ", "secret\nsecret", "secret\u00e9"})
+    void unusableToken_isAFailureOfTheSupplier(String token) {
+        try (EtcdClient client = etcd.builder().tokenFrom(() -> token).build()) {
+            assertThat(outage(client)).cause().hasMessageNotContaining("secret");
         }
     }
 

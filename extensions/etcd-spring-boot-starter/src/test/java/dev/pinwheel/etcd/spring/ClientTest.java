@@ -9,7 +9,10 @@ import dev.pinwheel.etcd.embedded.tls.CertificateAuthority;
 import dev.pinwheel.etcd.embedded.tls.CertificateSpec;
 import dev.pinwheel.etcd.embedded.tls.Identity;
 import dev.pinwheel.etcd.v3.EtcdClient;
+import java.net.URI;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -38,6 +41,23 @@ class ClientTest extends ApplicationFixture {
 
         assertThat(etcd.kv().get("n/a")).isPresent();
         assertThatThrownBy(() -> client.kv().get("a")).hasMessageContaining("closed");
+    }
+
+    @Test
+    void keepEndpointOrder_shufflesNothing() {
+        List<URI> given = IntStream.range(0, 10)
+                .mapToObj(i -> member.uri().resolve("/" + i))
+                .toList();
+        String endpoints = given.stream().map(URI::toString).collect(Collectors.joining(","));
+
+        new ApplicationContextRunner()
+                .withUserConfiguration(EtcdAutoConfiguration.class)
+                .withPropertyValues(
+                        "pinwheel.etcd.endpoints=" + endpoints,
+                        "pinwheel.etcd.keep-endpoint-order=true",
+                        "pinwheel.etcd.transport=jdk")
+                .run(context -> assertThat(context.getBean(EtcdClient.class).endpoints())
+                        .isEqualTo(given));
     }
 
     @Test

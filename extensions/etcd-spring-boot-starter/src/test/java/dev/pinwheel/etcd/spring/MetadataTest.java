@@ -23,6 +23,10 @@ class MetadataTest {
                 .filteredOn(json -> json.contains("pinwheel.etcd.endpoints"))
                 .singleElement()
                 .asString()
-                .contains("pinwheel.etcd.ssl.bundle", "Name of the SSL bundle", "management.health.etcd.enabled");
+                .contains(
+                        "pinwheel.etcd.ssl.bundle",
+                        "pinwheel.etcd.keep-endpoint-order",
+                        "Name of the SSL bundle",
+                        "management.health.etcd.enabled");
     }
 }

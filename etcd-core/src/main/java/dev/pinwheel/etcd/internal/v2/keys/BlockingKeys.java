@@ -1,6 +1,7 @@
 package dev.pinwheel.etcd.internal.v2.keys;
 
 import dev.pinwheel.etcd.internal.engine.Calls;
+import dev.pinwheel.etcd.internal.engine.ViewText;
 import dev.pinwheel.etcd.internal.v2.V2Names;
 import dev.pinwheel.etcd.internal.v2.watch.OpenWatches;
 import dev.pinwheel.etcd.v2.keys.CreateInOrderOptions;
@@ -49,5 +50,10 @@ public record BlockingKeys(Calls calls, KeysOperations operations, OpenWatches w
     @Override
     public KeysApi namespace(String dir) {
         return new BlockingKeys(calls, operations.below(dir), watches);
+    }
+
+    @Override
+    public String toString() {
+        return ViewText.of(KeysApi.class, calls);
     }
 }

@@ -1,6 +1,7 @@
 package dev.pinwheel.etcd.internal.v2.keys;
 
 import dev.pinwheel.etcd.internal.engine.Calls;
+import dev.pinwheel.etcd.internal.engine.ViewText;
 import dev.pinwheel.etcd.internal.v2.V2Names;
 import dev.pinwheel.etcd.internal.v2.watch.OpenWatches;
 import dev.pinwheel.etcd.v2.keys.AsyncKeysApi;
@@ -51,5 +52,10 @@ public record FutureKeys(Calls calls, KeysOperations operations, OpenWatches wat
     @Override
     public AsyncKeysApi namespace(String dir) {
         return new FutureKeys(calls, operations.below(dir), watches);
+    }
+
+    @Override
+    public String toString() {
+        return ViewText.of(AsyncKeysApi.class, calls);
     }
 }

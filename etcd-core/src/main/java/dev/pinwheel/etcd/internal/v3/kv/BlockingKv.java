@@ -3,6 +3,7 @@ package dev.pinwheel.etcd.internal.v3.kv;
 import dev.pinwheel.etcd.Bytes;
 import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.engine.Steps;
+import dev.pinwheel.etcd.internal.engine.ViewText;
 import dev.pinwheel.etcd.internal.v3.V3Names;
 import dev.pinwheel.etcd.v3.kv.Delete;
 import dev.pinwheel.etcd.v3.kv.Get;
@@ -148,5 +149,11 @@ public record BlockingKv(Calls calls, KvView view) implements Kv {
 
     private boolean write(ConditionalWrite write) {
         return calls.observe(V3Names.KV_TXN, write.txn(), on -> on.await(view.tryWrite(write)));
+    }
+
+    @Override
+    public String toString() {
+        return ViewText.of(
+                Kv.class, calls, view.operations().namespace().prefix().utf8());
     }
 }

@@ -5,6 +5,7 @@ import dev.pinwheel.etcd.LockLostException;
 import dev.pinwheel.etcd.RefusedException;
 import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.engine.Steps;
+import dev.pinwheel.etcd.internal.engine.ViewText;
 import dev.pinwheel.etcd.internal.stream.EventPublisher;
 import dev.pinwheel.etcd.internal.v3.V3Names;
 import dev.pinwheel.etcd.v3.kv.AsyncKv;
@@ -167,5 +168,11 @@ public record FutureKv(Calls calls, KvView view) implements AsyncKv {
                 return CompletableFuture.failedFuture(lost);
             }
         });
+    }
+
+    @Override
+    public String toString() {
+        return ViewText.of(
+                AsyncKv.class, calls, view.operations().namespace().prefix().utf8());
     }
 }

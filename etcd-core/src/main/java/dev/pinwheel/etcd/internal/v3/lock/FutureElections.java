@@ -1,5 +1,6 @@
 package dev.pinwheel.etcd.internal.v3.lock;
 
+import dev.pinwheel.etcd.internal.engine.ViewText;
 import dev.pinwheel.etcd.internal.v3.hold.Queues;
 import dev.pinwheel.etcd.internal.v3.lease.Ttl;
 import dev.pinwheel.etcd.v3.AsyncEtcdClient.AsyncElections;
@@ -20,5 +21,10 @@ public record FutureElections(Queues queues, Duration ttl) implements AsyncElect
     public CompletableFuture<Leadership> campaign(String election, String candidate) {
         ElectionRules rules = ElectionRules.of(election, candidate);
         return queues.start(rules, ttl, Optional.empty(), HeldLeadership::new, Optional::orElseThrow);
+    }
+
+    @Override
+    public String toString() {
+        return ViewText.of(AsyncElections.class, queues.calls(), queues.namespace());
     }
 }

@@ -1,5 +1,6 @@
 package dev.pinwheel.etcd.internal.v3.lock;
 
+import dev.pinwheel.etcd.internal.engine.ViewText;
 import dev.pinwheel.etcd.internal.v3.hold.HeldPlace;
 import dev.pinwheel.etcd.internal.v3.hold.Queues;
 import dev.pinwheel.etcd.internal.v3.lease.Ttl;
@@ -26,5 +27,10 @@ public record FutureLocks(Queues queues, Duration ttl) implements AsyncLocks {
     public CompletableFuture<Optional<Lock>> tryAcquire(String name, Duration atMost) {
         return queues.start(
                 LockRules.of(name), ttl, Optional.of(atMost), HeldPlace::asLock, held -> held.map(lock -> lock));
+    }
+
+    @Override
+    public String toString() {
+        return ViewText.of(AsyncLocks.class, queues.calls(), queues.namespace());
     }
 }

@@ -4,6 +4,7 @@ import dev.pinwheel.etcd.EtcdException;
 import dev.pinwheel.etcd.RefusedException;
 import dev.pinwheel.etcd.internal.engine.BackgroundWork;
 import dev.pinwheel.etcd.internal.engine.Calls;
+import dev.pinwheel.etcd.internal.engine.ViewText;
 import dev.pinwheel.etcd.internal.v3.V3Names;
 import dev.pinwheel.etcd.internal.v3.WorkFailures;
 import dev.pinwheel.etcd.internal.v3.lease.HeldLease;
@@ -110,5 +111,10 @@ public record BlockingLeases(LeaseServices services, Calls calls, String namespa
     @Override
     public List<Long> list() {
         return calls.observe(V3Names.LEASE_LIST, LeaseOperations.list());
+    }
+
+    @Override
+    public String toString() {
+        return ViewText.of(Leases.class, calls, namespace);
     }
 }

@@ -1,6 +1,7 @@
 package dev.pinwheel.etcd.internal.v3.session;
 
 import dev.pinwheel.etcd.internal.engine.Calls;
+import dev.pinwheel.etcd.internal.engine.ViewText;
 import dev.pinwheel.etcd.internal.v3.V3Names;
 import dev.pinwheel.etcd.internal.v3.lease.HeldLease;
 import dev.pinwheel.etcd.internal.v3.lease.LeaseServices;
@@ -26,5 +27,10 @@ public record FutureLeases(LeaseServices services, Calls calls, String namespace
     public CompletableFuture<Lease> grant(Duration ttl) {
         return calls.observeFuture(
                 V3Names.LEASE_GRANT, "grant a lease", on -> on.start(HeldLease.grant(services, on, ttl)));
+    }
+
+    @Override
+    public String toString() {
+        return ViewText.of(AsyncLeases.class, calls, namespace);
     }
 }

@@ -16,6 +16,7 @@ import dev.pinwheel.etcd.v3.lease.Leases.Registration;
 import dev.pinwheel.etcd.v3.lease.Session;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
@@ -97,6 +98,11 @@ final class HeldSession implements Session {
                         won -> won.map(key -> new HeldExclusiveKey(this, key, here)),
                         won -> won.ifPresent(key -> key.kept().discard()),
                         Outcome.UNKNOWN));
+    }
+
+    @Override
+    public OptionalLong leaseId() {
+        return session.isClosed() ? OptionalLong.empty() : session.lease().id();
     }
 
     @Override

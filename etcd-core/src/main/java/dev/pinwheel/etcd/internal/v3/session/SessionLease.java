@@ -12,13 +12,14 @@ import dev.pinwheel.etcd.internal.v3.lease.KeptLeases;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The lease of a session. After a loss, asks for a new one until it has it. Only the steps of the session call it,
- * except for {@link #give} and {@link #isAlive}.
+ * except for {@link #give}, {@link #id} and {@link #isAlive}.
  */
 final class SessionLease {
     private final KeptSession session;
@@ -43,8 +44,13 @@ final class SessionLease {
     }
 
     boolean isAlive() {
+        return id().isPresent();
+    }
+
+    /** Returns the id of the lease, if that is certain to exist. */
+    OptionalLong id() {
         KeptLease now = lease;
-        return now != null && now.isAlive();
+        return now != null && now.isAlive() ? OptionalLong.of(now.id()) : OptionalLong.empty();
     }
 
     boolean is(KeptLease other) {

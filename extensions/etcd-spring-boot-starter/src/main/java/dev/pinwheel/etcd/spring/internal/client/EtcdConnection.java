@@ -29,6 +29,9 @@ public final class EtcdConnection implements AutoCloseable {
     private static EtcdClient.Builder builder(EtcdProperties properties, EtcdConnectionDetails details) {
         EtcdClient.Builder builder =
                 EtcdClient.builder().endpoints(details.endpoints().toArray(String[]::new));
+        if (properties.keepEndpointOrder()) {
+            builder.keepEndpointOrder();
+        }
         details.credentials().ifPresent(builder::credentials);
         details.sslBundle().map(BundleTls::new).ifPresent(bundle -> {
             builder.tls(bundle.tls());

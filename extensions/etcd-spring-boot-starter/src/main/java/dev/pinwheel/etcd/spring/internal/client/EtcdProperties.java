@@ -11,6 +11,8 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  *
  * @param enabled Whether to use etcd at all. Without it, there is no client, and imports are skipped.
  * @param endpoints Members of the cluster, as URLs or host:port. "embedded" starts a cluster in memory, for tests.
+ * @param keepEndpointOrder Whether to begin with the first endpoint and fail over in the given order, instead of a
+ *     random one.
  * @param username User name for a cluster with authentication.
  * @param password Password of the user.
  * @param namespace Prefix that the client adds to all keys, also to those of spring.config.import.
@@ -23,6 +25,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
 public record EtcdProperties(
         @DefaultValue("true") boolean enabled,
         @DefaultValue("localhost:2379") List<String> endpoints,
+        boolean keepEndpointOrder,
         @Nullable String username,
         @Nullable String password,
         @Nullable String namespace,

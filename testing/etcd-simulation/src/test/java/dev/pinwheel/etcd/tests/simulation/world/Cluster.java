@@ -174,6 +174,11 @@ public final class Cluster {
         return isSpare;
     }
 
+    /** Returns a token for root, as a service beside the cluster would issue it. */
+    public String issueToken() {
+        return tokens.issue(Roles.ROOT);
+    }
+
     public void expireTokens() {
         members.forEach(member -> expireTokens(member.index()));
     }

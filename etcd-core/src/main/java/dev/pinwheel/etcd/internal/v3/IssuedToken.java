@@ -1,0 +1,58 @@
+package dev.pinwheel.etcd.internal.v3;
+
+import dev.pinwheel.etcd.RefusedException;
+import dev.pinwheel.etcd.internal.failover.Probe;
+import dev.pinwheel.etcd.internal.protocol.Login;
+import dev.pinwheel.etcd.internal.protocol.Protocol;
+import dev.pinwheel.etcd.internal.protocol.Request;
+import dev.pinwheel.etcd.internal.protocol.Response;
+import dev.pinwheel.etcd.internal.protocol.Secret;
+
+/**
+ * A token of the application's supplier (K4.8).
+ *
+ * <p>Its login is a read with this token. So a refused token has the same effect on calls, watches and leases as a
+ * wrong password.
+ */
+public record IssuedToken(String value) implements Secret {
+
+    /** Checks that the token fits into a header. */
+    public IssuedToken {
+        if (value.isEmpty() || value.chars().anyMatch(one -> one < ' ' || one > '~')) {
+            throw new IllegalArgumentException(
+                    "the token is empty, or has a character that is not printable ASCII; return only the token's text");
+        }
+    }
+
+    @Override
+    public Login proof(Protocol protocol) {
+        Request read = protocol.probe(Probe.QUORUM);
+        Request check = new Request(read.method(), read.path(), read.query(), read.body(), read.kind(), this, 0);
+        return new Login(check, (sent, response) -> accepted(response));
+    }
+
+    /** A user who may not read the key still has a valid token. */
+    private String accepted(Response response) {
+        GrpcStatus status = GrpcStatus.of(response).orElseThrow();
+        ErrorMeaning meaning = ErrorMeaning.of(status);
+        if (meaning == ErrorMeaning.TOKEN_REFUSED || meaning == ErrorMeaning.RIGHTS_CHANGED) {
+            throw new RefusedException(
+                    RefusedException.Reason.WRONG_PASSWORD,
+                    response.endpoint() + " refused " + this + ": " + status.describe()
+                            + "; let the supplier return a token that etcd can verify, that has not expired, and that"
+                            + " was issued after the last change of users and roles");
+        }
+        return value;
+    }
+
+    @Override
+    public boolean canExpire() {
+        return true;
+    }
+
+    /** Returns what messages call the token and its login. */
+    @Override
+    public String toString() {
+        return "the token of tokenFrom";
+    }
+}
