@@ -44,6 +44,11 @@ public final class Callbacks implements Executor, AutoCloseable {
         submit(callback, null);
     }
 
+    /** Returns whether the executor is the application's. */
+    public boolean hasGivenExecutor() {
+        return !executor.equals(own);
+    }
+
     /** Returns the executor for the futures of an operation that the current thread starts. */
     public Completions newOperation(BooleanSupplier isPastDeadline) {
         return new Completions(this, isPastDeadline);
@@ -54,7 +59,7 @@ public final class Callbacks implements Executor, AutoCloseable {
      * them as it does for a future. They never leave a working executor of the application.
      */
     public Executor newSubscription() {
-        return executor.equals(own) && current() != null ? newOperation(() -> false) : this;
+        return !hasGivenExecutor() && current() != null ? newOperation(() -> false) : this;
     }
 
     void submit(Runnable action, @Nullable Completions operation) {

@@ -59,7 +59,7 @@ public record Calls(CallOptions options, Supplier<Optional<Deadline>> deadlines,
     /** Starts an operation in the same way, and waits for its result. This thread does the work meanwhile. */
     public <T> T await(Steps<T> operation) {
         Caller caller = new Caller(options.callbacks(), runtime());
-        Optional<Caller> forExchanges = options.settings().callerRuns() ? Optional.of(caller) : Optional.empty();
+        Optional<Caller> forExchanges = callerRuns() ? Optional.of(caller) : Optional.empty();
         return caller.await(with(options.on(caller, forExchanges)).start(operation));
     }
 
@@ -123,11 +123,21 @@ public record Calls(CallOptions options, Supplier<Optional<Deadline>> deadlines,
     /** Starts work in the same way. If this is the thread that waits for it, it runs the first exchange (T2.8). */
     public <T> CompletableFuture<T> startInBackground(Steps<T> work, Optional<Caller> waiting) {
         try {
-            Optional<Caller> forExchanges = options.settings().callerRuns() ? waiting : Optional.empty();
+            Optional<Caller> forExchanges = callerRuns() ? waiting : Optional.empty();
             return with(options.on(Runnable::run, forExchanges)).start(work);
         } catch (IllegalStateException closed) {
             return CompletableFuture.failedFuture(closed);
         }
+    }
+
+    /**
+     * Whether a waiting thread runs its exchanges. A thread that reads the responses to other calls also hands their
+     * stages to the executor, and an executor of the application may run them with the context of that thread.
+     */
+    private boolean callerRuns() {
+        Settings settings = options.settings();
+        boolean hasGivenExecutor = settings.callbacks() instanceof Callbacks callbacks && callbacks.hasGivenExecutor();
+        return settings.callerRuns() && !(hasGivenExecutor && options.protocol().sharesResponses());
     }
 
     /** Returns the deadline of an operation that begins now; empty if it has none. */

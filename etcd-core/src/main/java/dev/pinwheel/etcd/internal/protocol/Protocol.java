@@ -129,6 +129,13 @@ public interface Protocol {
      */
     String suggestionAfter(TransportException failure);
 
+    /**
+     * Whether calls share connections and requests, so that the thread of one call can read the response to another.
+     */
+    default boolean sharesResponses() {
+        return true;
+    }
+
     /** Returns how to find out why a server does not serve this API. Empty if its response does not look like that. */
     default Optional<Diagnosis> diagnosis(Response invalid) {
         return Optional.empty();

@@ -187,6 +187,11 @@ public record V2Protocol(JsonFactory json, MembersOperations ofMembers, Redirect
         return "";
     }
 
+    @Override
+    public boolean sharesResponses() {
+        return false;
+    }
+
     /** A server without the API responds with a plain 404. A missing key is JSON. */
     @Override
     public Optional<Diagnosis> diagnosis(Response invalid) {

@@ -17,6 +17,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.pinwheel.etcd.CallCancelledException;
 import dev.pinwheel.etcd.DeadlineExceededException;
 import dev.pinwheel.etcd.v2.EtcdV2Client;
+import dev.pinwheel.etcd.v3.EtcdClient;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
@@ -51,6 +52,34 @@ class CallerRunsTest {
         join(client.async().keys().get("/foo"));
 
         assertThat(transport.callers()).isEmpty();
+    }
+
+    @Test // E13
+    void v3CallWithCallbackExecutor_readsNoResponseForOthers() {
+        ScriptedEtcd etcd = new ScriptedEtcd();
+        CallerRunsTransport shared = new CallerRunsTransport(etcd.transport());
+        try (EtcdClient withExecutor = etcd.builder()
+                        .transport(shared)
+                        .callbackExecutor(Runnable::run)
+                        .build();
+                EtcdClient without = etcd.builder().transport(shared).build()) {
+            withExecutor.kv().put("a", "1");
+            withExecutor.kv().get("a");
+            assertThat(shared.callers()).isEmpty();
+
+            without.kv().get("a");
+            assertThat(shared.callers()).containsExactly(Thread.currentThread());
+        }
+    }
+
+    @Test
+    void v2CallWithCallbackExecutor_stillRunsOnTheCaller() {
+        script.on("a", bar("get"));
+        try (EtcdV2Client withExecutor =
+                clientOf(transport, "a").callbackExecutor(Runnable::run).build()) {
+            withExecutor.keys().get("/foo");
+        }
+        assertThat(transport.callers()).containsExactly(Thread.currentThread());
     }
 
     @Test // F11
