@@ -29,8 +29,16 @@ public interface ClientRuntime {
     /** Returns a number that no other client draws. */
     long randomId();
 
-    /** Returns a factory of daemon threads, whose names are the prefix and a number. */
+    /**
+     * Returns a factory of daemon threads, whose names are the prefix and a number. They serve all callers, so they do
+     * not inherit the {@link InheritableThreadLocal}s of the one that happens to start them.
+     */
     ThreadFactory threads(String prefix);
+
+    /** Returns a factory like {@link #threads}, for threads that work only for their creator, and inherit from it. */
+    default ThreadFactory threadsOfCaller(String prefix) {
+        return threads(prefix);
+    }
 
     /**
      * Blocks this thread until it is unparked or interrupted, or the time is over, as

@@ -41,13 +41,22 @@ public class SystemRuntime implements ClientRuntime {
         return UUID.randomUUID().getLeastSignificantBits();
     }
 
-    /** The threads look for classes as the current one does: an application's callbacks run on some of them. */
     @Override
     public ThreadFactory threads(String prefix) {
+        return threads(prefix, false);
+    }
+
+    @Override
+    public ThreadFactory threadsOfCaller(String prefix) {
+        return threads(prefix, true);
+    }
+
+    /** The threads look for classes as the current one does: an application's callbacks run on some of them. */
+    private static ThreadFactory threads(String prefix, boolean inheritsThreadLocals) {
         ClassLoader loader = Thread.currentThread().getContextClassLoader();
         AtomicInteger count = new AtomicInteger();
         return task -> {
-            Thread thread = new Thread(task, prefix + "-" + count.incrementAndGet());
+            Thread thread = new Thread(null, task, prefix + "-" + count.incrementAndGet(), 0, inheritsThreadLocals);
             thread.setDaemon(true);
             thread.setContextClassLoader(loader);
             return thread;

@@ -36,7 +36,7 @@ record RecipeServices(Queues queues) implements RecipeSupport {
 
     @Override
     public Thread newThread(String name, Runnable work) {
-        Thread thread = runtime().threads(name).newThread(work);
+        Thread thread = runtime().threadsOfCaller(name).newThread(work);
         thread.setName(name);
         return thread;
     }

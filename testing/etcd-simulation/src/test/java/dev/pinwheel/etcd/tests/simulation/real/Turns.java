@@ -55,6 +55,11 @@ final class Turns implements AutoCloseable {
             }
 
             @Override
+            public ThreadFactory threadsOfCaller(String prefix) {
+                return threads(prefix);
+            }
+
+            @Override
             public void park(long nanos) {
                 outside(() -> super.park(nanos));
             }
