@@ -62,7 +62,7 @@ final class Connection {
 
     /** Starts to connect. Throws an exception or an {@link OutOfMemoryError} if there is no thread for it. */
     void start() {
-        Thread thread = requireNonNull(config.threads().newThread(this::run), "the factory gave no thread");
+        Thread thread = config.threads().newThread(this::run);
         readPermit.start(thread);
         thread.start();
     }

@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 /** Sends each request over a connection to its server. */
 final class JdkTransport implements Transport {
     private final OpenExchanges exchanges = new OpenExchanges();
+    private final ConnectionThreads threads;
     private final ConnectionPools pools;
     private volatile @Nullable Checked last;
 
@@ -32,7 +33,8 @@ final class JdkTransport implements Transport {
     }
 
     JdkTransport(TransportConfig config) {
-        pools = new ConnectionPools(config);
+        threads = new ConnectionThreads(config.threads());
+        pools = new ConnectionPools(config.toBuilder().threads(threads).build());
     }
 
     @Override
@@ -98,5 +100,6 @@ final class JdkTransport implements Transport {
     public void close() {
         exchanges.close();
         pools.close();
+        threads.awaitEnd();
     }
 }
