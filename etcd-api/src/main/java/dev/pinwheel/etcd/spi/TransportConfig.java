@@ -82,7 +82,7 @@ public final class TransportConfig {
         return http2;
     }
 
-    /** Returns how to make https connections; empty for the platform's defaults. */
+    /** Returns how to make https connections; empty for {@link javax.net.ssl.SSLContext#getDefault()}. */
     public Optional<TlsConfig> tls() {
         return Optional.ofNullable(tls);
     }

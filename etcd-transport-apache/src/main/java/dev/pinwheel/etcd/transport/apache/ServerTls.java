@@ -2,6 +2,7 @@ package dev.pinwheel.etcd.transport.apache;
 
 import dev.pinwheel.etcd.spi.TlsConfig;
 import dev.pinwheel.etcd.spi.TransportConfig;
+import dev.pinwheel.etcd.spi.support.DefaultTls;
 import dev.pinwheel.etcd.spi.support.ServerNames;
 import java.io.IOException;
 import java.net.Socket;
@@ -23,7 +24,6 @@ import org.apache.hc.core5.http.protocol.HttpContext;
 import org.apache.hc.core5.net.NamedEndpoint;
 import org.apache.hc.core5.reactor.ssl.SSLBufferMode;
 import org.apache.hc.core5.reactor.ssl.TransportSecurityLayer;
-import org.apache.hc.core5.ssl.SSLContexts;
 import org.apache.hc.core5.util.Timeout;
 import org.jspecify.annotations.Nullable;
 
@@ -34,7 +34,7 @@ final class ServerTls implements TlsStrategy, TlsSocketStrategy {
     private final Optional<String> serverName;
 
     ServerTls(TransportConfig config) {
-        context = new LazyValue<>(() -> config.tls().map(TlsConfig::context).orElseGet(SSLContexts::createDefault));
+        context = new LazyValue<>(() -> config.tls().map(TlsConfig::context).orElseGet(DefaultTls::context));
         boolean verifies = config.tls().map(TlsConfig::verifyHostname).orElse(true);
         verifier = verifies ? new CertificateHostVerifier() : NoopHostnameVerifier.INSTANCE;
         serverName = config.serverName();

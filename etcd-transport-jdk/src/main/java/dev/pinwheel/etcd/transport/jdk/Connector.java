@@ -4,10 +4,12 @@ import dev.pinwheel.etcd.spi.TlsConfig;
 import dev.pinwheel.etcd.spi.TransportConfig;
 import dev.pinwheel.etcd.spi.TransportException.Kind;
 import dev.pinwheel.etcd.spi.support.CertificateNames;
+import dev.pinwheel.etcd.spi.support.DefaultTls;
 import dev.pinwheel.etcd.spi.support.HttpUris;
 import dev.pinwheel.etcd.spi.support.ServerNames;
 import dev.pinwheel.etcd.spi.support.TransportFailures;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketTimeoutException;
@@ -17,7 +19,6 @@ import java.nio.channels.ClosedChannelException;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
 import java.nio.channels.SocketChannel;
-import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
@@ -144,7 +145,8 @@ final class Connector {
         boolean verifiesHost = config.tls().map(TlsConfig::verifyHostname).orElse(true);
         String name = config.serverName().orElse(hostOf(server));
         try {
-            SSLEngine engine = context().createSSLEngine(name, port);
+            SSLContext context = config.tls().map(TlsConfig::context).orElseGet(DefaultTls::context);
+            SSLEngine engine = context.createSSLEngine(name, port);
             engine.setUseClientMode(true);
             SSLParameters parameters = engine.getSSLParameters();
             parameters.setApplicationProtocols(new String[] {HTTP2});
@@ -164,17 +166,8 @@ final class Connector {
             throw late;
         } catch (IOException failed) {
             throw TransportFailures.ofHandshake(failed);
-        }
-    }
-
-    private SSLContext context() throws SSLException {
-        if (config.tls().isPresent()) {
-            return config.tls().get().context();
-        }
-        try {
-            return SSLContext.getDefault();
-        } catch (NoSuchAlgorithmException unusable) {
-            throw new SSLException("the JVM's default TLS settings cannot be used", unusable);
+        } catch (UncheckedIOException unusable) {
+            throw unusable.getCause();
         }
     }
 

@@ -85,12 +85,13 @@ final class NativeClient {
     }
 
     private static SslContextFactory.Client tls(@Nullable TlsConfig tls) {
+        if (tls == null) {
+            return new DefaultTlsFactory();
+        }
         SslContextFactory.Client factory = new SslContextFactory.Client();
-        if (tls != null) {
-            factory.setSslContext(tls.context());
-            if (!tls.verifyHostname()) {
-                factory.setEndpointIdentificationAlgorithm(null);
-            }
+        factory.setSslContext(tls.context());
+        if (!tls.verifyHostname()) {
+            factory.setEndpointIdentificationAlgorithm(null);
         }
         return factory;
     }

@@ -15,7 +15,6 @@ import org.eclipse.jetty.io.ClientConnector;
 import org.eclipse.jetty.io.Connection;
 import org.eclipse.jetty.io.SelectorManager;
 import org.eclipse.jetty.util.IO;
-import org.eclipse.jetty.util.component.LifeCycle;
 import org.eclipse.jetty.util.ssl.SslContextFactory;
 import org.jspecify.annotations.Nullable;
 
@@ -69,8 +68,6 @@ final class SocketTrackingConnector extends ClientConnector {
     @Override
     public ClientConnectionFactory newSslClientConnectionFactory(
             SslContextFactory.Client tls, ClientConnectionFactory encrypted) {
-        // Not earlier: loading the JDK's trusted certificates takes longer than everything else at the start.
-        LifeCycle.start(tls);
         return new TlsConnectionFactory(tls, getByteBufferPool(), getExecutor(), encrypted, serverName);
     }
 }

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLException;
 import org.eclipse.jetty.client.Destination;
 import org.eclipse.jetty.client.Origin;
 import org.eclipse.jetty.client.ProxyConfiguration;
@@ -50,7 +51,17 @@ final class TlsConnectionFactory extends SslClientConnectionFactory {
             Origin.Address host = destination.getOrigin().getAddress();
             context.put(REMOTE, InetSocketAddress.createUnresolved(serverName.orElse(host.getHost()), host.getPort()));
         }
+        startTls();
         return super.newConnection(endPoint, context);
+    }
+
+    /** Not earlier: loading the JDK's trusted certificates takes longer than everything else at the start. */
+    private void startTls() throws SSLException {
+        try {
+            getSslContextFactory().start();
+        } catch (Exception unusable) {
+            throw new SSLException(unusable.getMessage(), unusable);
+        }
     }
 
     private static boolean isToProxy(Destination destination, Map<String, Object> context) {

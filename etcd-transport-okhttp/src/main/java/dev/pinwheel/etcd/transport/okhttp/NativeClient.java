@@ -3,6 +3,7 @@ package dev.pinwheel.etcd.transport.okhttp;
 import dev.pinwheel.etcd.spi.Http2;
 import dev.pinwheel.etcd.spi.TlsConfig;
 import dev.pinwheel.etcd.spi.TransportConfig;
+import dev.pinwheel.etcd.spi.support.DefaultTls;
 import dev.pinwheel.etcd.spi.support.RoutePools.Target;
 import dev.pinwheel.etcd.spi.support.Timeouts;
 import java.net.InetAddress;
@@ -15,6 +16,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import javax.net.ssl.HostnameVerifier;
+import javax.net.ssl.SSLSocketFactory;
 import javax.net.ssl.X509TrustManager;
 import okhttp3.Authenticator;
 import okhttp3.ConnectionPool;
@@ -85,7 +87,7 @@ final class NativeClient {
         OkHttpVersion.disableFastFallback(builder);
         trust(builder, config.tls().orElse(null));
         customizer.accept(builder);
-        first = withOwnTls(builder.build());
+        first = build();
         dns = new CancellableDns(first.dns(), threads);
         if (first.connectionSpecs().equals(WITHOUT_TLS)) {
             builder.connectionSpecs(ALL);
@@ -129,7 +131,7 @@ final class NativeClient {
     private OkHttpClient secure() {
         OkHttpClient known = secure;
         if (known == null) {
-            known = withOwnTls(builder.build());
+            known = build();
             secure = known;
         }
         return known;
@@ -157,16 +159,27 @@ final class NativeClient {
         }
     }
 
-    /** Adds the adapter's sockets and the server name, even if a customizer has replaced TLS. */
-    private OkHttpClient withOwnTls(OkHttpClient client) {
+    /** Builds a client with the adapter's sockets and the server name, even if a customizer has replaced TLS. */
+    private OkHttpClient build() {
+        OkHttpClient client = builder.build();
         X509TrustManager trust = client.x509TrustManager();
         if (trust == null) {
             return client;
         }
         HostnameVerifier verifier = client.hostnameVerifier();
         OkHttpClient.Builder ours = client.newBuilder()
-                .sslSocketFactory(new TlsSocketFactory(client.sslSocketFactory(), config.serverName()), trust);
+                .sslSocketFactory(new TlsSocketFactory(givenOrDefaultTls(client), config.serverName()), trust);
         config.serverName().ifPresent(name -> ours.hostnameVerifier((host, session) -> verifier.verify(name, session)));
         return ours.build();
+    }
+
+    /**
+     * OkHttp's own default would ignore the JVM's key store. Its builder does not tell whether a customizer has set a
+     * factory, but without one, each client that it builds has another.
+     */
+    private SSLSocketFactory givenOrDefaultTls(OkHttpClient client) {
+        SSLSocketFactory factory = client.sslSocketFactory();
+        boolean isGiven = factory.equals(builder.build().sslSocketFactory());
+        return isGiven ? factory : DefaultTls.context().getSocketFactory();
     }
 }

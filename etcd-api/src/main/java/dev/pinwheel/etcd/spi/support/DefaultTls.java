@@ -1,0 +1,27 @@
+package dev.pinwheel.etcd.spi.support;
+
+import java.io.UncheckedIOException;
+import java.security.NoSuchAlgorithmException;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLException;
+
+/** The JVM's default TLS settings, for transports that were given none. */
+public final class DefaultTls {
+
+    private DefaultTls() {}
+
+    /**
+     * Returns {@link SSLContext#getDefault()}, which obeys the system properties {@code javax.net.ssl.*}. The first
+     * call in a JVM is slow, so wait for the first https connection.
+     *
+     * @throws UncheckedIOException with an {@link SSLException} as its cause, if these settings cannot be used
+     */
+    public static SSLContext context() {
+        try {
+            return SSLContext.getDefault();
+        } catch (NoSuchAlgorithmException unusable) {
+            String message = "the JVM's default TLS settings cannot be used; check the properties javax.net.ssl.*";
+            throw new UncheckedIOException(message, new SSLException(message, unusable));
+        }
+    }
+}
