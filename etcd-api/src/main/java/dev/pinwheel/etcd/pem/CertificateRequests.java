@@ -1,6 +1,5 @@
 package dev.pinwheel.etcd.pem;
 
-import java.security.cert.X509Certificate;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -15,11 +14,11 @@ public final class CertificateRequests {
     /** Bounds the memory if redirects lead to ever more servers. */
     private static final int MAX_SERVERS = 1000;
 
-    private final Map<String, Optional<X509Certificate>> shown = new ConcurrentHashMap<>();
+    private final Map<String, Optional<ShownCertificate>> shown = new ConcurrentHashMap<>();
 
     CertificateRequests() {}
 
-    void add(@Nullable String host, int port, Optional<X509Certificate> certificate) {
+    void add(@Nullable String host, int port, Optional<ShownCertificate> certificate) {
         if (host != null && shown.size() < MAX_SERVERS) {
             shown.put(key(host, port), certificate);
         }
@@ -30,7 +29,7 @@ public final class CertificateRequests {
      *
      * @return empty if the server has not asked
      */
-    public Optional<Optional<X509Certificate>> shownTo(String host, int port) {
+    public Optional<Optional<ShownCertificate>> shownTo(String host, int port) {
         return Optional.ofNullable(shown.get(key(host, port)));
     }
 

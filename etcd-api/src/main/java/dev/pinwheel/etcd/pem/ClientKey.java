@@ -51,6 +51,12 @@ record ClientKey(List<X509Certificate> chain, PrivateKey privateKey) {
         return chain;
     }
 
+    /** Returns whether a TLS provider means this key. Bouncy Castle adds the curve, as in "EC/secp256r1". */
+    boolean hasType(String keyType) {
+        String algorithm = privateKey.getAlgorithm();
+        return keyType.equals(algorithm) || keyType.startsWith(algorithm + "/");
+    }
+
     private static boolean isPair(PrivateKey key, X509Certificate certificate) {
         String algorithm = switch (key.getAlgorithm()) {
             case "RSA" -> "SHA256withRSA";

@@ -66,7 +66,9 @@ final class CurrentContext extends SSLContextSpi implements Supplier<SSLContext>
         try {
             SSLContext context = SSLContext.getInstance("TLS");
             context.init(
-                    new KeyManager[] {new ClientKeyManager(keyNow, requests)}, new TrustManager[] {trustNow}, null);
+                    new KeyManager[] {new ClientKeyManager(keyNow, trustNow, requests)},
+                    new TrustManager[] {trustNow},
+                    null);
             return new Version(trustNow, keyNow, context);
         } catch (GeneralSecurityException impossible) {
             throw new IllegalStateException("every JDK has TLS", impossible);

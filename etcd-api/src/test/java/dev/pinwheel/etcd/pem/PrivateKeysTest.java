@@ -11,6 +11,7 @@ import java.security.interfaces.ECPrivateKey;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -28,6 +29,17 @@ class PrivateKeysTest {
         PrivateKey key = PrivateKeys.in(file(older));
         assertThat(key.getAlgorithm()).isEqualTo(algorithm);
         assertThat(secret(key)).isEqualTo(secret(PrivateKeys.in(file(newer))));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"EC, true", "EC/secp256r1, true", "RSA, false", "EC_RSA, false"})
+    void ecKey_isOfferedForItsTypeInEachProvider(String keyType, boolean isOffered) throws IOException {
+        ClientKey key = new ClientKey(Certificates.in(file("certificate.pem")), PrivateKeys.in(file("ec-pkcs8.pem")));
+        ClientKeyManager keys =
+                new ClientKeyManager(Optional.of(key), PemContexts.trustingPlatform(), new CertificateRequests());
+
+        assertThat(keys.chooseEngineClientAlias(new String[] {keyType}, null, null) != null)
+                .isEqualTo(isOffered);
     }
 
     /** The JDK compares EC keys by their encoding, which differs. */

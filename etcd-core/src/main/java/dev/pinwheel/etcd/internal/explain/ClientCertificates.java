@@ -2,12 +2,16 @@ package dev.pinwheel.etcd.internal.explain;
 
 import dev.pinwheel.etcd.pem.CertificateRequests;
 import dev.pinwheel.etcd.pem.PemContexts;
+import dev.pinwheel.etcd.pem.ShownCertificate;
 import dev.pinwheel.etcd.spi.ServerText;
 import dev.pinwheel.etcd.spi.support.HttpUris;
 import java.net.URI;
+import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import javax.net.ssl.SSLContext;
 
 /**
@@ -18,8 +22,11 @@ import javax.net.ssl.SSLContext;
 public final class ClientCertificates {
     private static final int HTTPS_PORT = 443;
 
+    /** The extended key usages "clientAuth" and "any". */
+    private static final Set<String> FOR_CLIENTS = Set.of("1.3.6.1.5.5.7.3.2", "2.5.29.37.0");
+
     private final Optional<CertificateRequests> requests;
-    private final Optional<Optional<X509Certificate>> shown;
+    private final Optional<Optional<ShownCertificate>> shown;
 
     /**
      * Finds out what a server has asked.
@@ -34,9 +41,12 @@ public final class ClientCertificates {
         shown = requests.flatMap(all -> all.shownTo(serverName.orElse(HttpUris.host(server)), port));
     }
 
-    /** Returns whether it is certain that the server has not asked for a certificate. */
-    boolean isUnasked() {
-        return requests.isPresent() && shown.isEmpty();
+    /**
+     * Returns advice for a closed connection; empty if it is certain that the server has not asked for a certificate.
+     */
+    String ifRequired() {
+        boolean isUnasked = requests.isPresent() && shown.isEmpty();
+        return isUnasked ? "" : "; if it requires a client certificate, pass one with tls(…)";
     }
 
     /** Returns whether the client has shown a certificate, or may have, because its TLS context is the user's own. */
@@ -59,9 +69,9 @@ public final class ClientCertificates {
         return shown.get().map(certificate -> problem(certificate, isRefused)).orElse(missing);
     }
 
-    private static Optional<String> problem(X509Certificate certificate, boolean isRefused) {
-        String name = "this client's certificate "
-                + ServerText.printable(certificate.getSubjectX500Principal().getName());
+    private static Optional<String> problem(ShownCertificate shown, boolean isRefused) {
+        X509Certificate certificate = shown.certificate();
+        String name = "this client's certificate " + subjectOf(certificate);
         Instant begin = certificate.getNotBefore().toInstant();
         Instant end = certificate.getNotAfter().toInstant();
         Instant now = Instant.now();
@@ -72,8 +82,33 @@ public final class ClientCertificates {
             return Optional.of(name + " is not valid before " + begin + "; check the clocks of server and client");
         }
         return isRefused
-                ? Optional.of("the server does not accept " + name
-                        + "; use one from an authority in the server's --trusted-ca-file")
+                ? Optional.of("the server does not accept " + name + likelyCause(shown, now))
                 : Optional.empty();
+    }
+
+    private static String likelyCause(ShownCertificate shown, Instant now) {
+        if (!isForClients(shown.certificate())) {
+            return ", whose extended key usage lacks clientAuth; issue one with that usage";
+        }
+        for (X509Certificate authority : shown.authorities()) {
+            Instant end = authority.getNotAfter().toInstant();
+            if (now.isAfter(end)) {
+                return ", whose authority " + subjectOf(authority) + " expired at " + end + "; renew the authority";
+            }
+        }
+        return "; most often, its authority is not in the server's --trusted-ca-file; the server's log has the reason";
+    }
+
+    private static boolean isForClients(X509Certificate certificate) {
+        try {
+            List<String> usages = certificate.getExtendedKeyUsage();
+            return usages == null || usages.stream().anyMatch(FOR_CLIENTS::contains);
+        } catch (CertificateParsingException unreadable) {
+            return false; // A server cannot find the usage in it either.
+        }
+    }
+
+    static String subjectOf(X509Certificate certificate) {
+        return ServerText.printable(certificate.getSubjectX500Principal().getName());
     }
 }

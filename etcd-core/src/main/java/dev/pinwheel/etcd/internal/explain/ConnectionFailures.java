@@ -16,6 +16,11 @@ import javax.net.ssl.SSLContext;
 
 /** Explains why a server did not respond. */
 public final class ConnectionFailures {
+    /**
+     * A balancer without a member accepts a connection and closes it, as a server does that is asked in a wrong way.
+     */
+    static final String IF_BALANCER = "; if the server is a balancer or a tunnel, check that a member runs behind it";
+
     private static final String HANDSHAKE = "the TLS handshake failed: ";
 
     /** What the JDK says when the server ends a connection. Other exceptions of this type mean that there was none. */
@@ -58,7 +63,8 @@ public final class ConnectionFailures {
             }
             if (kind == Kind.CONNECTION_LOST || !hasResponded) {
                 // The HTTP stacks have many words for this, and none says more.
-                return TransportFailures.describe(Kind.CONNECTION_LOST) + (hasResponded ? "" : suggestion(asked));
+                return TransportFailures.describe(Kind.CONNECTION_LOST)
+                        + (hasResponded ? "" : suggestion(asked, certificates));
             }
         }
         Throwable cause = failure.getCause() == null ? failure : failure.getCause();
@@ -89,10 +95,10 @@ public final class ConnectionFailures {
         };
     }
 
-    private static String suggestion(URI asked) {
+    private static String suggestion(URI asked, ClientCertificates certificates) {
         return asked.getScheme().equalsIgnoreCase("https")
-                ? "; if the server requires a client certificate, pass one with tls(…)"
-                : "; if the server expects TLS on this port, use " + origin("https", asked);
+                ? IF_BALANCER + certificates.ifRequired()
+                : IF_BALANCER + "; if it expects TLS on this port, use " + origin("https", asked);
     }
 
     static String origin(String scheme, URI asked) {

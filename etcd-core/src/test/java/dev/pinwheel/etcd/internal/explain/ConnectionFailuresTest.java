@@ -11,7 +11,9 @@ import java.net.SocketException;
 import java.net.URI;
 import java.net.UnknownHostException;
 import java.nio.channels.ClosedChannelException;
+import java.security.NoSuchAlgorithmException;
 import java.security.cert.CertificateExpiredException;
+import java.security.cert.CertificateParsingException;
 import java.util.List;
 import java.util.Optional;
 import javax.net.ssl.SSLException;
@@ -57,7 +59,7 @@ class ConnectionFailuresTest {
         TransportException lost = new TransportException(Kind.CONNECTION_LOST, false, "", new EOFException());
 
         assertThat(ConnectionFailures.explain(PLAIN, lost, false, Optional.empty(), Optional.empty()))
-                .endsWith("; if the server expects TLS on this port," + " use https://etcd-1:2379");
+                .endsWith("a member runs behind it; if it expects TLS on this port, use https://etcd-1:2379");
         assertThat(ConnectionFailures.explain(SECURE, lost, false, Optional.empty(), Optional.empty()))
                 .endsWith("pass one with tls(…)");
         assertThat(ConnectionFailures.explain(PLAIN, lost, true, Optional.empty(), Optional.empty()))
@@ -73,8 +75,8 @@ class ConnectionFailuresTest {
                 new SocketException("Broken pipe"))) {
             assertThat(explain(PLAIN, Kind.CONNECT_FAILED, cause))
                     .isEqualTo(
-                            "the connection was lost before the response was complete; if the server expects TLS on this"
-                                    + " port, use https://etcd-1:2379");
+                            "the connection was lost before the response was complete" + ConnectionFailures.IF_BALANCER
+                                    + "; if it expects TLS on this port, use https://etcd-1:2379");
         }
     }
 
@@ -122,7 +124,21 @@ class ConnectionFailuresTest {
 
         assertThat(explain(SECURE, Kind.TLS, expired))
                 .endsWith("the server's certificate is outdated (NotAfter: Sat Nov 21 10:00:00 UTC 2026);"
-                        + " renew it on the server");
+                        + " renew it on the server, or check the clocks of server and client");
+    }
+
+    @Test
+    void unreadableCertificateOfTheServer_isExplained() {
+        SSLException failed = new SSLException("Failed to parse", new CertificateParsingException("Empty issuer DN"));
+        assertThat(explain(SECURE, Kind.TLS, failed))
+                .endsWith("Java cannot read the server's certificate: Empty issuer DN");
+    }
+
+    @Test
+    void unreadableKeyStore_isNoClosedConnection() {
+        Exception store = new NoSuchAlgorithmException("no context", new IOException("wrong password"));
+        assertThat(explain(SECURE, Kind.TLS, new SSLException("check the properties", store)))
+                .endsWith("check the properties");
     }
 
     @Test

@@ -140,6 +140,7 @@ final class NegotiatingTransport extends AbstractConnectorHttpClientTransport {
         }
         SSLEngine engine = encrypted.getSslConnection().getSSLEngine();
         offer(engine, secure.getProtocols());
+        leaveHostToAdapter(engine);
         HandshakeConnection handshake =
                 new HandshakeConnection(encrypted, getClientConnector(), handshakeMillis(context), new Outcome() {
                     @Override
@@ -192,5 +193,12 @@ final class NegotiatingTransport extends AbstractConnectorHttpClientTransport {
 
     private static Object get(String key, Map<String, Object> context) {
         return requireNonNull(context.get(key), key);
+    }
+
+    /** The JDK's check of the host would come before {@link #verifyHost}, and not say which names the server has. */
+    private static void leaveHostToAdapter(SSLEngine engine) {
+        SSLParameters parameters = engine.getSSLParameters();
+        parameters.setEndpointIdentificationAlgorithm(""); // The engine ignores null.
+        engine.setSSLParameters(parameters);
     }
 }

@@ -52,7 +52,7 @@ class HostsTest {
                         "https jdk: the server's certificate is not valid for the host my_etcd",
                         "https apache: the server's certificate is not valid for the host my_etcd",
                         "https okhttp: the server's certificate is not valid for the host my_etcd",
-                        "https jetty: Java cannot verify a certificate for the host my_etcd");
+                        "https jetty: the server's certificate is not valid for the host my_etcd");
     }
 
     /** Runs with a file of hosts that has the name my_etcd. */

@@ -7,10 +7,14 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import dev.pinwheel.etcd.ClientBuilder;
 import dev.pinwheel.etcd.EtcdException;
 import dev.pinwheel.etcd.Tls;
+import dev.pinwheel.etcd.embedded.EmbeddedEtcd;
 import dev.pinwheel.etcd.embedded.tls.CertificateAuthority;
 import dev.pinwheel.etcd.embedded.tls.CertificateSpec;
 import dev.pinwheel.etcd.embedded.tls.Identity;
 import dev.pinwheel.etcd.embedded.tls.ServerTls.ClientAuth;
+import dev.pinwheel.etcd.tck.server.RawServer;
+import dev.pinwheel.etcd.tck.server.ServerConnection;
+import dev.pinwheel.etcd.tck.server.TlsOptions;
 import dev.pinwheel.etcd.testing.EtcdVersions;
 import dev.pinwheel.etcd.testing.RealEtcd;
 import dev.pinwheel.etcd.tests.support.Face;
@@ -27,6 +31,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
 import org.junit.jupiter.api.BeforeAll;
@@ -72,6 +78,11 @@ class AddressMistakesTest {
                     client -> client.endpoints(etcd.endpoint().toString())
                             .tls(Tls.of(other.clientContext(), other.trustManager())),
                     "unknown authority");
+            Identity namesake = other.issue(CertificateSpec.client(nameOf(AUTHORITY)));
+            Tls earlier = Tls.trusting(Files.writeString(dir.resolve("earlier.pem"), namesake.certificatePem()));
+            assertExplained(
+                    client -> client.endpoints(etcd.endpoint().toString()).tls(earlier),
+                    "earlier authority of the same name");
         }
     }
 
@@ -88,8 +99,8 @@ class AddressMistakesTest {
     @ParameterizedTest
     @EnumSource
     void certificateForOtherHost_isExplained(TlsEtcd.Kind kind) throws Exception {
-        try (TlsEtcd etcd =
-                kind.start(AUTHORITY, AUTHORITY.issue(CertificateSpec.server("elsewhere.test")), ClientAuth.NONE)) {
+        try (TlsEtcd etcd = kind.start(
+                AUTHORITY, AUTHORITY.issue(CertificateSpec.server("elsewhere.test", "10.1.2.3")), ClientAuth.NONE)) {
             assertExplained(
                     client -> client.endpoints(etcd.endpoint().toString()).tls(trusting), "wrong host");
         }
@@ -99,7 +110,11 @@ class AddressMistakesTest {
     @EnumSource
     void refusedClientCertificate_isExplained(TlsEtcd.Kind kind) throws Exception {
         Identity expired = AUTHORITY.issue(CertificateSpec.client("ann").expired());
-        Identity foreign = CertificateAuthority.create().issue(CertificateSpec.client("bob"));
+        CertificateAuthority other = CertificateAuthority.create();
+        Identity foreign = other.issue(CertificateSpec.client("bob"));
+        Identity expiredAuthority =
+                other.issue(CertificateSpec.client(nameOf(other)).expired());
+        Identity forServers = AUTHORITY.issue(CertificateSpec.server());
         try (TlsEtcd etcd = kind.start(AUTHORITY, AUTHORITY.issue(CertificateSpec.server()), ClientAuth.REQUIRED)) {
             String endpoint = etcd.endpoint().toString();
             assertExplained(client -> client.endpoints(endpoint).tls(trusting), "missing client certificate");
@@ -107,6 +122,12 @@ class AddressMistakesTest {
             assertExplained(
                     client -> client.endpoints(endpoint).tls(showing(foreign)),
                     "client certificate of another authority");
+            assertExplained(
+                    client -> client.endpoints(endpoint).tls(showing(forServers)),
+                    "client certificate that is only for servers");
+            assertExplained(
+                    client -> client.endpoints(endpoint).tls(showing(foreign, expiredAuthority)),
+                    "client certificate of an expired authority");
         }
     }
 
@@ -134,10 +155,59 @@ class AddressMistakesTest {
         try (RealEtcd etcd = RealEtcd.startVersion(EtcdVersions.V2, 1)) {
             URI endpoint = etcd.members().get(0).endpoint();
             assertExplained(
-                    client -> client.endpoints(withScheme("https", endpoint)).tls(trusting), "https on a plain port");
+                    client -> client.endpoints(withScheme("https", endpoint)).tls(trusting),
+                    "https on a plain port that responds",
+                    "https on a port that closes the connection");
             assertExplainedByV2(client -> client.endpoints(endpoint.toString()), "v2 switched off");
             assertExplainedByV2(
                     client -> client.endpoints(etcd.members().get(0).peer().toString()), "port for peers");
+        }
+    }
+
+    @Test
+    void balancerWithoutMember_isNamedForBothSchemes() throws Exception {
+        Tls unasked = Tls.trusting(dir.resolve("ca.pem"));
+        try (RawServer balancer = RawServer.plain(ServerConnection::readByte)) {
+            assertExplained(
+                    client ->
+                            client.endpoints("https://" + balancer.authority()).tls(unasked),
+                    "https on a port that closes the connection");
+            assertExplained(
+                    client -> client.endpoints("http://" + balancer.authority()),
+                    "http on a TLS port",
+                    "http on a TLS port, v3");
+        }
+    }
+
+    @Test
+    void balancerWithoutMember_afterAResponse_getsNoAdviceOnTls() throws Exception {
+        try (EmbeddedEtcd etcd =
+                        EmbeddedEtcd.builder().tls(AUTHORITY.serverTls()).start();
+                RawServer balancer = RawServer.plain(ServerConnection::readByte)) {
+            for (String transport : V3Clients.TRANSPORTS) {
+                try (EtcdClient client = V3Clients.builder()
+                        .transport(transport)
+                        .endpoints(etcd.endpoints())
+                        .tls(trusting)
+                        .build()) {
+                    client.kv().put("foo", "bar");
+                    client.setEndpoints("https://" + balancer.authority());
+                    assertFails(client, transport, "the same after a response");
+                }
+            }
+        }
+    }
+
+    @Test
+    void balancerWithoutHttp2_isExplained() throws Exception {
+        TlsOptions silent = TlsOptions.of(AUTHORITY.serverContext(AUTHORITY.issue(CertificateSpec.server())));
+        for (TlsOptions options : List.of(silent, silent.agreeingTo("http/1.1"))) {
+            try (RawServer balancer = RawServer.tls(options, ServerConnection::stall)) {
+                assertExplainedByV3(
+                        client -> client.endpoints("https://" + balancer.authority())
+                                .tls(trusting),
+                        "a balancer without HTTP/2");
+            }
         }
     }
 
@@ -181,16 +251,23 @@ class AddressMistakesTest {
     /** Checks the message of each transport with both APIs. It must be below one of these titles. */
     private static void assertExplained(Mistake mistake, String... titles) throws Exception {
         assertExplainedByV2(mistake, titles);
+        assertExplainedByV3(mistake, titles);
+    }
+
+    private static void assertExplainedByV3(Mistake mistake, String... titles) throws Exception {
         for (String transport : V3Clients.TRANSPORTS) {
             EtcdClient.Builder builder = Timeouts.steady(EtcdClient.builder()).transport(transport);
             mistake.make(builder);
             try (EtcdClient client = builder.build()) {
-                EtcdException failure = catchThrowableOfType(
-                        EtcdException.class, () -> client.kv().get("foo"));
-
-                assertThat(expected(titles)).as(transport + ", v3").contains(anonymous(message(failure)));
+                assertFails(client, transport, titles);
             }
         }
+    }
+
+    private static void assertFails(EtcdClient client, String transport, String... titles) throws Exception {
+        EtcdException failure =
+                catchThrowableOfType(EtcdException.class, () -> client.kv().get("foo"));
+        assertThat(expected(titles)).as(transport + ", v3").contains(anonymous(message(failure)));
     }
 
     /** The same with the v2 API only, blocking and asynchronous. */
@@ -234,6 +311,7 @@ class AddressMistakesTest {
         return message.replace("GET /v2/keys/foo", "get \"foo\"")
                 .replaceAll("127\\.0\\.0\\.1:\\d+", "127.0.0.1")
                 .replaceAll("\\d{4}-\\d\\d-\\d\\dT[\\d:]+Z", "DATE")
+                .replaceAll("CN=throw-away authority \\w+", "CN=etcd CA")
                 .replaceAll("this etcd 3[.\\d]+", "this etcd");
     }
 
@@ -245,10 +323,16 @@ class AddressMistakesTest {
         return Tls.of(context, AUTHORITY.trustManager());
     }
 
-    private static Tls showing(Identity identity) {
+    private static String nameOf(CertificateAuthority authority) {
+        return authority.certificate().getSubjectX500Principal().getName().substring("CN=".length());
+    }
+
+    private static Tls showing(Identity identity, Identity... authorities) {
+        String chain = Stream.of(authorities).map(Identity::certificatePem).collect(Collectors.joining());
         try {
             Path file = Files.writeString(
-                    Files.createTempFile(dir, "client", ".pem"), identity.certificatePem() + identity.privateKeyPem());
+                    Files.createTempFile(dir, "client", ".pem"),
+                    identity.certificatePem() + chain + identity.privateKeyPem());
             return trusting.withClientCertificate(file, file);
         } catch (IOException failure) {
             throw new UncheckedIOException(failure);

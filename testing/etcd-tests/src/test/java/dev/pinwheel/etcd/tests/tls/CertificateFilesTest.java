@@ -104,6 +104,9 @@ class CertificateFilesTest {
         authority("the first line missing", joined(ca).substring(ca.indexOf('\n') + 1));
         authority("a line missing in the middle", ca.replaceFirst("(?s)(.{100}\n)[^\n]+\n", "$1"));
         authority("DER cut off", Arrays.copyOf(authority.certificate().getEncoded(), 100));
+        authority(
+                "a self-signed certificate without a subject, from cert-manager",
+                openssl("req", "-x509", "-new", "-key", "good-key.pem", "-subj", "/"));
         authority("JSON of cfssl", "{\"cert\": \"" + ca.replace("\n", "\\n") + "\"}");
         authority("a signing request", request());
         authority("a private key", client.privateKeyPem());
