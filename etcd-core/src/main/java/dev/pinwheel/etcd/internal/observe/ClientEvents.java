@@ -6,6 +6,7 @@ import dev.pinwheel.etcd.EndpointEvent;
 import dev.pinwheel.etcd.EndpointFailure;
 import dev.pinwheel.etcd.GapReason;
 import dev.pinwheel.etcd.MemberAddress;
+import dev.pinwheel.etcd.internal.failover.Probe;
 import dev.pinwheel.etcd.internal.failover.RingChange;
 import dev.pinwheel.etcd.internal.failover.Targets;
 import dev.pinwheel.etcd.internal.observe.ReportedSuspects.Suspicion;
@@ -38,11 +39,15 @@ public final class ClientEvents {
     private static final int MAX_ATTEMPTS = 10_000;
     private static final int MAX_EVENTS = 100_000;
 
+    /** Begins the description of a failure at one of several addresses, as in "at 10.0.0.1: cannot connect". */
+    private static final String AT = "at ";
+
     private final List<ListenerCalls> listeners = new CopyOnWriteArrayList<>();
     private final Executor executor;
     private final ClientRuntime runtime;
     private final ReportedSuspects suspicions;
     private final Set<URI> unreachable = ConcurrentHashMap.newKeySet();
+    private final Set<String> unreachableAddresses = ConcurrentHashMap.newKeySet();
     private final Set<URI> suspectedInOutage = ConcurrentHashMap.newKeySet();
     private volatile Optional<Outage> outage = Optional.empty();
     private volatile boolean isClosing;
@@ -147,7 +152,7 @@ public final class ClientEvents {
         String why = switch (reason) {
             case HISTORY_CLEARED -> "the cluster no longer has them";
             case OTHER_CLUSTER -> "the endpoints belong to another cluster now";
-            case WENT_BACK -> "the cluster was restored from a backup";
+            case WENT_BACK -> "the cluster is behind the watch, as after a restore from a backup";
         };
         warn(
                 "the watch of " + range + " may have missed changes, because " + why
@@ -168,13 +173,23 @@ public final class ClientEvents {
         for (EndpointFailure failure : before) {
             // A member that refuses connections delays no call, so it does not become suspect.
             if (failure instanceof EndpointFailure.NotSent notSent
-                    && notSent.error().kind() == TransportException.Kind.CONNECT_FAILED
-                    && unreachable.add(failure.endpoint())) {
-                LOG.log(Level.INFO, () -> "calls go to " + answered + " instead of " + describe(List.of(failure)));
+                    && notSent.error().kind() == TransportException.Kind.CONNECT_FAILED) {
+                logUnreachable(failure, answered);
             }
         }
         Event event = new Event(answered, request.toString(), took, describe(before));
         listeners.forEach(listener -> listener.add(to -> to.failedOver(event), MAX_ATTEMPTS));
+    }
+
+    private void logUnreachable(EndpointFailure failure, URI answered) {
+        String what = describe(List.of(failure));
+        if (!failure.endpoint().equals(answered)) {
+            if (unreachable.add(failure.endpoint())) {
+                LOG.log(Level.INFO, () -> "calls go to " + answered + " instead of " + what);
+            }
+        } else if (failure.description().startsWith(AT) && unreachableAddresses.add(what)) {
+            LOG.log(Level.INFO, () -> "calls go to another address of " + what);
+        }
     }
 
     /** Reports what a call has changed in the ring. */
@@ -192,6 +207,7 @@ public final class ClientEvents {
             String reason = failures.stream()
                     .filter(failure -> failure.endpoint().equals(Targets.endpointOf(endpoint)))
                     .map(EndpointFailure::description)
+                    .filter(description -> !isAboutAnotherAddress(endpoint, description))
                     .collect(Collectors.joining("; "));
             suspected(endpoint, request.toString(), took, reason);
         }
@@ -205,12 +221,24 @@ public final class ClientEvents {
         Suspicion suspicion = suspicions.begin(level);
         URI endpoint = Targets.endpointOf(target);
         if (suspicions.addTarget(target, suspicion)) {
-            LOG.log(level, () -> Targets.describe(target) + " is suspect and is tried last from now on: " + reason);
+            LOG.log(
+                    level,
+                    () -> Targets.describe(target) + " is suspect and is tried last from now on: "
+                            + withoutAddress(target, reason));
         }
         if (suspicions.addEndpoint(endpoint, suspicion)) {
             Event event = new Event(endpoint, call, waited, reason);
             tell(to -> to.endpointSuspected(event));
         }
+    }
+
+    /** Reports that a target is suspect because of a probe, which does not show why it has failed. */
+    public void failedProbe(URI target, Probe probe, String call, Duration waited) {
+        String reason = probe == Probe.QUORUM
+                ? "has not shown for " + inWords(waited)
+                        + " that it reaches a quorum; it may be busy, or cut off from the cluster"
+                : "has not answered for " + inWords(waited) + "; it may be busy, stopped or unreachable";
+        suspected(target, call, waited, reason);
     }
 
     /** Reports that a target is no longer suspect, unless that is known. */
@@ -232,6 +260,7 @@ public final class ClientEvents {
     }
 
     public void targetsChanged() {
+        unreachableAddresses.clear();
         suspicions.targetsChanged().forEach(one -> endpointRecovered(one, "a lookup", "it has a new address"));
     }
 
@@ -295,13 +324,14 @@ public final class ClientEvents {
                 to -> to.watchGap(range, GapReason.HISTORY_CLEARED));
     }
 
-    /** Reports that watches go through {@code etcd grpc-proxy}. */
+    /** Reports that watches seem to go through {@code etcd grpc-proxy}. */
     public void watchesThroughProxy(URI target) {
         warn(
                 Targets.describe(target)
-                        + " responds like etcd grpc-proxy. Behind that proxy, watches can lose changes or"
-                        + " fall silent without an exception, and authentication does not work. Connect to the members,"
-                        + " directly or through a load balancer",
+                        + " responds like etcd grpc-proxy, or like an etcd before 3.4, which this client does not support."
+                        + " Behind that proxy, watches can lose changes or fall silent without an exception, and"
+                        + " authentication does not work. Connect to members with etcd 3.4 or later, directly or"
+                        + " through a load balancer",
                 to -> {});
     }
 
@@ -324,6 +354,23 @@ public final class ClientEvents {
 
     private void tell(Consumer<ClientListener> event) {
         listeners.forEach(listener -> listener.add(event, MAX_EVENTS));
+    }
+
+    /** Returns a target and why it has failed, with its address only once. */
+    public static String describe(URI target, String failure) {
+        return Targets.describe(target) + ": " + withoutAddress(target, failure);
+    }
+
+    private static String withoutAddress(URI target, String failure) {
+        return failure.replace(addressPrefix(target), "");
+    }
+
+    private static boolean isAboutAnotherAddress(URI target, String failure) {
+        return failure.startsWith(AT) && !failure.startsWith(addressPrefix(target));
+    }
+
+    private static String addressPrefix(URI target) {
+        return Targets.addressOf(target).map(address -> AT + address + ": ").orElse("");
     }
 
     private static String describe(List<EndpointFailure> failures) {

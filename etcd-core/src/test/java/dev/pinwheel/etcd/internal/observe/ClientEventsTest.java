@@ -3,13 +3,18 @@ package dev.pinwheel.etcd.internal.observe;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pinwheel.etcd.ClientListener;
+import dev.pinwheel.etcd.EndpointFailure;
+import dev.pinwheel.etcd.internal.failover.Probe;
+import dev.pinwheel.etcd.internal.failover.Targets;
 import dev.pinwheel.etcd.internal.protocol.Request;
 import dev.pinwheel.etcd.internal.runtime.SystemRuntime;
+import dev.pinwheel.etcd.spi.TransportException;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
 import java.util.logging.Logger;
 import org.junit.jupiter.api.Test;
 
@@ -38,6 +43,64 @@ class ClientEventsTest {
                 .containsOnlyOnce("in the outage")
                 .containsOnlyOnce("has recovered")
                 .containsOnlyOnce("afterwards");
+    }
+
+    @Test
+    void refusingAddressOfAName_isLoggedOnce() {
+        List<EndpointFailure> refused = List.of(refusalAt("10.0.0.1"));
+
+        assertThat(linesOf(events -> {
+                    events.failedOver("a read", ENDPOINT, Duration.ZERO, refused);
+                    events.failedOver("a write", ENDPOINT, Duration.ZERO, refused);
+                }))
+                .containsExactly("calls go to another address of http://etcd.invalid: at 10.0.0.1: cannot connect");
+    }
+
+    @Test
+    void lineAboutAnAddress_namesItOnce() {
+        URI target = Targets.of(ENDPOINT, "10.0.0.1");
+        String failure = refusalAt("10.0.0.1").description();
+
+        assertThat(ClientEvents.describe(target, failure)).isEqualTo("http://etcd.invalid at 10.0.0.1: cannot connect");
+        assertThat(linesOf(events -> events.suspected(target, "a read", Duration.ZERO, failure)))
+                .containsExactly(
+                        "http://etcd.invalid at 10.0.0.1 is suspect and is tried last from now on: cannot connect");
+    }
+
+    @Test
+    void causesThatLookAlike_areAllNamed() {
+        Duration waited = Duration.ofMillis(300);
+
+        assertThat(linesOf(events -> events.failedProbe(ENDPOINT, Probe.QUORUM, "a probe", waited)))
+                .singleElement()
+                .asString()
+                .endsWith("it may be busy, or cut off from the cluster");
+        assertThat(linesOf(events -> events.failedProbe(ENDPOINT, Probe.LIVENESS, "a probe", waited)))
+                .singleElement()
+                .asString()
+                .endsWith("it may be busy, stopped or unreachable");
+        assertThat(linesOf(events -> events.watchesThroughProxy(ENDPOINT)))
+                .singleElement()
+                .asString()
+                .contains("grpc-proxy, or like an etcd before 3.4");
+    }
+
+    private static EndpointFailure refusalAt(String address) {
+        TransportException refused = new TransportException(TransportException.Kind.CONNECT_FAILED, true, "", null);
+        return new EndpointFailure.NotSent(ENDPOINT, "at " + address + ": cannot connect", refused);
+    }
+
+    /** Returns the lines about {@link #ENDPOINT}; other tests use the same log. */
+    private static List<String> linesOf(Consumer<ClientEvents> reports) {
+        List<String> lines = new CopyOnWriteArrayList<>();
+        Logger log = Logger.getLogger("dev.pinwheel.etcd");
+        log.setFilter(line -> lines.add(line.getMessage()));
+        try {
+            reports.accept(new ClientEvents(List.of(), Runnable::run, List::of, new SystemRuntime()));
+        } finally {
+            log.setFilter(null);
+        }
+        return lines.stream().filter(line -> line.contains(ENDPOINT.toString())).toList();
     }
 
     @Test
