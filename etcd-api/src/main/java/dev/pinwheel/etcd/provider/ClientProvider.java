@@ -16,10 +16,11 @@ public interface ClientProvider {
         return ServiceLoader.load(ClientProvider.class, ClientProvider.class.getClassLoader())
                 .findFirst()
                 .or(() -> ServiceLoader.load(ClientProvider.class).findFirst())
-                .orElseThrow(() -> new IllegalStateException(
-                        "no etcd transport on the path; declare one of dev.pinwheel.etcd:etcd-transport-jdk,"
-                                + " etcd-transport-apache, etcd-transport-okhttp and etcd-transport-jetty,"
-                                + " which brings the engine along"));
+                .orElseThrow(
+                        () -> new IllegalStateException(
+                                "no etcd transport on the path; declare one of dev.pinwheel.etcd:etcd-transport-jdk,"
+                                        + " etcd-transport-apache, etcd-transport-okhttp and etcd-transport-jetty,"
+                                        + " which brings the engine along; in a fat jar, merge the files in META-INF/services"));
     }
 
     /** Returns a new builder for the v2 API with default options. */

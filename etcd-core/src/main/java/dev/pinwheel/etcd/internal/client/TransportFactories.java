@@ -15,8 +15,9 @@ import org.jspecify.annotations.Nullable;
 final class TransportFactories {
     private static final String WAYS =
             "dev.pinwheel.etcd:etcd-transport-apache, etcd-transport-okhttp and etcd-transport-jetty";
+    private static final String MERGE = "; in a fat jar, merge the files in META-INF/services";
     private static final String DECLARE =
-            "declare one of " + WAYS + " as a dependency, or etcd-transport-jdk for the v3 API alone";
+            "declare one of " + WAYS + " as a dependency, or etcd-transport-jdk for the v3 API alone" + MERGE;
     private static final String FALLBACK = "jdk";
 
     private TransportFactories() {}
@@ -84,7 +85,7 @@ final class TransportFactories {
                 .findFirst()
                 .orElseThrow(() -> new IllegalStateException("no etcd transport named \"" + name
                         + "\" on the path; there "
-                        + (factories.isEmpty() ? "is none: " + DECLARE : "is " + describe(factories))));
+                        + (factories.isEmpty() ? "is none: " + DECLARE : "is " + describe(factories) + MERGE)));
     }
 
     /**

@@ -150,9 +150,6 @@ class ArchitectureTest {
                                 .and()
                                 // Checks new values on the application's beans, as Spring would inject them.
                                 .resideOutsideOfPackage(ROOT + ".spring.internal.reload")
-                                .and()
-                                // Reads the name of a method in a proxy of Spring.
-                                .doNotHaveSimpleName("LoadBalancerCacheBypass")
                                 .should()
                                 .callMethodWhere(
                                         target(owner(belongToAnyOf(Method.class, Constructor.class, Field.class))))

@@ -45,6 +45,7 @@ class LaunchTest {
             "byte-buddy",
             "etcd-tck",
             "etcd-test-support",
+            "jakarta.enterprise",
             "slf4j-simple");
 
     @TempDir
@@ -93,7 +94,7 @@ class LaunchTest {
 
         assertThat(run.output())
                 .contains("no etcd transport on the path")
-                .contains("etcd-transport-apache, etcd-transport-okhttp and etcd-transport-jetty");
+                .contains("etcd-transport-apache, etcd-transport-okhttp and etcd-transport-jetty", "META-INF/services");
         assertThat(run.code()).isEqualTo(1);
     }
 
@@ -102,7 +103,9 @@ class LaunchTest {
         String path = path(entry -> !entry.contains("etcd-transport-") && !entry.contains("etcd-core"));
         Run run = java("-cp", path, QUICKSTART);
 
-        assertThat(run.output()).contains("no etcd transport on the path").contains("which brings the engine along");
+        assertThat(run.output())
+                .contains("no etcd transport on the path")
+                .contains("which brings the engine along", "META-INF/services");
         assertThat(run.code()).isEqualTo(1);
     }
 

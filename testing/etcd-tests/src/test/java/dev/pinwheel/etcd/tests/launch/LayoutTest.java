@@ -9,12 +9,15 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a move of a module could break without failing the build. */
 class LayoutTest {
+    private static final String META_INF = "src/main/resources/META-INF/";
     /** Matches a path below {@code $root}, up to the folder of build results or to the first variable or wildcard. */
     private static final Pattern PATH_IN_COMMAND = Pattern.compile("\\$root\"?/((?:(?!target\\b)[\\w.-]+/)+)");
 
@@ -31,6 +34,41 @@ class LayoutTest {
         assertThat(folders)
                 .contains(Project.module("etcd-migrate"))
                 .allSatisfy(folder -> assertThat(folder).isDirectory());
+    }
+
+    /** Quarkus does not let GraalVM register services by itself. */
+    @ParameterizedTest
+    @MethodSource("serviceFiles")
+    void service_hasMetadataForNativeImages(Path service) throws IOException {
+        Path module = service.resolve("../../../../../..").normalize();
+        Path metadata = module.resolve(META_INF + "native-image/dev.pinwheel.etcd/" + module.getFileName());
+
+        assertThat(metadata.resolve("resource-config.json"))
+                .content()
+                .contains("\\\\QMETA-INF/services/" + service.getFileName() + "\\\\E");
+        assertThat(Files.readAllLines(service))
+                .isNotEmpty()
+                .allSatisfy(type -> assertThat(metadata.resolve("reflect-config.json"))
+                        .content()
+                        .contains("\"" + type + "\", \"methods\": [{ \"name\": \"<init>\", \"parameterTypes\": [] }]"));
+    }
+
+    static List<Path> serviceFiles() throws IOException {
+        List<Path> services = new ArrayList<>();
+        for (Path module : Stream.concat(filesIn(Project.ROOT).stream(), filesIn(Project.file("extensions")).stream())
+                .toList()) {
+            services.addAll(filesIn(module.resolve(META_INF + "services")));
+        }
+        return services;
+    }
+
+    private static List<Path> filesIn(Path folder) throws IOException {
+        if (!Files.isDirectory(folder)) {
+            return List.of();
+        }
+        try (Stream<Path> files = Files.list(folder)) {
+            return files.toList();
+        }
     }
 
     @ParameterizedTest

@@ -4,12 +4,11 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.Stream;
-import org.aopalliance.intercept.MethodInterceptor;
-import org.aopalliance.intercept.MethodInvocation;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.cache.Cache;
 import org.springframework.cloud.loadbalancer.cache.LoadBalancerCacheManager;
@@ -41,7 +40,7 @@ final class LoadBalancerCacheBypass implements BeanPostProcessor {
         @Override
         public @Nullable Cache getCache(String name) {
             Cache cache = original.getCache(name);
-            return cache == null ? null : caches.computeIfAbsent(name, absent -> filtered(cache));
+            return cache == null ? null : caches.computeIfAbsent(name, absent -> new Filtered(cache));
         }
 
         @Override
@@ -50,16 +49,75 @@ final class LoadBalancerCacheBypass implements BeanPostProcessor {
         }
     }
 
-    private static Cache filtered(Cache cache) {
-        ProxyFactory proxy = new ProxyFactory(cache);
-        proxy.addAdvice((MethodInterceptor) call -> putsInstanceFromEtcd(call) ? null : call.proceed());
-        return (Cache) proxy.getProxy(LoadBalancerCacheBypass.class.getClassLoader());
-    }
+    /** Passes everything on to a cache, except for a put of instances from etcd. */
+    private record Filtered(Cache original) implements Cache {
 
-    private static boolean putsInstanceFromEtcd(MethodInvocation call) {
-        return call.getMethod().getName().equals("put")
-                && Stream.of(call.getArguments())
-                        .anyMatch(value ->
-                                value instanceof List<?> list && list.stream().anyMatch(Instance.class::isInstance));
+        @Override
+        public void put(Object key, @Nullable Object value) {
+            boolean isFromEtcd = value instanceof List<?> list && list.stream().anyMatch(Instance.class::isInstance);
+            if (!isFromEtcd) {
+                original.put(key, value);
+            }
+        }
+
+        @Override
+        public String getName() {
+            return original.getName();
+        }
+
+        @Override
+        public Object getNativeCache() {
+            return original.getNativeCache();
+        }
+
+        @Override
+        public @Nullable ValueWrapper get(Object key) {
+            return original.get(key);
+        }
+
+        @Override
+        public <T> @Nullable T get(Object key, @Nullable Class<T> type) {
+            return original.get(key, type);
+        }
+
+        @Override
+        public <T> @Nullable T get(Object key, Callable<T> loader) {
+            return original.get(key, loader);
+        }
+
+        @Override
+        public @Nullable CompletableFuture<?> retrieve(Object key) {
+            return original.retrieve(key);
+        }
+
+        @Override
+        public <T> CompletableFuture<T> retrieve(Object key, Supplier<CompletableFuture<T>> loader) {
+            return original.retrieve(key, loader);
+        }
+
+        @Override
+        public @Nullable ValueWrapper putIfAbsent(Object key, @Nullable Object value) {
+            return original.putIfAbsent(key, value);
+        }
+
+        @Override
+        public void evict(Object key) {
+            original.evict(key);
+        }
+
+        @Override
+        public boolean evictIfPresent(Object key) {
+            return original.evictIfPresent(key);
+        }
+
+        @Override
+        public void clear() {
+            original.clear();
+        }
+
+        @Override
+        public boolean invalidate() {
+            return original.invalidate();
+        }
     }
 }
