@@ -3,6 +3,8 @@ package dev.pinwheel.etcd.micrometer;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.pinwheel.etcd.CallObserver;
+import dev.pinwheel.etcd.EtcdException;
 import dev.pinwheel.etcd.embedded.EmbeddedEtcd;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import dev.pinwheel.etcd.v3.kv.Put;
@@ -18,8 +20,11 @@ import io.micrometer.tracing.otel.bridge.OtelCurrentTraceContext;
 import io.micrometer.tracing.otel.bridge.OtelTracer;
 import io.micrometer.tracing.propagation.Propagator;
 import io.opentelemetry.api.common.AttributeKey;
+import io.opentelemetry.api.trace.Span;
 import io.opentelemetry.api.trace.SpanKind;
 import io.opentelemetry.api.trace.StatusCode;
+import io.opentelemetry.api.trace.Tracer;
+import io.opentelemetry.context.Context;
 import io.opentelemetry.sdk.testing.exporter.InMemorySpanExporter;
 import io.opentelemetry.sdk.trace.SdkTracerProvider;
 import io.opentelemetry.sdk.trace.data.SpanData;
@@ -56,6 +61,41 @@ class TracesTest {
                         new PropagatingSenderTracingObservationHandler<>(tracer, Propagator.NOOP),
                         new DefaultTracingObservationHandler(tracer)))
                 .observationHandler(new DefaultMeterObservationHandler(meters));
+    }
+
+    /** The code of docs/production/operations.md. */
+    @Test
+    void observerOfTheGuide_tracesWithoutMicrometer() {
+        Tracer tracer = sdk.get("test");
+        String endpoint = cluster.endpoints().get(0).toString();
+        CallObserver tracing = call -> {
+            Span span = tracer.spanBuilder(call.operation())
+                    .setSpanKind(SpanKind.CLIENT)
+                    .startSpan();
+            span.setAttribute("db.system.name", "etcd");
+            return result -> {
+                result.failure().ifPresent(failure -> span.setStatus(StatusCode.ERROR));
+                span.end();
+            };
+        };
+        EtcdClient.Builder client = EtcdClient.builder().endpoints(endpoint).observer(tracing);
+
+        Span parent = tracer.spanBuilder("checkout").startSpan();
+        try (EtcdClient etcd = client.build()) {
+            Context.current()
+                    .with(parent)
+                    .wrap(() -> {
+                        etcd.async().kv().put("a", "1").join();
+                        assertThatThrownBy(() -> etcd.kv().put(Put.of("b", "1").keepLease()))
+                                .isInstanceOf(EtcdException.class);
+                    })
+                    .run();
+        }
+
+        assertThat(spans.getFinishedSpanItems())
+                .allMatch(span -> span.getParentSpanContext().equals(parent.getSpanContext()))
+                .map(span -> span.getName() + " " + span.getStatus().getStatusCode())
+                .containsExactly("KV/Put UNSET", "KV/Put ERROR");
     }
 
     @Test

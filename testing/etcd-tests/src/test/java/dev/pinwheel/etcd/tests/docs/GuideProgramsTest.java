@@ -70,7 +70,7 @@ class GuideProgramsTest {
 
     @Test
     @Tag("slow")
-    void kotlinProgram_writesAndWatches() throws Exception {
+    void kotlinProgram_writesAndWatches_andItsHelpersCancel() throws Exception {
         String source = save("docs/start/kotlin.md", "Colors.kt");
         java(
                 "org.jetbrains.kotlin.cli.jvm.K2JVMCompiler",
@@ -79,9 +79,14 @@ class GuideProgramsTest {
                 CLASS_PATH,
                 "-d",
                 dir.toString(),
-                source);
-
+                source,
+                save("docs/start/kotlin.md", 1, "Helpers.kt"),
+                "src/test/resources/Cancellations.kt");
         assertSeesChange("ColorsKt");
+        try (EmbeddedEtcd cluster = EmbeddedEtcd.start(1)) {
+            assertThat(java("CancellationsKt", cluster.endpoints().get(0).toString()))
+                    .contains("after a timeout: null", "the parent goes on", "the late lock is free");
+        }
     }
 
     private void assertSeesChange(String program) throws Exception {
@@ -91,9 +96,14 @@ class GuideProgramsTest {
     }
 
     private String save(String page, String file) throws IOException {
+        return save(page, 0, file);
+    }
+
+    private String save(String page, int index, String file) throws IOException {
         Matcher block = Pattern.compile("(?s)```\\w+\n(import .*?)```").matcher(Files.readString(Project.file(page)));
-        assertThat(block.find()).as("%s has a program", page).isTrue();
-        return Files.writeString(dir.resolve(file), block.group(1)).toString();
+        List<String> programs = block.results().map(found -> found.group(1)).toList();
+        assertThat(programs).as("the programs of %s", page).hasSizeGreaterThan(index);
+        return Files.writeString(dir.resolve(file), programs.get(index)).toString();
     }
 
     private String java(String... arguments) throws Exception {
