@@ -6,7 +6,6 @@ import dev.pinwheel.etcd.EndpointEvent;
 import dev.pinwheel.etcd.EndpointFailure;
 import dev.pinwheel.etcd.GapReason;
 import dev.pinwheel.etcd.MemberAddress;
-import dev.pinwheel.etcd.internal.failover.Probe;
 import dev.pinwheel.etcd.internal.failover.RingChange;
 import dev.pinwheel.etcd.internal.failover.Targets;
 import dev.pinwheel.etcd.internal.observe.ReportedSuspects.Suspicion;
@@ -230,15 +229,6 @@ public final class ClientEvents {
             Event event = new Event(endpoint, call, waited, reason);
             tell(to -> to.endpointSuspected(event));
         }
-    }
-
-    /** Reports that a target is suspect because of a probe, which does not show why it has failed. */
-    public void failedProbe(URI target, Probe probe, String call, Duration waited) {
-        String reason = probe == Probe.QUORUM
-                ? "has not shown for " + inWords(waited)
-                        + " that it reaches a quorum; it may be busy, or cut off from the cluster"
-                : "has not answered for " + inWords(waited) + "; it may be busy, stopped or unreachable";
-        suspected(target, call, waited, reason);
     }
 
     /** Reports that a target is no longer suspect, unless that is known. */

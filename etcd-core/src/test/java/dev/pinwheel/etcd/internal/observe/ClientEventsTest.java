@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pinwheel.etcd.ClientListener;
 import dev.pinwheel.etcd.EndpointFailure;
-import dev.pinwheel.etcd.internal.failover.Probe;
 import dev.pinwheel.etcd.internal.failover.Targets;
 import dev.pinwheel.etcd.internal.protocol.Request;
 import dev.pinwheel.etcd.internal.runtime.SystemRuntime;
@@ -68,17 +67,7 @@ class ClientEventsTest {
     }
 
     @Test
-    void causesThatLookAlike_areAllNamed() {
-        Duration waited = Duration.ofMillis(300);
-
-        assertThat(linesOf(events -> events.failedProbe(ENDPOINT, Probe.QUORUM, "a probe", waited)))
-                .singleElement()
-                .asString()
-                .endsWith("it may be busy, or cut off from the cluster");
-        assertThat(linesOf(events -> events.failedProbe(ENDPOINT, Probe.LIVENESS, "a probe", waited)))
-                .singleElement()
-                .asString()
-                .endsWith("it may be busy, stopped or unreachable");
+    void serverThatIgnoresWatchIds_mayAlsoBeAnOldEtcd() {
         assertThat(linesOf(events -> events.watchesThroughProxy(ENDPOINT)))
                 .singleElement()
                 .asString()
