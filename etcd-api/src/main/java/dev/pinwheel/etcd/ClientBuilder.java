@@ -257,6 +257,11 @@ public interface ClientBuilder<B extends ClientBuilder<B, C>, C extends ClusterC
      * deadline of the call (after 1 s at the earliest and 30 s at the latest). Spare threads also run what the executor
      * refuses. Its {@code execute} must not block.
      *
+     * <p>Threads of the client and of the HTTP stack call {@code execute}. So does a thread of the application while it
+     * starts or cancels a call, or closes the client. Do not rely on an executor that passes on the context of that
+     * thread. With an executor, blocking calls of the v3 API leave the reading of responses to the HTTP stack, so that
+     * they do not hand over the stages of other calls. That makes them slower.
+     *
      * <p>With {@code Runnable::run} they run on the threads of the HTTP stack. That is fast, but then they must never
      * block.
      */

@@ -119,8 +119,16 @@ public final class Txn implements Operation {
     /** Returns one line for a log, such as {@code transaction: when ["state" VALUE EQUAL] then [put "state"]}. */
     @Override
     public String toString() {
-        return "transaction: when " + conditions + " then " + thenBranch
-                + (otherwiseBranch.isEmpty() ? "" : " otherwise " + otherwiseBranch);
+        return "transaction: when " + firstOf(conditions) + " then " + firstOf(thenBranch)
+                + (otherwiseBranch.isEmpty() ? "" : " otherwise " + firstOf(otherwiseBranch));
+    }
+
+    /** Shortens a list, because an exception has its reason after the transaction. */
+    private static String firstOf(List<?> parts) {
+        int shown = 4;
+        return parts.size() <= shown
+                ? parts.toString()
+                : parts.subList(0, shown) + " and " + (parts.size() - shown) + " more";
     }
 
     /**

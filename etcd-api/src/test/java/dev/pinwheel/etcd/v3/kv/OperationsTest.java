@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pinwheel.etcd.Bytes;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -75,6 +76,8 @@ class OperationsTest {
                         Condition.valueIs("a", "secret"), Condition.version("b").is(3))
                 .then(Put.of("a", "secret"));
         assertThat(txn).hasToString("transaction: when [\"a\" VALUE EQUAL, \"b\" VERSION EQUAL 3] then [put \"a\"]");
+        assertThat(Txn.when().then(Collections.nCopies(127, Get.key("a")).toArray(Operation[]::new)))
+                .hasToString("transaction: when [] then [get \"a\", get \"a\", get \"a\", get \"a\"] and 123 more");
     }
 
     @Test

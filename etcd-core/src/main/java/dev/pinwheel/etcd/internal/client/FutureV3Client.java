@@ -63,7 +63,7 @@ record FutureV3Client(EtcdClient blocking, V3Parts parts, Calls calls, String na
     }
 
     private <T> CompletableFuture<T> onSeparateThread(Supplier<T> work) {
-        ThreadFactory threads = calls.runtime().threads("etcd-call");
+        ThreadFactory threads = calls.runtime().threadsOfCaller("etcd-call");
         return calls.start(BackgroundWork.of("the call", () -> SeparateThread.run(threads, work), Outcome.UNKNOWN));
     }
 

@@ -5,7 +5,7 @@ import dev.pinwheel.etcd.internal.engine.Health;
 import dev.pinwheel.etcd.internal.engine.Lookups;
 import dev.pinwheel.etcd.internal.failover.Probe;
 import dev.pinwheel.etcd.internal.failover.Rings;
-import dev.pinwheel.etcd.internal.failover.Targets;
+import dev.pinwheel.etcd.internal.observe.ClientEvents;
 import dev.pinwheel.etcd.internal.protocol.Request;
 import dev.pinwheel.etcd.internal.runtime.Futures;
 import java.net.URI;
@@ -118,8 +118,7 @@ record Availability(
         private String describe(List<URI> endpoints) {
             return endpoints.stream()
                     .sorted()
-                    .map(endpoint ->
-                            Targets.describe(endpoint) + ": " + reasons.getOrDefault(endpoint, "failed a probe"))
+                    .map(endpoint -> ClientEvents.describe(endpoint, reasons.getOrDefault(endpoint, "failed a probe")))
                     .collect(Collectors.joining("; "));
         }
 

@@ -275,7 +275,7 @@ public final class KeptLease {
         String reason;
         synchronized (this) {
             reason = refusal.isEmpty()
-                    ? "no member has answered a renewal for " + timing.silence().toMillis() + " ms"
+                    ? "no renewal has succeeded for " + timing.silence().toMillis() + " ms"
                     : refusal;
         }
         lose(reason);

@@ -127,7 +127,7 @@ class SessionRacesTest {
                 CompletableFuture<Boolean> isTold = new CompletableFuture<>();
                 key.onLost(() -> isTold.complete(true));
                 log.setFilter(line -> {
-                    if (line.getMessage().contains("answered a renewal") && isLogging.complete(true)) {
+                    if (line.getMessage().contains("no renewal has succeeded") && isLogging.complete(true)) {
                         world.sleep(Duration.ofMillis(10));
                     }
                     return false;

@@ -65,7 +65,7 @@ class LossReasonsTest {
             assertThat(etcd.clientStats().locksHeld()).isZero();
             assertThatThrownBy(lock::fencingToken)
                     .isInstanceOf(LockLostException.class)
-                    .hasMessageContaining("was lost: no member has answered a renewal");
+                    .hasMessageContaining("was lost: no renewal has succeeded");
         }
     }
 
