@@ -26,7 +26,7 @@ public final class CallExceptions {
         if (result instanceof NoCredentials none) {
             // The cause comes from the application, and its message could have a secret (E9).
             return new ClusterException(
-                    request + " needs credentials, but the supplier of credentialsFrom has failed with "
+                    request + " needs credentials, but the supplier of credentialsFrom or tokenFrom has failed with "
                             + none.cause().getClass().getName(),
                     List.of(new EndpointFailure.NotProcessed(none.endpoint(), "the server wanted credentials")),
                     Outcome.NOT_APPLIED,
