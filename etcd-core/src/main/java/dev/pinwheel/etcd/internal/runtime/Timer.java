@@ -11,7 +11,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs tasks after a delay, on one thread per client. Tasks must not block. Thread-safe.
+ * Runs tasks after a delay, on one thread. Tasks must not block. Thread-safe.
  *
  * <p>Most tasks are timeouts that are soon cancelled, because the response arrives. So neither a cancellation nor a
  * task that is due after the next one wakes the thread. An executor of the JDK would wake it for each call that finds
@@ -86,8 +86,13 @@ public final class Timer implements AutoCloseable {
     private volatile boolean closed;
 
     public Timer(ClientRuntime runtime) {
+        this(runtime, "etcd-timer");
+    }
+
+    /** A timer whose thread has this name. The first task starts the thread. */
+    public Timer(ClientRuntime runtime, String name) {
         this.runtime = runtime;
-        this.thread = runtime.threads("etcd-timer").newThread(this::keepTime);
+        this.thread = runtime.threads(name).newThread(this::keepTime);
         this.wakesAt = runtime.nanoTime() + FOR_EVER;
     }
 

@@ -4,7 +4,7 @@ import dev.pinwheel.etcd.internal.v3.wire.WatchRequests;
 import dev.pinwheel.etcd.v3.watch.WatchOptions;
 
 /** What a watch requests of a member, on one stream. Thread-safe. */
-final class MemberWatch {
+class MemberWatch {
     /** A member sends the changes of at most so many revisions at a time. */
     private static final int REVISIONS_OF_A_RESPONSE = 1000;
 

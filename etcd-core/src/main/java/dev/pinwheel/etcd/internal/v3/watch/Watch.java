@@ -2,7 +2,6 @@ package dev.pinwheel.etcd.internal.v3.watch;
 
 import dev.pinwheel.etcd.EtcdException;
 import dev.pinwheel.etcd.WatchPosition;
-import dev.pinwheel.etcd.internal.engine.Environment;
 import dev.pinwheel.etcd.internal.engine.Steps;
 import dev.pinwheel.etcd.internal.observe.ClientEvents;
 import dev.pinwheel.etcd.internal.observe.WatchLag;
@@ -183,8 +182,7 @@ final class Watch implements EventSource {
         if (!hasBegun || !steps.isIdle() || (canWait && !backlog.isEmpty())) {
             return;
         }
-        Environment environment = watches.environment();
-        steps.pause(environment.timer(), state.pause(environment.random()), () -> begin(state.task()));
+        steps.pause(watches.timer(), state.pause(watches.environment().random()), () -> begin(state.task()));
     }
 
     private void begin(WatchTask task) {

@@ -1,7 +1,6 @@
 package dev.pinwheel.etcd.internal.v3.watch;
 
 import dev.pinwheel.etcd.internal.runtime.Futures;
-import dev.pinwheel.etcd.internal.runtime.Mailbox;
 import dev.pinwheel.etcd.internal.v3.GrpcStream;
 import dev.pinwheel.etcd.internal.v3.GrpcStreams;
 import dev.pinwheel.etcd.internal.v3.wire.WatchRequests;
@@ -12,6 +11,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Carries any number of watches, or one that is slow. Sends their requests; {@link WatchResponses} reads the responses.
  * Ends when unused for some seconds. Thread-safe.
+ *
+ * <p>All steps run on the {@linkplain Watches#timer() timer of the watches}. So the requests for watches and for reports
+ * leave in the order in which they are counted, and no other thread has to work for all watches of a stream.
  */
 final class WatchStream {
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(5);
@@ -27,17 +29,15 @@ final class WatchStream {
     private final MemberWatches members = new MemberWatches(reports, groups);
     private final WatchResponses responses;
 
-    /** Requests for watches and for reports have to leave in the order in which they are counted. */
-    private final Mailbox requests = new Mailbox(this::onInternalError);
-
     private volatile @Nullable GrpcStream stream;
     private volatile MemberVersion version = MemberVersion.UNKNOWN;
     private volatile boolean isRetired;
 
-    // Only tasks of the serial executor use the fields below.
+    // Only steps use the fields below.
     private boolean isOpening;
     private boolean hasBegun;
     private boolean hasEnded;
+    private boolean hasResumedWatch;
     private int silentChecks;
 
     private WatchStream(Watches watches, GrpcStreams streams, boolean isOwn, Runnable whenEnded) {
@@ -60,12 +60,13 @@ final class WatchStream {
 
     /** Asks the member to begin a watch. */
     void create(MemberWatch one) {
-        requests.execute(() -> {
+        addStep(() -> {
             if (hasEnded) {
                 one.watch().interrupted(one);
                 return;
             }
             members.add(one);
+            hasResumedWatch |= one.watch().isResumed();
             if (isOpening) {
                 createNext();
             } else {
@@ -117,14 +118,14 @@ final class WatchStream {
 
     /** Sends the requests that have waited for a response to others. */
     void createMore() {
-        requests.execute(this::createNext);
+        addStep(this::createNext);
     }
 
     private void createNext() {
         if (!hasBegun) {
             return;
         }
-        if (watches.proxy().isUnknown() && members.hasResumedWatch()) {
+        if (watches.proxy().isUnknown() && hasResumedWatch) {
             ping(); // The refusal shows whether the server is a proxy.
         }
         for (MemberWatch one : members.next()) {
@@ -168,14 +169,14 @@ final class WatchStream {
     void cancel(MemberWatch one) {
         one.cancelled();
         if (isOwn) {
-            requests.execute(this::close); // The member may be waiting until the client reads.
+            addStep(this::close); // The member may be waiting until the client reads.
         } else if (groups.remove(one)) {
             cancel(one.id());
         }
     }
 
     void cancel(long id) {
-        requests.execute(() -> ifOpen(open -> open.send(WatchRequests.cancel(id))));
+        addStep(() -> ifOpen(open -> open.send(WatchRequests.cancel(id))));
     }
 
     /**
@@ -183,7 +184,7 @@ final class WatchStream {
      * respond.
      */
     boolean requestProgress(MemberWatch one, long revision) {
-        requests.execute(() -> {
+        addStep(() -> {
             if (reports.request(one.id(), revision)) {
                 ifOpen(open -> open.send(WatchRequests.progress()));
             }
@@ -201,7 +202,7 @@ final class WatchStream {
                 close();
             } else if (!hasResponded) {
                 ping();
-                streams.ifUnreachable(open.endpoint(), () -> requests.execute(this::close));
+                streams.ifUnreachable(open.endpoint(), () -> addStep(this::close));
             }
         });
         if (!isOwn && !hasEnded) {
@@ -223,18 +224,18 @@ final class WatchStream {
         }
     }
 
-    /** Runs a step in order with the requests, unless the stream has ended by then. */
+    /** Runs a step after those that were added before, also if the stream has ended. */
+    private void addStep(Runnable step) {
+        watches.timer().after(Duration.ZERO, () -> Futures.guard(step, this::onInternalError));
+    }
+
+    /** Runs a step after a pause, unless the stream has ended by then. */
     private void after(Duration pause, Runnable step) {
-        Runnable inOrder = () -> requests.execute(() -> {
+        watches.timer().after(pause, () -> {
             if (!hasEnded) {
-                step.run();
+                Futures.guard(step, this::onInternalError);
             }
         });
-        if (pause.isZero()) {
-            inOrder.run();
-        } else {
-            streams.options().timer().after(pause, inOrder);
-        }
     }
 
     void ifOpen(Consumer<GrpcStream> action) {
@@ -259,7 +260,7 @@ final class WatchStream {
 
     /** The member or the connection has ended the stream. */
     void ended(GrpcStream.End end) {
-        requests.execute(() -> {
+        addStep(() -> {
             if (watches.isTooLarge(end)) {
                 endAll(one -> one.watch().tooLarge(one, isOwn && one.isCut(), end));
             } else if (watches.isFinal(end)) {
@@ -273,7 +274,7 @@ final class WatchStream {
     /** A step of the client has thrown. Ends all watches of the stream with that cause. */
     void onInternalError(Throwable cause) {
         ifOpen(GrpcStream::close); // At once: a response may be lost, so none after it must count.
-        requests.execute(() -> {
+        addStep(() -> {
             if (members.isEmpty()) {
                 Futures.log(cause);
             }

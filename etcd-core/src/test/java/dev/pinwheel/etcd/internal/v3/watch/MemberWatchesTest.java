@@ -1,0 +1,65 @@
+package dev.pinwheel.etcd.internal.v3.watch;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pinwheel.etcd.internal.v3.wire.FakeWatches;
+import dev.pinwheel.etcd.internal.v3.wire.MalformedMessageException;
+import dev.pinwheel.etcd.internal.v3.wire.Namespace;
+import dev.pinwheel.etcd.internal.v3.wire.WatchResponse;
+import dev.pinwheel.etcd.v3.kv.KeyRange;
+import dev.pinwheel.etcd.v3.watch.WatchOptions;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.LongStream;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class MemberWatchesTest {
+    private static final int COUNT = 2_000;
+
+    private final ProgressReports<Long> reports = new ProgressReports<>();
+    private final MemberWatches members = new MemberWatches(reports, new WatchGroups(reports));
+    private long steps;
+
+    /** Counts how often it is looked at. Each third one is cancelled. */
+    private final class CountedWatch extends MemberWatch {
+        CountedWatch(long number) {
+            super(null, WatchOptions.fromNow(), FakeWatches.FIRST + number, 1, false, false);
+        }
+
+        @Override
+        boolean isCancelled() {
+            steps++;
+            return (id() - FakeWatches.FIRST) % 3 == 0;
+        }
+
+        @Override
+        WatchGroups.Remainder remainder() {
+            return new WatchGroups.Remainder(Namespace.of(""), KeyRange.all(), true, true, false, 1);
+        }
+    }
+
+    @ParameterizedTest // V2.10
+    @ValueSource(booleans = {false, true})
+    void manyWatches_areRequestedInOrderWithFewStepsForEach(boolean isProxy) throws MalformedMessageException {
+        List<Long> requested = new ArrayList<>();
+        for (int number = 0; number < COUNT; number++) {
+            members.add(new CountedWatch(number));
+            members.next().forEach(one -> requested.add(one.id()));
+        }
+        assertThat(requested).as("before the first response").hasSize(1);
+
+        for (int answered = 0; answered < requested.size(); answered++) {
+            members.created(WatchResponse.read(FakeWatches.created(isProxy ? answered : requested.get(answered), 1)));
+            assertThat(members.isEmpty()).isFalse();
+            members.next().forEach(one -> requested.add(one.id()));
+        }
+
+        assertThat(requested)
+                .isEqualTo(LongStream.range(0, COUNT)
+                        .filter(number -> number % 3 != 0)
+                        .mapToObj(number -> FakeWatches.FIRST + number)
+                        .toList());
+        assertThat(steps).isLessThan(3L * COUNT);
+    }
+}
