@@ -23,7 +23,7 @@ final class WatchStream {
     private final Watches watches;
     private final GrpcStreams streams;
     private final boolean isOwn;
-    private final Runnable whenEnded;
+    private final Consumer<WatchStream> whenEnded;
     private final ProgressReports<Long> reports = new ProgressReports<>();
     private final WatchGroups groups = new WatchGroups(reports);
     private final MemberWatches members = new MemberWatches(reports, groups);
@@ -40,7 +40,7 @@ final class WatchStream {
     private boolean hasResumedWatch;
     private int silentChecks;
 
-    private WatchStream(Watches watches, GrpcStreams streams, boolean isOwn, Runnable whenEnded) {
+    private WatchStream(Watches watches, GrpcStreams streams, boolean isOwn, Consumer<WatchStream> whenEnded) {
         this.watches = watches;
         this.streams = streams;
         this.isOwn = isOwn;
@@ -49,12 +49,12 @@ final class WatchStream {
     }
 
     /** A stream for many watches. The member sends as fast as it can. The first watch opens the stream. */
-    static WatchStream shared(Watches watches, GrpcStreams streams) {
-        return new WatchStream(watches, streams, false, () -> {});
+    static WatchStream shared(Watches watches, GrpcStreams streams, Consumer<WatchStream> whenEnded) {
+        return new WatchStream(watches, streams, false, whenEnded);
     }
 
     /** A stream for one slow watch. The member sends only what the watch has room for. */
-    static WatchStream ofSlowWatch(Watches watches, GrpcStreams streams, Runnable whenEnded) {
+    static WatchStream ofSlowWatch(Watches watches, GrpcStreams streams, Consumer<WatchStream> whenEnded) {
         return new WatchStream(watches, streams, true, whenEnded);
     }
 
@@ -254,8 +254,12 @@ final class WatchStream {
         return isRetired;
     }
 
+    /** Takes no new watches, and goes on with those that it has. */
     void retire() {
         isRetired = true;
+        if (!isOwn) {
+            after(Duration.ZERO, () -> watches.streamRetired(this));
+        }
     }
 
     /** The member or the connection has ended the stream. */
@@ -282,8 +286,8 @@ final class WatchStream {
         });
     }
 
-    /** Ends the stream. Its watches go on with another one. */
-    private void close() {
+    /** Ends the stream. Its watches go on with another one. Only steps of streams may call this. */
+    void close() {
         endAll(one -> one.watch().interrupted(one));
     }
 
@@ -292,7 +296,7 @@ final class WatchStream {
         ifOpen(GrpcStream::close);
         if (!hasEnded) {
             hasEnded = true;
-            whenEnded.run();
+            whenEnded.accept(this);
         }
         members.clear().forEach(end);
     }
