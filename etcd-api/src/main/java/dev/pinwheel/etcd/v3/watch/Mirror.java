@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import dev.pinwheel.etcd.DeadlineExceededException;
 import dev.pinwheel.etcd.WatchPosition;
+import dev.pinwheel.etcd.v3.kv.KeyRange;
 import dev.pinwheel.etcd.v3.kv.KeyValue;
 import java.time.Duration;
 import java.util.List;
@@ -38,6 +39,38 @@ public interface Mirror extends AutoCloseable {
 
     /** Returns all entries at one revision, in key order. The list never changes, and costs no copy. */
     List<KeyValue> entries();
+
+    /**
+     * Returns the entries of the copy that are in {@code part}, at one revision and in key order. As for {@link #get},
+     * the copy has no keys outside of the mirror's range.
+     */
+    default List<KeyValue> entries(KeyRange part) {
+        requireNonNull(part, "part");
+        return entries().stream().filter(entry -> part.contains(entry.keyBytes())).toList();
+    }
+
+    /**
+     * Returns all entries together with their position. A watch {@link WatchOptions#from from} that position delivers
+     * exactly the changes that these entries lack.
+     */
+    default Contents contents() {
+        throw new UnsupportedOperationException(
+                getClass().getName() + " does not implement contents(); if it wraps a mirror, pass the call on");
+    }
+
+    /**
+     * The range as it was at a position.
+     *
+     * @param entries in key order. Those of a mirror never change, and cost no copy
+     * @param position also advances while the entries do not change
+     */
+    record Contents(List<KeyValue> entries, WatchPosition position) {
+
+        public Contents {
+            requireNonNull(entries, "entries");
+            requireNonNull(position, "position");
+        }
+    }
 
     /** Returns the time since the cluster last confirmed that the copy is current, usually up to five seconds. */
     Duration age();

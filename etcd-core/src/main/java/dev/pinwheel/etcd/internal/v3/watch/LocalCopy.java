@@ -3,6 +3,7 @@ package dev.pinwheel.etcd.internal.v3.watch;
 import dev.pinwheel.etcd.WatchPosition;
 import dev.pinwheel.etcd.WatchPosition.ApiVersion;
 import dev.pinwheel.etcd.internal.stream.Source;
+import dev.pinwheel.etcd.v3.watch.Mirror;
 import dev.pinwheel.etcd.v3.watch.WatchEvent;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,6 +17,7 @@ final class LocalCopy implements Source.Listener<WatchEvent> {
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
     private final Consumer<Supplier<RuntimeException>> whenEnded;
     private volatile State state = new State(SortedEntries.NONE, new WatchPosition(ApiVersion.V3, "", 0), true);
+    private volatile Mirror.Contents contents = new Mirror.Contents(state.entries(), state.position());
     private volatile boolean isClosed;
     private volatile Optional<Supplier<RuntimeException>> end = Optional.empty();
 
@@ -43,6 +45,22 @@ final class LocalCopy implements Source.Listener<WatchEvent> {
     State state() {
         requireOpen();
         return state;
+    }
+
+    /** Returns the entries with the last position at which they are known, or throws as {@link #requireOpen} does. */
+    Mirror.Contents contents() {
+        requireOpen();
+        return contents;
+    }
+
+    /** Returns the position of {@link #contents()}, also after the end. */
+    WatchPosition position() {
+        return contents.position();
+    }
+
+    /** The watch has delivered all events up to this position. Runs in order with them. */
+    void reached(WatchPosition position) {
+        contents = new Mirror.Contents(state.entries(), position);
     }
 
     /** Throws the reason if the copy is no longer updated. */
@@ -100,6 +118,7 @@ final class LocalCopy implements Source.Listener<WatchEvent> {
 
     private void change(State next) {
         state = next;
+        reached(next.position());
         listeners.forEach(Runnable::run);
     }
 

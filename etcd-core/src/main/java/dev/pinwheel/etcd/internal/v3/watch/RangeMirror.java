@@ -8,6 +8,7 @@ import dev.pinwheel.etcd.WatchPosition.ApiVersion;
 import dev.pinwheel.etcd.internal.engine.BackgroundWork;
 import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.observe.UnclosedResources;
+import dev.pinwheel.etcd.v3.kv.KeyRange;
 import dev.pinwheel.etcd.v3.kv.KeyValue;
 import dev.pinwheel.etcd.v3.watch.Mirror;
 import java.lang.ref.Reference;
@@ -47,6 +48,16 @@ final class RangeMirror implements Mirror {
     @Override
     public List<KeyValue> entries() {
         return copy.state().entries();
+    }
+
+    @Override
+    public List<KeyValue> entries(KeyRange part) {
+        return copy.state().entries().in(requireNonNull(part, "part"));
+    }
+
+    @Override
+    public Contents contents() {
+        return copy.contents();
     }
 
     @Override

@@ -1,6 +1,7 @@
 package dev.pinwheel.etcd.internal.v3.watch;
 
 import dev.pinwheel.etcd.Bytes;
+import dev.pinwheel.etcd.v3.kv.KeyRange;
 import dev.pinwheel.etcd.v3.kv.KeyValue;
 import dev.pinwheel.etcd.v3.watch.KeyChange;
 import dev.pinwheel.etcd.v3.watch.WatchEvent;
@@ -66,6 +67,20 @@ final class SortedEntries extends AbstractList<KeyValue> implements RandomAccess
         KeyValue[] block = blocks[blockOf(Arrays.asList(blocks), key)];
         int at = search(block, key);
         return at < 0 ? Optional.empty() : Optional.of(block[at]);
+    }
+
+    /** Returns a view of the entries in a range. */
+    List<KeyValue> in(KeyRange range) {
+        return subList(countBefore(range.start()), range.end().isEmpty() ? size() : countBefore(range.end()));
+    }
+
+    private int countBefore(Bytes key) {
+        if (blocks.length == 0) {
+            return 0;
+        }
+        int block = blockOf(Arrays.asList(blocks), key);
+        int at = search(blocks[block], key);
+        return starts[block] + (at < 0 ? -at - 1 : at);
     }
 
     /** Returns a copy with these puts and deletions. */

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pinwheel.etcd.Bytes;
 import dev.pinwheel.etcd.WatchPosition;
+import dev.pinwheel.etcd.v3.kv.KeyRange;
 import dev.pinwheel.etcd.v3.kv.KeyValue;
 import dev.pinwheel.etcd.v3.watch.WatchEvent;
 import java.util.ArrayList;
@@ -55,6 +56,16 @@ class SortedEntriesProperties {
         for (int i = 0; i < 100; i++) {
             Bytes key = entry(random, keys).keyBytes();
             assertThat(entries.find(key).orElse(null)).isSameAs(model.get(key));
+        }
+        for (int i = 0; i < 10; i++) {
+            Bytes key = entry(random, keys).keyBytes();
+            for (KeyRange part : List.of(KeyRange.prefix(key), new KeyRange(key, Bytes.utf8("")))) {
+                assertThat(entries.in(part))
+                        .isEqualTo(model.values().stream()
+                                .filter(entry -> part.contains(entry.keyBytes()))
+                                .toList());
+                assertThat(SortedEntries.NONE.in(part)).isEmpty();
+            }
         }
     }
 

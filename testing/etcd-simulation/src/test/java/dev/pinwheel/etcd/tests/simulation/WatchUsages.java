@@ -196,17 +196,16 @@ final class WatchUsages {
             write(actor)
                     .ifPresent(position -> actor.attempt(actor.begin("await", 1), () -> {
                         mirror.await(position);
-                        read.add(new Sight(
-                                mirror.entries(),
-                                position.revision(),
-                                actor.run.now().revision()));
+                        Mirror.Contents contents = mirror.contents();
+                        long revision = contents.position().revision();
+                        read.add(new Sight(contents.entries(), Math.max(position.revision(), revision), revision));
                     }));
             Duration until = actor.run.stage.now().plus(actor.holdingTime());
             do {
                 noteAge(actor, opening, range, mirror);
             } while (actor.run.now().isBefore(until)
                     && actor.rest(Trouble.min(Duration.ofSeconds(2), until.minus(actor.run.stage.now()))));
-            read.add(finalSight(actor, actor.call("entries", 1, mirror::entries)));
+            read.add(finalSight(actor, actor.call("entries", 1, () -> mirror.entries(range))));
             noteAge(actor, opening, range, mirror);
             heard.add(finalSight(actor, heard.get(heard.size() - 1).value()));
         }

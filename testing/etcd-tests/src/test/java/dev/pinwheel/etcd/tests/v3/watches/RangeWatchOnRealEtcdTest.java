@@ -237,6 +237,29 @@ class RangeWatchOnRealEtcdTest {
         thread.join();
     }
 
+    @Test // V5
+    void mirror_givesAPartOfItsRange_andThePositionOfItsEntries() {
+        try (EtcdClient client = V3Clients.builder().endpoints(etcd.endpoints()).build()) {
+            Kv kv = client.withNamespace("contents/").kv();
+            List.of("db/a", "web/a", "web/b", "web0").forEach(key -> kv.put(key, "1"));
+            try (Mirror mirror = kv.mirror(KeyRange.all())) {
+                WatchPosition elsewhere = client.kv().put("elsewhere", "1").position();
+                mirror.await(elsewhere);
+                Mirror.Contents contents = mirror.contents();
+                List<KeyValue> web = mirror.entries(KeyRange.prefix("web/"));
+                mirror.await(kv.put("web/c", "1").position());
+
+                assertThat(web).extracting(KeyValue::key).containsExactly("web/a", "web/b");
+                assertThat(mirror.entries(KeyRange.prefix("web/"))).hasSize(3);
+                assertThat(contents.entries()).hasSize(4);
+                assertThat(contents.position()).isEqualTo(elsewhere);
+                try (Watcher later = kv.watch(KeyRange.all(), WatchOptions.from(contents.position()))) {
+                    assertThat(((WatchEvent.Put) next(later)).key()).isEqualTo("web/c");
+                }
+            }
+        }
+    }
+
     @ParameterizedTest // V5
     @MethodSource("transports")
     void mirror_includesOwnWrites(String transport) {
