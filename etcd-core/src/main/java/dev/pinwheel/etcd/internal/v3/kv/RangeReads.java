@@ -52,6 +52,12 @@ record RangeReads(Calls calls, KvOperations operations, KeyRange range, Optional
                 : calls.start(operations.read(reads).map(both -> sum(both.get(0), both.get(1))));
     }
 
+    @Override
+    public CompletableFuture<Get.Result> atItsRevision(KeyValue entry) {
+        return calls.start(
+                operations.get(Get.range(KeyRange.key(entry.keyBytes())).atRevision(entry.modRevision())));
+    }
+
     private static Get.Result sum(Get.Result one, Get.Result other) {
         List<KeyValue> entries = new ArrayList<>(one.entries());
         entries.addAll(other.entries());

@@ -1,6 +1,7 @@
 package dev.pinwheel.etcd.internal.v3.watch;
 
 import dev.pinwheel.etcd.EtcdException;
+import dev.pinwheel.etcd.GapReason;
 import dev.pinwheel.etcd.WatchPosition;
 import dev.pinwheel.etcd.internal.engine.Steps;
 import dev.pinwheel.etcd.internal.observe.ClientEvents;
@@ -43,6 +44,7 @@ final class Watch implements EventSource {
     // Only steps use the fields below.
     private WatchState state;
     private WatchOptions optionsOfMember;
+    private int lossesAtStart; // See KnownHistory.losses.
     private boolean hasBegun;
     private boolean isBehind;
     private boolean isReloading;
@@ -103,6 +105,7 @@ final class Watch implements EventSource {
     private void begin(Runnable firstStep) {
         steps.add(() -> {
             withoutStream.behind();
+            lossesAtStart = watches.history().losses();
             watches.add(this);
             hasBegun = true;
             firstStep.run();
@@ -149,6 +152,16 @@ final class Watch implements EventSource {
             if (isSame.getAsBoolean() && state.task() instanceof WatchTask.Receive) {
                 isReloading = true;
                 advance(state.compacted());
+            }
+        });
+    }
+
+    /** Continues with a gap if the client has lost the history that this watch follows. */
+    void checkHistory() {
+        steps.add(() -> {
+            if (state.followsHistory() && lossesAtStart != watches.history().losses()) {
+                leaveMember();
+                advance(state.wentBack());
             }
         });
     }
@@ -224,6 +237,12 @@ final class Watch implements EventSource {
 
     private void found(RangeRead found) {
         reportGap();
+        if (state.task() instanceof WatchTask.Resync gap && gap.reason() != GapReason.HISTORY_CLEARED) {
+            watches.history().wentBackTo(found.position());
+        }
+        if (!state.followsHistory()) {
+            lossesAtStart = watches.history().losses();
+        }
         WatchStep step = state.read(found);
         if (state.task() instanceof WatchTask.Begin && step.events().isEmpty()) {
             backlog.moveTo(step.state().position());
@@ -244,6 +263,7 @@ final class Watch implements EventSource {
     }
 
     private void advance(WatchStep step) {
+        watches.history().received(step.events(), options.hasDeletes(), range.reader(), lossesAtStart);
         step.events().forEach(backlog::add);
         advance(step.state());
     }

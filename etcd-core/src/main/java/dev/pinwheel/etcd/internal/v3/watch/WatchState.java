@@ -81,7 +81,8 @@ record WatchState(WatchOptions options, String clusterId, long next, int deliver
         return position.revision() >= earlier.revision() && !differ(position.clusterId(), earlier.clusterId());
     }
 
-    private static boolean differ(String cluster, String other) {
+    /** Returns whether two ids are known to be those of different clusters. */
+    static boolean differ(String cluster, String other) {
         return !known(cluster).isEmpty() && !known(other).isEmpty() && !cluster.equals(other);
     }
 
@@ -182,6 +183,16 @@ record WatchState(WatchOptions options, String clusterId, long next, int deliver
     /** The cluster no longer has the changes that the watch needs. */
     WatchState compacted() {
         return lost(GapReason.HISTORY_CLEARED);
+    }
+
+    /** The cluster has another history than the one that the watch has followed. */
+    WatchState wentBack() {
+        return lost(GapReason.WENT_BACK);
+    }
+
+    /** Returns whether the watch goes on at its revision, and is not about to begin at another one. */
+    boolean followsHistory() {
+        return task instanceof WatchTask.Receive || task instanceof WatchTask.Verify;
     }
 
     private WatchState lost(GapReason reason) {

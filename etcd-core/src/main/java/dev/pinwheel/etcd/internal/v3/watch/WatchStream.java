@@ -71,6 +71,7 @@ final class WatchStream {
                 createNext();
             } else {
                 isOpening = true;
+                watches.history().streamBegins();
                 Duration pause = watches.pauseBeforeStream();
                 // A stream to a name would have to move as soon as the name's addresses are known.
                 streams.options().afterLookup(() -> after(pause, this::open));
@@ -205,6 +206,9 @@ final class WatchStream {
                 streams.ifUnreachable(open.endpoint(), () -> addStep(this::close));
             }
         });
+        if (hasResponded) {
+            watches.historyCheck().run();
+        }
         if (!isOwn && !hasEnded) {
             checkProgress();
         }

@@ -8,6 +8,7 @@ import dev.pinwheel.etcd.WatchPosition;
 import dev.pinwheel.etcd.WatchPosition.ApiVersion;
 import dev.pinwheel.etcd.internal.engine.Steps;
 import dev.pinwheel.etcd.v3.kv.Get;
+import dev.pinwheel.etcd.v3.kv.KeyValue;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -33,6 +34,11 @@ class RevisionReadsTest {
 
         @Override
         public CompletableFuture<Get.Result> modifiedAfter(long revision) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public CompletableFuture<Get.Result> atItsRevision(KeyValue entry) {
             throw new UnsupportedOperationException();
         }
 

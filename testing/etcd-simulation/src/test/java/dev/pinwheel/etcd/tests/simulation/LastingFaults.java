@@ -53,10 +53,11 @@ final class LastingFaults {
 
     static void restore(World world, Place at) {
         long revision = world.history().revision();
-        // The store soon catches up with a recent backup, and then no watch has to notice the restore.
+        // The store soon catches up with a recent backup, and then only a lost entry shows the restore.
         boolean isOld = at.variant() % 16 >= 8;
         world.cluster().restore(Math.max(1, isOld ? revision / 4 : revision - at.variant() % 8));
         at.run().journal.restored = at.run().now();
+        at.run().journal.note(new RestoreRules.Restore(revision));
         at.run().after(TIME_TO_NOTICE_A_RESTORE, () -> {});
     }
 

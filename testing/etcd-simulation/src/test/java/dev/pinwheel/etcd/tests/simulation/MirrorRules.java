@@ -80,6 +80,8 @@ final class MirrorRules {
                             && (isOneStep
                                     || judge.allows(
                                             Allowance.COMPACTED_CHANGE, past.compactedAt(call.moment()) > before)
+                                    || judge.allows(
+                                            Allowance.UNNOTICED_RESTORE, RestoreRules.mayNoticeAt(judge, call.moment()))
                                     || judge.allows(Allowance.SLOW_LISTENER, mayBeFull(past, listening, index))
                                     || judge.allows(Allowance.STUCK_MIRROR, wasStuck(past, listening, before, call))),
                     WATCHES_ARE_COMPLETE,

@@ -11,10 +11,48 @@ import java.util.List;
 
 /**
  * Checks that watches and mirrors notice a restore (V4). They can if they had seen a revision that the restored store
- * does not reach again until the recovery.
+ * does not reach again until the recovery, or an entry that the backup lacks (V4.4).
  */
 final class RestoreRules {
+    /** A restore of a store that had this revision. */
+    record Restore(long before) {}
+
     private RestoreRules() {}
+
+    /** Returns whether a client may only now notice a restore. All its watches then have a gap, also the new ones. */
+    static boolean mayNoticeAt(Judge judge, Moment moment) {
+        return !moment.isBefore(judge.journal.restored) && moment.isBefore(judge.journal.releasing);
+    }
+
+    /**
+     * Returns whether a client that had received an entry of this revision must notice the restore. Its newest entry is
+     * then lost, too. But the client needs the right to read it, at a revision that the store has reached and kept.
+     */
+    private static boolean showsRestore(Judge judge, long entryRevision) {
+        Journal journal = judge.journal;
+        List<Restore> restores = journal.notes(Restore.class);
+        return restores.size() == 1
+                && entryRevision > journal.restored.revision()
+                && journal.recovered.revision() >= restores.get(0).before()
+                && judge.past.compactedAt(journal.releasing) <= entryRevision
+                && journal.disturbances.stream().noneMatch(one -> one.kind() == Disturbance.Kind.NO_RIGHTS);
+    }
+
+    /** Returns the revision of the newest entry in a delivery that certainly was in the store; 0 for none. */
+    private static long entryRevision(Watched watch, Delivery delivery) {
+        WatchEvent event = delivery.event().orElse(null);
+        if (event instanceof WatchEvent.Snapshot snapshot) {
+            return newestRevision(snapshot.entries());
+        }
+        boolean isStored = event instanceof WatchEvent.Put put
+                && watch.options.hasDeletes()
+                && put.entry().modRevision() == put.position().revision();
+        return isStored ? event.position().revision() : 0;
+    }
+
+    private static long newestRevision(List<KeyValue> entries) {
+        return entries.stream().mapToLong(KeyValue::modRevision).max().orElse(0);
+    }
 
     static void check(Judge judge) {
         if (judge.journal.restored.hasCome()) {
@@ -31,11 +69,17 @@ final class RestoreRules {
                 .filter(delivery -> delivery.moment().isBefore(journal.restored))
                 .mapToLong(Delivery::position)
                 .reduce(0, (earlier, later) -> later);
+        long newestEntry = watch.deliveries.stream()
+                .filter(delivery -> delivery.moment().isBefore(journal.restored))
+                .mapToLong(delivery -> entryRevision(watch, delivery))
+                .max()
+                .orElse(0);
+        boolean mustNotice = seen > journal.recovered.revision() || showsRestore(judge, newestEntry);
         boolean hasSnapshot = watch.deliveries.stream()
                 .filter(delivery -> !delivery.moment().isBefore(journal.restored))
                 .anyMatch(delivery -> delivery.event().orElse(null) instanceof WatchEvent.Snapshot);
         judge.require(
-                seen <= journal.recovered.revision() || hasSnapshot || !journal.lasted(watch.opening, watch.closing),
+                !mustNotice || hasSnapshot || !journal.lasted(watch.opening, watch.closing),
                 WATCHES_ARE_COMPLETE,
                 "a watch reports no gap after a restore",
                 watch,
@@ -48,15 +92,12 @@ final class RestoreRules {
                 .filter(told ->
                         told.opening().equals(last.opening()) && told.moment().isBefore(journal.restored))
                 .reduce((earlier, later) -> later)
-                .map(Age::entries)
-                .orElse(List.of())
-                .stream()
-                .mapToLong(KeyValue::modRevision)
-                .max()
-                .orElse(0);
+                .map(told -> newestRevision(told.entries()))
+                .orElse(0L);
+        boolean mustNotice = seen > journal.recovered.revision() || showsRestore(judge, seen);
         Past past = judge.pastOf(last.opening());
         judge.require(
-                seen <= journal.recovered.revision()
+                !mustNotice
                         || past.between(
                                         journal.current.revision(),
                                         last.moment().revision())

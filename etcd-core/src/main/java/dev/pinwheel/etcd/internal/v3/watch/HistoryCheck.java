@@ -1,0 +1,59 @@
+package dev.pinwheel.etcd.internal.v3.watch;
+
+import dev.pinwheel.etcd.EtcdException;
+import dev.pinwheel.etcd.RefusedException;
+import dev.pinwheel.etcd.internal.runtime.Futures;
+import dev.pinwheel.etcd.internal.v3.Refusals;
+import dev.pinwheel.etcd.internal.v3.watch.KnownHistory.Sample;
+import dev.pinwheel.etcd.v3.kv.Get;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/** Reads the entries that {@link KnownHistory} doubts, one at a time. No event waits for these reads. Thread-safe. */
+final class HistoryCheck {
+    private final KnownHistory history;
+    private final AtomicBoolean isReading = new AtomicBoolean();
+
+    HistoryCheck(KnownHistory history) {
+        this.history = history;
+    }
+
+    /** Starts a read if an entry is in doubt. If etcd does not answer it, the next call tries again. */
+    void run() {
+        history.doubted().ifPresent(sample -> {
+            if (!isReading.getAndSet(true)) {
+                read(sample);
+            }
+        });
+    }
+
+    private void read(Sample sample) {
+        Futures.whenDone(Futures.start(() -> sample.reader().atItsRevision(sample.entry())), (found, failure) -> {
+            isReading.set(false);
+            if (failure == null) {
+                compare(sample, found);
+            } else {
+                failed(sample, failure);
+            }
+        });
+    }
+
+    private void compare(Sample sample, Get.Result found) {
+        if (found.first().equals(Optional.of(sample.entry()))) {
+            history.accept(sample);
+        } else if (found.header().revision() >= sample.revision()) { // A store that is not there yet proves nothing.
+            history.missed(sample, found.position());
+        }
+    }
+
+    private void failed(Sample sample, Throwable failure) {
+        if (!(failure instanceof EtcdException known)) {
+            history.forget();
+            Futures.log(failure);
+        } else if (Refusals.is(known, RefusedException.Reason.COMPACTED)) {
+            history.accept(sample);
+        } else if (WatchExceptions.isFinal(known)) {
+            history.forget();
+        }
+    }
+}

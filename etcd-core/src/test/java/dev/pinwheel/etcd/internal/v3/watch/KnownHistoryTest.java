@@ -1,0 +1,90 @@
+package dev.pinwheel.etcd.internal.v3.watch;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pinwheel.etcd.Bytes;
+import dev.pinwheel.etcd.WatchPosition;
+import dev.pinwheel.etcd.internal.v3.watch.KnownHistory.Sample;
+import dev.pinwheel.etcd.v3.kv.KeyValue;
+import dev.pinwheel.etcd.v3.watch.WatchEvent;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+/** Which entry the client reads after a reconnection, and what follows from the response (V4.4). */
+class KnownHistoryTest {
+    private int notices;
+    private final KnownHistory history = new KnownHistory(() -> notices++);
+
+    private static WatchPosition at(String cluster, long revision) {
+        return new WatchPosition(WatchPosition.ApiVersion.V3, cluster, revision);
+    }
+
+    private static WatchEvent put(long revision, long position) {
+        KeyValue entry = new KeyValue(Bytes.utf8("a"), Bytes.utf8("1"), revision, revision, 1, 0);
+        return new WatchEvent.Put(entry, Optional.empty(), at("7", position));
+    }
+
+    private Sample doubtedAfterPut(long revision) {
+        history.received(List.of(put(revision, revision)), true, null, 0);
+        history.streamBegins();
+        return history.doubted().orElseThrow();
+    }
+
+    @Test
+    void putThatItsTransactionMayHaveDeleted_isNotRead() {
+        WatchEvent deletion = new WatchEvent.Delete(Bytes.utf8("a"), 6, Optional.empty(), at("7", 6));
+        history.received(List.of(put(5, 5), put(6, 5), deletion), true, null, 0);
+        history.received(List.of(put(7, 7)), false, null, 0);
+        history.streamBegins();
+
+        assertThat(history.doubted()).map(Sample::revision).contains(5L);
+    }
+
+    @Test
+    void secondStreamBeforeTheResponse_hasItsEntryReadNext() {
+        Sample first = doubtedAfterPut(5);
+        assertThat(doubtedAfterPut(6)).isEqualTo(first);
+
+        history.accept(first);
+        assertThat(history.doubted()).map(Sample::revision).contains(6L);
+        history.accept(history.doubted().orElseThrow());
+
+        assertThat(history.doubted()).isEmpty();
+        assertThat(notices).isZero();
+    }
+
+    @Test
+    void lostHistory_isReportedOnce_andItsLateEventsAreNotRemembered() {
+        Sample sample = doubtedAfterPut(5);
+
+        history.missed(sample, at("7", 9));
+        history.missed(sample, at("7", 9));
+        history.received(List.of(put(6, 6)), true, null, 0);
+        history.streamBegins();
+
+        assertThat(notices).isOne();
+        assertThat(history.doubted()).isEmpty();
+    }
+
+    @Test
+    void watchThatStartsInTheFuture_isNoGapForOthers() {
+        Sample sample = doubtedAfterPut(5);
+
+        history.wentBackTo(at("7", 5));
+
+        assertThat(notices).isZero();
+        assertThat(history.doubted()).contains(sample);
+    }
+
+    @Test
+    void otherCluster_isLeftToEachWatch() {
+        doubtedAfterPut(5);
+
+        history.wentBackTo(at("8", 9));
+        history.streamBegins();
+
+        assertThat(notices).isZero();
+        assertThat(history.doubted()).isEmpty();
+    }
+}
