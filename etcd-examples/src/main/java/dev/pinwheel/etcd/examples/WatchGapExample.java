@@ -1,0 +1,40 @@
+package dev.pinwheel.etcd.examples;
+
+import dev.pinwheel.etcd.WatchGapException;
+import dev.pinwheel.etcd.v3.EtcdClient;
+import dev.pinwheel.etcd.v3.kv.KeyRange;
+import dev.pinwheel.etcd.v3.watch.WatchEvent;
+import dev.pinwheel.etcd.v3.watch.WatchOptions;
+import dev.pinwheel.etcd.v3.watch.Watcher;
+import java.util.Map;
+
+/** The example of docs/programming/watches.md for gaps, word for word; a test compares the two and runs this. */
+public final class WatchGapExample {
+    private WatchGapExample() {}
+
+    /**
+     * Removes changed keys from a cache, until its thread is interrupted.
+     *
+     * @param etcd a client
+     * @param cache values by their keys
+     */
+    public static void invalidate(EtcdClient etcd, Map<String, String> cache) {
+        // watches.md begins
+        WatchOptions options = WatchOptions.fromNow();
+        while (true) {
+            try (Watcher watcher = etcd.kv().watch(KeyRange.prefix("users/"), options)) {
+                for (WatchEvent event : watcher) {
+                    if (event instanceof WatchEvent.Put put) {
+                        cache.remove(put.key());
+                    } else if (event instanceof WatchEvent.Delete delete) {
+                        cache.remove(delete.key());
+                    }
+                }
+            } catch (WatchGapException gap) {
+                cache.clear();
+                options = WatchOptions.from(gap.position());
+            }
+        }
+        // watches.md ends
+    }
+}
