@@ -24,7 +24,7 @@ record RangeReads(Calls calls, KvOperations operations, KeyRange range, Optional
 
     /** Returns what a watch of the range needs. */
     static WatchedRange of(KeyRange range, Calls calls, KvOperations operations, Optional<KeyRange> hidden) {
-        RangeReads reads = new RangeReads(calls.onEngine(), operations, range, hidden);
+        RangeReads reads = new RangeReads(calls, operations, range, hidden);
         return new WatchedRange(range, operations.namespace(), reads, hidden);
     }
 
@@ -35,7 +35,7 @@ record RangeReads(Calls calls, KvOperations operations, KeyRange range, Optional
 
     @Override
     public CompletableFuture<RangeRead> start(boolean withEntries) {
-        return calls.start(read(withEntries));
+        return start(read(withEntries));
     }
 
     @Override
@@ -48,14 +48,18 @@ record RangeReads(Calls calls, KvOperations operations, KeyRange range, Optional
                         .limit(1))
                 .toArray(Get[]::new);
         return reads.length == 1
-                ? calls.start(operations.get(reads[0]))
-                : calls.start(operations.read(reads).map(both -> sum(both.get(0), both.get(1))));
+                ? start(operations.get(reads[0]))
+                : start(operations.read(reads).map(both -> sum(both.get(0), both.get(1))));
     }
 
     @Override
     public CompletableFuture<Get.Result> atItsRevision(KeyValue entry) {
-        return calls.start(
+        return start(
                 operations.get(Get.range(KeyRange.key(entry.keyBytes())).atRevision(entry.modRevision())));
+    }
+
+    private <T> CompletableFuture<T> start(Steps<T> read) {
+        return calls.onEngine().start(read);
     }
 
     private static Get.Result sum(Get.Result one, Get.Result other) {

@@ -5,7 +5,7 @@ import dev.pinwheel.etcd.internal.runtime.Timer;
 import dev.pinwheel.etcd.internal.v3.wire.LeaseMessages.Renewal;
 import java.net.URI;
 import java.time.Duration;
-import java.util.HashSet;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -31,9 +31,9 @@ public final class KeptLease {
     private volatile boolean isIdle;
 
     // This object's monitor guards the fields below. Nothing that can block is called while it is held.
-    private final Set<URI> tried = new HashSet<>(); // Since the last answer.
-    private final Set<CompletableFuture<String>> holders = new LinkedHashSet<>();
-    private final Set<Consumer<String>> followers = new LinkedHashSet<>();
+    private final Set<CompletableFuture<String>> holders = new LinkedHashSet<>(2);
+    private final Set<Consumer<String>> followers = new LinkedHashSet<>(2);
+    private final List<URI> tried = new ArrayList<>(0); // Since the last answer.
     private LeaseTiming timing;
     private Timer.Task next = Timer.Task.NEVER;
     private String refusal = "";

@@ -25,7 +25,7 @@ final class Backlog {
 
     private final ClientRuntime runtime;
     private final Source.Listener<WatchEvent> listener;
-    private final Queue<Waiting> events = new ArrayDeque<>();
+    private final Queue<Waiting> events = new ArrayDeque<>(1); // Most events are delivered at once.
     private final WatchLag lag;
     private long wanted;
     private final AtomicLong bytes = new AtomicLong();

@@ -46,7 +46,7 @@ final class WatchGroups {
         private final long id;
         private final long number;
         private final boolean mayShare;
-        private final Set<MemberWatch> watches = new LinkedHashSet<>(2);
+        private Set<MemberWatch> watches;
         private Remainder remainder;
         private boolean isReceiving;
 
@@ -55,7 +55,14 @@ final class WatchGroups {
             this.number = number;
             this.mayShare = mayShare;
             this.remainder = first.remainder();
-            watches.add(first);
+            this.watches = Set.of(first); // Most groups stay alone, and this set is much smaller than one that can grow.
+        }
+
+        private void add(MemberWatch one) {
+            if (watches.size() == 1) {
+                watches = new LinkedHashSet<>(watches);
+            }
+            watches.add(one);
         }
     }
 
@@ -121,7 +128,7 @@ final class WatchGroups {
     private long merge(Group leaving, Group staying) {
         for (MemberWatch one : removeGroup(leaving.id)) {
             one.servedBy(staying.id);
-            staying.watches.add(one);
+            staying.add(one);
         }
         byRemainder.put(staying.remainder, staying);
         return leaving.id;
@@ -130,9 +137,14 @@ final class WatchGroups {
     /** Removes a watch. Returns whether it was the last of its group, so that the member should cancel its id. */
     synchronized boolean remove(MemberWatch one) {
         Group group = byId.get(one.id());
-        boolean wasLast = group != null && group.watches.remove(one) && group.watches.isEmpty();
+        if (group == null || !group.watches.contains(one)) {
+            return false;
+        }
+        boolean wasLast = group.watches.size() == 1;
         if (wasLast) {
             removeGroup(one.id());
+        } else {
+            group.watches.remove(one);
         }
         return wasLast;
     }
