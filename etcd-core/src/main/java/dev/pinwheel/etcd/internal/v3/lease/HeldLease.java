@@ -19,7 +19,7 @@ public final class HeldLease implements Lease {
 
     /** Returns the step that grants a lease for the application. */
     public static Steps<Lease> grant(LeaseServices services, Calls calls, Duration ttl) {
-        Throwable here = new Throwable("granted here");
+        Throwable here = services.leases().traces().here();
         return services.leases().grantFor(calls, ttl, lease -> new HeldLease(services, calls, lease, here));
     }
 

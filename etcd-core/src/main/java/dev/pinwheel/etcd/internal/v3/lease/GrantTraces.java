@@ -1,0 +1,26 @@
+package dev.pinwheel.etcd.internal.v3.lease;
+
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Records where the application grants leases, for the report of one that it has not closed. A stack trace takes more
+ * memory than its lease, so leases that are granted in a loop share one. Thread-safe.
+ */
+final class GrantTraces {
+    private record Trace(List<StackTraceElement> frames, Throwable grantedHere) {}
+
+    private volatile @Nullable Trace last;
+
+    /** Returns the stack trace of the calling thread. */
+    Throwable here() {
+        // The frames come from another throwable, because one that was asked for them keeps them, too.
+        List<StackTraceElement> frames = List.of(new Throwable().getStackTrace());
+        Trace trace = last;
+        if (trace == null || !trace.frames().equals(frames)) {
+            trace = new Trace(frames, new Throwable("granted here"));
+            last = trace;
+        }
+        return trace.grantedHere();
+    }
+}
