@@ -46,7 +46,9 @@ public interface Mirror extends AutoCloseable {
      */
     default List<KeyValue> entries(KeyRange part) {
         requireNonNull(part, "part");
-        return entries().stream().filter(entry -> part.contains(entry.keyBytes())).toList();
+        return entries().stream()
+                .filter(entry -> part.contains(entry.keyBytes()))
+                .toList();
     }
 
     /**

@@ -54,8 +54,7 @@ record RangeReads(Calls calls, KvOperations operations, KeyRange range, Optional
 
     @Override
     public CompletableFuture<Get.Result> atItsRevision(KeyValue entry) {
-        return start(
-                operations.get(Get.range(KeyRange.key(entry.keyBytes())).atRevision(entry.modRevision())));
+        return start(operations.get(Get.range(KeyRange.key(entry.keyBytes())).atRevision(entry.modRevision())));
     }
 
     private <T> CompletableFuture<T> start(Steps<T> read) {

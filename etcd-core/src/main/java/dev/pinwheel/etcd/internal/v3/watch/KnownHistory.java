@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe.
  *
  * <p>A cluster that was restored, or has started again empty, keeps its id and soon passes its old revision. So the
- * client remembers the newest entry that a watch has received. Each new stream puts that entry in doubt, until a read at
- * the entry's revision has been answered. If the read finds something else, the history is lost.
+ * client remembers the newest entry that a watch has received. Each new stream puts that entry in doubt, until a read
+ * at the entry's revision has been answered. If the read finds something else, the history is lost.
  */
 final class KnownHistory {
     private final Runnable whenLost;
@@ -68,7 +68,9 @@ final class KnownHistory {
         }
     }
 
-    /** A transaction can delete the key that it has put. So a put counts only if it is the last change of its revision. */
+    /**
+     * A transaction can delete the key that it has put. So a put counts only if it is the last change of its revision.
+     */
     private static Optional<KeyValue> storedEntry(WatchEvent event, boolean hasDeletes) {
         if (event instanceof WatchEvent.Snapshot snapshot) {
             return snapshot.entries().stream().max(Comparator.comparingLong(KeyValue::modRevision));

@@ -3,7 +3,7 @@ package dev.pinwheel.etcd.internal.v3.watch;
 import dev.pinwheel.etcd.internal.v3.wire.WatchRequests;
 import dev.pinwheel.etcd.v3.watch.WatchOptions;
 
-/** What a watch requests of a member, on one stream. Thread-safe. */
+/** What a watch requests of a member, on one stream. Not final, so that a test can count steps. Thread-safe. */
 class MemberWatch {
     /** A member sends the changes of at most so many revisions at a time. */
     private static final int REVISIONS_OF_A_RESPONSE = 1000;

@@ -55,7 +55,8 @@ final class WatchGroups {
             this.number = number;
             this.mayShare = mayShare;
             this.remainder = first.remainder();
-            this.watches = Set.of(first); // Most groups stay alone, and this set is much smaller than one that can grow.
+            this.watches =
+                    Set.of(first); // Most groups stay alone, and this set is much smaller than one that can grow.
         }
 
         private void add(MemberWatch one) {

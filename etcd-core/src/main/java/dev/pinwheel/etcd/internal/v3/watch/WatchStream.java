@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
  * Carries any number of watches, or one that is slow. Sends their requests; {@link WatchResponses} reads the responses.
  * Ends when unused for some seconds. Thread-safe.
  *
- * <p>All steps run on the {@linkplain Watches#timer() timer of the watches}. So the requests for watches and for reports
- * leave in the order in which they are counted, and no other thread has to work for all watches of a stream.
+ * <p>All steps run on the {@linkplain Watches#timer() timer of the watches}. So the requests for watches and for
+ * reports leave in the order in which they are counted, and no other thread has to work for all watches of a stream.
  */
 final class WatchStream {
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(5);

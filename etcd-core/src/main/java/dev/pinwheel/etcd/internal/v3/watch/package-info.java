@@ -5,7 +5,8 @@
  * {@link dev.pinwheel.etcd.internal.v3.watch.Watch} does it, and holds the events that its listener has not taken. All
  * watches of a client share a {@link dev.pinwheel.etcd.internal.v3.watch.WatchStream}, apart from those that are too
  * slow for it. {@link dev.pinwheel.etcd.internal.v3.watch.WatchGroups} decides which of them also share a watch at the
- * member.
+ * member. {@link dev.pinwheel.etcd.internal.v3.watch.KnownHistory} decides whether a new stream still leads to the
+ * history that they have followed.
  *
  * <p>A watch knows {@code next}, the first revision of which a change may not have been delivered. These rules decide
  * when it moves:

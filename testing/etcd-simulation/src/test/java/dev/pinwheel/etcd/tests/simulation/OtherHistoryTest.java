@@ -1,6 +1,5 @@
 package dev.pinwheel.etcd.tests.simulation;
 
-import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -43,7 +42,9 @@ class OtherHistoryTest {
             fill(world, prefix, "2", 5);
             world.sleep(ofSeconds(10));
 
-            assertThat(mirror.entries()).hasSize(5).isEqualTo(kv.get(Get.range(ROUTES)).entries());
+            assertThat(mirror.entries())
+                    .hasSize(5)
+                    .isEqualTo(kv.get(Get.range(ROUTES)).entries());
             assertWentBack(quiet);
         });
     }

@@ -8,12 +8,15 @@ import dev.pinwheel.etcd.tests.simulation.Journal.Watched;
 import dev.pinwheel.etcd.v3.kv.KeyValue;
 import dev.pinwheel.etcd.v3.watch.WatchEvent;
 import java.util.List;
+import java.util.Set;
 
 /**
  * Checks that watches and mirrors notice a restore (V4). They can if they had seen a revision that the restored store
  * does not reach again until the recovery, or an entry that the backup lacks (V4.4).
  */
 final class RestoreRules {
+    private static final Set<Disturbance.Kind> REFUSALS = Set.of(Disturbance.Kind.NO_RIGHTS, Disturbance.Kind.STRANGER);
+
     /** A restore of a store that had this revision. */
     record Restore(long before) {}
 
@@ -35,7 +38,7 @@ final class RestoreRules {
                 && entryRevision > journal.restored.revision()
                 && journal.recovered.revision() >= restores.get(0).before()
                 && judge.past.compactedAt(journal.releasing) <= entryRevision
-                && journal.disturbances.stream().noneMatch(one -> one.kind() == Disturbance.Kind.NO_RIGHTS);
+                && journal.disturbances.stream().map(Disturbance::kind).noneMatch(REFUSALS::contains);
     }
 
     /** Returns the revision of the newest entry in a delivery that certainly was in the store; 0 for none. */

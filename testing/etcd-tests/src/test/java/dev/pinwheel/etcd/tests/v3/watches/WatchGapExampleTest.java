@@ -34,7 +34,8 @@ class WatchGapExampleTest {
 
                 cluster.members().get(2).kill();
                 others.kv().put("users/c", "new");
-                others.maintenance().compact(others.kv().put("other", "1").header().revision());
+                others.maintenance()
+                        .compact(others.kv().put("other", "1").header().revision());
                 cluster.members().get(2).restart();
                 await().until(cache::isEmpty);
 

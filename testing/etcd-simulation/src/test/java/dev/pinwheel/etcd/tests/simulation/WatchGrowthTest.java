@@ -20,7 +20,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** What a client needs for its watches must not grow without a limit, nor be taken from its other work. */
-class ManyWatchesTest {
+class WatchGrowthTest {
     private static final String WATCH = "Watch/Watch";
 
     @Test // V2.10
@@ -58,9 +58,11 @@ class ManyWatchesTest {
             world.keep(client.kv().watch(KeyRange.key("leader")));
             List<Watcher> slow = pausedWatchers(world, client, 10);
 
-            slow.forEach(ManyWatchesTest::takeAll);
+            slow.forEach(WatchGrowthTest::takeAll);
 
-            assertThat(streams(world)).as("one for the others, eight own ones, and one for the rest").isEqualTo(10);
+            assertThat(streams(world))
+                    .as("one for the others, eight own ones, and one for the rest")
+                    .isEqualTo(10);
         });
     }
 
