@@ -1,8 +1,8 @@
 package dev.pinwheel.etcd.internal.v3.watch;
 
 import dev.pinwheel.etcd.EtcdException;
+import dev.pinwheel.etcd.GapReason;
 import dev.pinwheel.etcd.WatchPosition;
-import dev.pinwheel.etcd.internal.engine.Environment;
 import dev.pinwheel.etcd.internal.engine.Steps;
 import dev.pinwheel.etcd.internal.observe.ClientEvents;
 import dev.pinwheel.etcd.internal.observe.WatchLag;
@@ -44,6 +44,7 @@ final class Watch implements EventSource {
     // Only steps use the fields below.
     private WatchState state;
     private WatchOptions optionsOfMember;
+    private int lossesAtStart; // See KnownHistory.losses.
     private boolean hasBegun;
     private boolean isBehind;
     private boolean isReloading;
@@ -104,6 +105,7 @@ final class Watch implements EventSource {
     private void begin(Runnable firstStep) {
         steps.add(() -> {
             withoutStream.behind();
+            lossesAtStart = watches.history().losses();
             watches.add(this);
             hasBegun = true;
             firstStep.run();
@@ -154,6 +156,16 @@ final class Watch implements EventSource {
         });
     }
 
+    /** Continues with a gap if the client has lost the history that this watch follows. */
+    void checkHistory() {
+        steps.add(() -> {
+            if (state.followsHistory() && lossesAtStart != watches.history().losses()) {
+                leaveMember();
+                advance(state.wentBack());
+            }
+        });
+    }
+
     @Override
     public void request(int events) {
         steps.add(() -> {
@@ -183,8 +195,7 @@ final class Watch implements EventSource {
         if (!hasBegun || !steps.isIdle() || (canWait && !backlog.isEmpty())) {
             return;
         }
-        Environment environment = watches.environment();
-        steps.pause(environment.timer(), state.pause(environment.random()), () -> begin(state.task()));
+        steps.pause(watches.timer(), state.pause(watches.environment().random()), () -> begin(state.task()));
     }
 
     private void begin(WatchTask task) {
@@ -226,6 +237,12 @@ final class Watch implements EventSource {
 
     private void found(RangeRead found) {
         reportGap();
+        if (state.task() instanceof WatchTask.Resync gap && gap.reason() != GapReason.HISTORY_CLEARED) {
+            watches.history().wentBackTo(found.position());
+        }
+        if (!state.followsHistory()) {
+            lossesAtStart = watches.history().losses();
+        }
         WatchStep step = state.read(found);
         if (state.task() instanceof WatchTask.Begin && step.events().isEmpty()) {
             backlog.moveTo(step.state().position());
@@ -246,6 +263,7 @@ final class Watch implements EventSource {
     }
 
     private void advance(WatchStep step) {
+        watches.history().received(step.events(), options.hasDeletes(), range.reader(), lossesAtStart);
         step.events().forEach(backlog::add);
         advance(step.state());
     }

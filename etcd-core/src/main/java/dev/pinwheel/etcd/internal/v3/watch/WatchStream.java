@@ -1,7 +1,6 @@
 package dev.pinwheel.etcd.internal.v3.watch;
 
 import dev.pinwheel.etcd.internal.runtime.Futures;
-import dev.pinwheel.etcd.internal.runtime.Mailbox;
 import dev.pinwheel.etcd.internal.v3.GrpcStream;
 import dev.pinwheel.etcd.internal.v3.GrpcStreams;
 import dev.pinwheel.etcd.internal.v3.wire.WatchRequests;
@@ -12,6 +11,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Carries any number of watches, or one that is slow. Sends their requests; {@link WatchResponses} reads the responses.
  * Ends when unused for some seconds. Thread-safe.
+ *
+ * <p>All steps run on the {@linkplain Watches#timer() timer of the watches}. So the requests for watches and for
+ * reports leave in the order in which they are counted, and no other thread has to work for all watches of a stream.
  */
 final class WatchStream {
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(5);
@@ -21,26 +23,24 @@ final class WatchStream {
     private final Watches watches;
     private final GrpcStreams streams;
     private final boolean isOwn;
-    private final Runnable whenEnded;
+    private final Consumer<WatchStream> whenEnded;
     private final ProgressReports<Long> reports = new ProgressReports<>();
     private final WatchGroups groups = new WatchGroups(reports);
     private final MemberWatches members = new MemberWatches(reports, groups);
     private final WatchResponses responses;
 
-    /** Requests for watches and for reports have to leave in the order in which they are counted. */
-    private final Mailbox requests = new Mailbox(this::onInternalError);
-
     private volatile @Nullable GrpcStream stream;
     private volatile MemberVersion version = MemberVersion.UNKNOWN;
     private volatile boolean isRetired;
 
-    // Only tasks of the serial executor use the fields below.
+    // Only steps use the fields below.
     private boolean isOpening;
     private boolean hasBegun;
     private boolean hasEnded;
+    private boolean hasResumedWatch;
     private int silentChecks;
 
-    private WatchStream(Watches watches, GrpcStreams streams, boolean isOwn, Runnable whenEnded) {
+    private WatchStream(Watches watches, GrpcStreams streams, boolean isOwn, Consumer<WatchStream> whenEnded) {
         this.watches = watches;
         this.streams = streams;
         this.isOwn = isOwn;
@@ -49,27 +49,29 @@ final class WatchStream {
     }
 
     /** A stream for many watches. The member sends as fast as it can. The first watch opens the stream. */
-    static WatchStream shared(Watches watches, GrpcStreams streams) {
-        return new WatchStream(watches, streams, false, () -> {});
+    static WatchStream shared(Watches watches, GrpcStreams streams, Consumer<WatchStream> whenEnded) {
+        return new WatchStream(watches, streams, false, whenEnded);
     }
 
     /** A stream for one slow watch. The member sends only what the watch has room for. */
-    static WatchStream ofSlowWatch(Watches watches, GrpcStreams streams, Runnable whenEnded) {
+    static WatchStream ofSlowWatch(Watches watches, GrpcStreams streams, Consumer<WatchStream> whenEnded) {
         return new WatchStream(watches, streams, true, whenEnded);
     }
 
     /** Asks the member to begin a watch. */
     void create(MemberWatch one) {
-        requests.execute(() -> {
+        addStep(() -> {
             if (hasEnded) {
                 one.watch().interrupted(one);
                 return;
             }
             members.add(one);
+            hasResumedWatch |= one.watch().isResumed();
             if (isOpening) {
                 createNext();
             } else {
                 isOpening = true;
+                watches.history().streamBegins();
                 Duration pause = watches.pauseBeforeStream();
                 // A stream to a name would have to move as soon as the name's addresses are known.
                 streams.options().afterLookup(() -> after(pause, this::open));
@@ -117,14 +119,14 @@ final class WatchStream {
 
     /** Sends the requests that have waited for a response to others. */
     void createMore() {
-        requests.execute(this::createNext);
+        addStep(this::createNext);
     }
 
     private void createNext() {
         if (!hasBegun) {
             return;
         }
-        if (watches.proxy().isUnknown() && members.hasResumedWatch()) {
+        if (watches.proxy().isUnknown() && hasResumedWatch) {
             ping(); // The refusal shows whether the server is a proxy.
         }
         for (MemberWatch one : members.next()) {
@@ -168,14 +170,14 @@ final class WatchStream {
     void cancel(MemberWatch one) {
         one.cancelled();
         if (isOwn) {
-            requests.execute(this::close); // The member may be waiting until the client reads.
+            addStep(this::close); // The member may be waiting until the client reads.
         } else if (groups.remove(one)) {
             cancel(one.id());
         }
     }
 
     void cancel(long id) {
-        requests.execute(() -> ifOpen(open -> open.send(WatchRequests.cancel(id))));
+        addStep(() -> ifOpen(open -> open.send(WatchRequests.cancel(id))));
     }
 
     /**
@@ -183,7 +185,7 @@ final class WatchStream {
      * respond.
      */
     boolean requestProgress(MemberWatch one, long revision) {
-        requests.execute(() -> {
+        addStep(() -> {
             if (reports.request(one.id(), revision)) {
                 ifOpen(open -> open.send(WatchRequests.progress()));
             }
@@ -201,9 +203,12 @@ final class WatchStream {
                 close();
             } else if (!hasResponded) {
                 ping();
-                streams.ifUnreachable(open.endpoint(), () -> requests.execute(this::close));
+                streams.ifUnreachable(open.endpoint(), () -> addStep(this::close));
             }
         });
+        if (hasResponded) {
+            watches.historyCheck().run();
+        }
         if (!isOwn && !hasEnded) {
             checkProgress();
         }
@@ -223,18 +228,18 @@ final class WatchStream {
         }
     }
 
-    /** Runs a step in order with the requests, unless the stream has ended by then. */
+    /** Runs a step after those that were added before, also if the stream has ended. */
+    private void addStep(Runnable step) {
+        watches.timer().after(Duration.ZERO, () -> Futures.guard(step, this::onInternalError));
+    }
+
+    /** Runs a step after a pause, unless the stream has ended by then. */
     private void after(Duration pause, Runnable step) {
-        Runnable inOrder = () -> requests.execute(() -> {
+        watches.timer().after(pause, () -> {
             if (!hasEnded) {
-                step.run();
+                Futures.guard(step, this::onInternalError);
             }
         });
-        if (pause.isZero()) {
-            inOrder.run();
-        } else {
-            streams.options().timer().after(pause, inOrder);
-        }
     }
 
     void ifOpen(Consumer<GrpcStream> action) {
@@ -253,13 +258,17 @@ final class WatchStream {
         return isRetired;
     }
 
+    /** Takes no new watches, and goes on with those that it has. */
     void retire() {
         isRetired = true;
+        if (!isOwn) {
+            after(Duration.ZERO, () -> watches.streamRetired(this));
+        }
     }
 
     /** The member or the connection has ended the stream. */
     void ended(GrpcStream.End end) {
-        requests.execute(() -> {
+        addStep(() -> {
             if (watches.isTooLarge(end)) {
                 endAll(one -> one.watch().tooLarge(one, isOwn && one.isCut(), end));
             } else if (watches.isFinal(end)) {
@@ -273,7 +282,7 @@ final class WatchStream {
     /** A step of the client has thrown. Ends all watches of the stream with that cause. */
     void onInternalError(Throwable cause) {
         ifOpen(GrpcStream::close); // At once: a response may be lost, so none after it must count.
-        requests.execute(() -> {
+        addStep(() -> {
             if (members.isEmpty()) {
                 Futures.log(cause);
             }
@@ -281,8 +290,8 @@ final class WatchStream {
         });
     }
 
-    /** Ends the stream. Its watches go on with another one. */
-    private void close() {
+    /** Ends the stream. Its watches go on with another one. Only steps of streams may call this. */
+    void close() {
         endAll(one -> one.watch().interrupted(one));
     }
 
@@ -291,7 +300,7 @@ final class WatchStream {
         ifOpen(GrpcStream::close);
         if (!hasEnded) {
             hasEnded = true;
-            whenEnded.run();
+            whenEnded.accept(this);
         }
         members.clear().forEach(end);
     }
