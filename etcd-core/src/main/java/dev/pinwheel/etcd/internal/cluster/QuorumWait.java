@@ -1,5 +1,6 @@
 package dev.pinwheel.etcd.internal.cluster;
 
+import dev.pinwheel.etcd.internal.failover.BackOff;
 import dev.pinwheel.etcd.CallCancelledException;
 import dev.pinwheel.etcd.DeadlineExceededException;
 import dev.pinwheel.etcd.EndpointHealth;
@@ -24,8 +25,7 @@ import java.util.concurrent.CompletableFuture;
  * for new addresses, and leaves later calls at the endpoint that has answered. For one thread.
  */
 public final class QuorumWait {
-    private static final Duration FIRST_PAUSE = Duration.ofMillis(100);
-    private static final Duration MAX_PAUSE = Duration.ofSeconds(1);
+    private static final BackOff PAUSES = new BackOff(Duration.ofMillis(100), Duration.ofSeconds(1));
 
     private final Calls calls;
     private final Deadline deadline;
@@ -40,8 +40,8 @@ public final class QuorumWait {
 
     /** Returns when a quorum has answered. */
     public void await() {
-        for (Duration pause = FIRST_PAUSE; !isAnswered(); pause = Durations.min(pause.multipliedBy(2), MAX_PAUSE)) {
-            calls.await(pause(Durations.min(pause, deadline.left())));
+        for (int failures = 1; !isAnswered(); failures++) {
+            calls.await(pause(Durations.min(PAUSES.pause(failures), deadline.left())));
             if (deadline.left().isZero()) {
                 throw new DeadlineExceededException(
                         "etcd was not available within " + deadline.allowed().toMillis() + " ms: " + reason,

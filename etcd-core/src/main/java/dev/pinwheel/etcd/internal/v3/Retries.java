@@ -27,7 +27,10 @@ public final class Retries {
     private static final System.Logger LOG = System.getLogger("dev.pinwheel.etcd");
     private static final Duration LONG_OUTAGE = Duration.ofSeconds(10);
     /** Work goes on soon after the end of an outage. */
-    private static final Duration MAX_PAUSE = Duration.ofSeconds(4);
+    private static final BackOff IN_OUTAGE = BackOff.RECONNECTS.upTo(Duration.ofSeconds(4));
+
+    /** A caller waits for the write, and other writes may wait behind it. */
+    private static final BackOff FOR_WRITES = new BackOff(Duration.ofMillis(40), Duration.ofMillis(640));
 
     private static final Duration MIN_ATTEMPT = Duration.ofMillis(50);
 
@@ -54,15 +57,12 @@ public final class Retries {
 
     /** Returns how long to wait after a number of failures in a row. In a long outage, that is 2 to 4 s. */
     public static Duration pause(int failures, RandomGenerator random) {
-        Duration pause = BackOff.before(failures + 1, random);
-        return pause.compareTo(MAX_PAUSE) <= 0
-                ? pause
-                : MAX_PAUSE.dividedBy(2).plusNanos(random.nextLong(MAX_PAUSE.toNanos() / 2));
+        return IN_OUTAGE.randomPause(failures, random);
     }
 
     /** Returns how long a write waits before a repetition, counted from 1: no time, then 40 ms up to 640 ms. */
     public static Duration shortPause(int repetition) {
-        return repetition == 1 ? Duration.ZERO : Duration.ofMillis(10L << Math.min(repetition, 6));
+        return FOR_WRITES.pause(repetition - 1);
     }
 
     /** Returns the calls that share the deadline. */

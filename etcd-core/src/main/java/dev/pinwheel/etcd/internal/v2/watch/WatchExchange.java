@@ -153,7 +153,7 @@ final class WatchExchange implements MessageStream.Listener {
     }
 
     private void pause(int failures, Runnable next) {
-        steps.pause(watches.polls().timer(), BackOff.before(failures, watches.random()), next);
+        steps.pause(watches.polls().timer(), BackOff.RECONNECTS.randomPause(failures - 1, watches.random()), next);
     }
 
     private void after(Duration delay, MessageStream poll, Runnable step) {

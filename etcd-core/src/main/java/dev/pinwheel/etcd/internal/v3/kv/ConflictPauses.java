@@ -1,5 +1,6 @@
 package dev.pinwheel.etcd.internal.v3.kv;
 
+import dev.pinwheel.etcd.internal.failover.BackOff;
 import dev.pinwheel.etcd.Bytes;
 import dev.pinwheel.etcd.internal.runtime.WaitingThreads;
 import java.time.Duration;
@@ -11,8 +12,7 @@ import java.util.function.Supplier;
  * ever: the one before it may be slow. Then it only has to avoid the attempts of other clients. For one thread.
  */
 final class ConflictPauses implements AutoCloseable {
-    private static final long FIRST_PAUSE = Duration.ofMillis(4).toNanos();
-    private static final int MAX_DOUBLINGS = 7; // So the longest pause is half a second.
+    private static final BackOff PAUSES = new BackOff(Duration.ofMillis(4), Duration.ofMillis(512));
     private static final long MAX_WAIT = Duration.ofSeconds(1).toNanos();
     private static final int ATTEMPTS_LEFT = 4; // At least these fit into the time until the deadline.
 
@@ -56,7 +56,7 @@ final class ConflictPauses implements AutoCloseable {
      * writers do not meet. Near the deadline it shrinks, so that transactions that have waited long get their turn.
      */
     static long maxPause(int conflicts, Optional<Duration> left) {
-        return limited(FIRST_PAUSE << Math.min(conflicts, MAX_DOUBLINGS), left);
+        return limited(PAUSES.pause(conflicts + 1).toNanos(), left);
     }
 
     private static long limited(long pause, Optional<Duration> left) {

@@ -1,5 +1,6 @@
 package dev.pinwheel.etcd.internal.v3.lease;
 
+import dev.pinwheel.etcd.internal.failover.BackOff;
 import dev.pinwheel.etcd.internal.runtime.Timer;
 import java.time.Duration;
 
@@ -35,8 +36,6 @@ public record LeaseTiming(
     private static final long MAX_WAIT = Duration.ofSeconds(2).toNanos();
     private static final int MARGINS_PER_TTL = 10;
     private static final long MIN_MARGIN = Duration.ofMillis(500).toNanos();
-    private static final long FIRST_PAUSE = Duration.ofMillis(50).toNanos();
-    private static final int MAX_DOUBLINGS = 6;
 
     /** A lease that was just granted or renewed by a request that was sent at this time. */
     static LeaseTiming startingAt(long sentAt, Duration granted) {
@@ -111,7 +110,7 @@ public record LeaseTiming(
         if (whenSent != sentAt) {
             return this;
         }
-        long pause = failures == 0 ? 0 : FIRST_PAUSE << Math.min(failures - 1, MAX_DOUBLINGS);
+        long pause = BackOff.RECONNECTS.pause(failures).toNanos();
         long next = now + Math.min(pause, maxWait());
         return new LeaseTiming(granted, renewedAt, answeredAt, firstSentAt, sentAt, next, failures + 1, isLost);
     }

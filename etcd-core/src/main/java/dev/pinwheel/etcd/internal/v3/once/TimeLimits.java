@@ -1,5 +1,6 @@
 package dev.pinwheel.etcd.internal.v3.once;
 
+import dev.pinwheel.etcd.internal.failover.BackOff;
 import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.runtime.Deadline;
 import dev.pinwheel.etcd.internal.v3.once.WriteTask.Request;
@@ -14,8 +15,7 @@ import java.util.Optional;
 record TimeLimits(Optional<Deadline> deadline) {
     private static final int SHARE_OF_THE_FENCE = 3;
     private static final Duration MIN_TIME = Duration.ofMillis(50);
-    private static final Duration FIRST_FENCE = Duration.ofSeconds(1);
-    private static final int MAX_DOUBLINGS = 4;
+    private static final BackOff FOR_FENCES = new BackOff(Duration.ofSeconds(1), Duration.ofSeconds(16));
     private static final Duration MAX_READ = Duration.ofSeconds(10);
     private static final Duration MIN_GRANT = Duration.ofSeconds(4);
     private static final Duration MAX_GRANT = Duration.ofSeconds(10);
@@ -58,7 +58,7 @@ record TimeLimits(Optional<Deadline> deadline) {
                 deadline.map(until -> calls.within(atLeastShortest(timeToWrite(until))))
                         .orElse(calls);
             case FENCE, DELETE_GUARD ->
-                calls.within(FIRST_FENCE.multipliedBy(1L << Math.min(repetitions, MAX_DOUBLINGS)));
+                calls.within(FOR_FENCES.pause(repetitions + 1));
             case READ_HISTORY -> calls.within(timeToRead());
         };
     }

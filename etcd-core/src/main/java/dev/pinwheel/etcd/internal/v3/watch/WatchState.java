@@ -54,7 +54,7 @@ record WatchState(WatchOptions options, String clusterId, long next, int deliver
     Duration pause(RandomGenerator random) {
         return task instanceof WatchTask.Verify verify && verify.denials() > 0
                 ? PAUSE_AFTER_DENIAL
-                : BackOff.before(failures, random);
+                : BackOff.RECONNECTS.randomPause(failures - 1, random);
     }
 
     /**

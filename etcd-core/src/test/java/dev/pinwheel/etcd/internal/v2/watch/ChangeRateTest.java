@@ -2,7 +2,6 @@ package dev.pinwheel.etcd.internal.v2.watch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.pinwheel.etcd.internal.failover.BackOff;
 import java.time.Duration;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
@@ -77,18 +76,5 @@ class ChangeRateTest {
             assertThat(ChangeRate.withJitter(ChangeRate.MIN_POLL_TIME, random)).isEqualTo(ChangeRate.MIN_POLL_TIME);
         }
         assertThat(ChangeRate.withJitter(MINUTE, random)).isNotEqualTo(ChangeRate.withJitter(MINUTE, random));
-    }
-
-    @Test // W4
-    void backOff_growsFromZeroToSixSeconds() {
-        Random random = new Random(7);
-        assertThat(BackOff.before(0, random)).isZero();
-        assertThat(BackOff.before(1, random)).isZero();
-        for (int i = 0; i < 1_000; i++) {
-            assertThat(BackOff.before(2, random)).isBetween(Duration.ofMillis(25), Duration.ofMillis(50));
-            assertThat(BackOff.before(3, random)).isBetween(Duration.ofMillis(50), Duration.ofMillis(100));
-            assertThat(BackOff.before(9, random)).isBetween(Duration.ofMillis(3_200), Duration.ofMillis(6_400));
-            assertThat(BackOff.before(Integer.MAX_VALUE, random)).isLessThan(Duration.ofMillis(6_400));
-        }
     }
 }
