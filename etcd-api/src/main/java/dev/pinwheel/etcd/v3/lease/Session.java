@@ -93,6 +93,9 @@ public interface Session extends AutoCloseable {
      * another id, so ask for each write. If the lease ends before the write arrives, etcd refuses it with
      * {@code LEASE_NOT_FOUND}.
      *
+     * <p>After a loss, the client gives you the same time to stop as the holder of a lock, and only then revokes the
+     * lease. So its keys can still exist when the session has a new lease.
+     *
      * @return empty from a loss until the session has a new lease, and after it was closed
      */
     default OptionalLong leaseId() {

@@ -102,7 +102,7 @@ final class HeldSession implements Session {
 
     @Override
     public OptionalLong leaseId() {
-        return session.isClosed() ? OptionalLong.empty() : session.lease().id();
+        return session.isClosed() ? OptionalLong.empty() : session.lease().idForHolder();
     }
 
     @Override

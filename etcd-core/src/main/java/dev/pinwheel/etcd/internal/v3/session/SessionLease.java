@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The lease of a session. After a loss, asks for a new one until it has it. Only the steps of the session call it,
- * except for {@link #give}, {@link #id} and {@link #isAlive}.
+ * except for {@link #give}, {@link #idForHolder} and {@link #isAlive}.
  */
 final class SessionLease {
     private final KeptSession session;
@@ -30,6 +30,10 @@ final class SessionLease {
     private final Retries retries;
     private final List<CompletableFuture<KeptLease>> callers = new ArrayList<>();
     private final List<CompletableFuture<KeptLease>> others = new ArrayList<>();
+
+    /** Stands for the application among the holders. Nothing waits for it, because the state reports a loss. */
+    private final CompletableFuture<String> application = new CompletableFuture<>();
+
     private volatile @Nullable KeptLease lease;
     private @Nullable CompletableFuture<KeptLease> grant;
     private Timer.Task next = Timer.Task.NEVER;
@@ -44,13 +48,21 @@ final class SessionLease {
     }
 
     boolean isAlive() {
-        return id().isPresent();
+        KeptLease now = lease;
+        return now != null && now.isAlive();
     }
 
-    /** Returns the id of the lease, if that is certain to exist. */
-    OptionalLong id() {
+    /**
+     * Returns the id of the lease, if that is certain to exist. The application may attach keys to it that the session
+     * does not know, so it counts as a holder from now on, and gets its time to stop after a loss (L1.2).
+     */
+    OptionalLong idForHolder() {
         KeptLease now = lease;
-        return now != null && now.isAlive() ? OptionalLong.of(now.id()) : OptionalLong.empty();
+        if (now == null) {
+            return OptionalLong.empty();
+        }
+        now.addHolder(application); // Before the check, so that each later loss finds the holder.
+        return now.isAlive() ? OptionalLong.of(now.id()) : OptionalLong.empty();
     }
 
     boolean is(KeptLease other) {

@@ -53,6 +53,28 @@ class LossNoticeTest extends HoldScenarios {
         });
     }
 
+    @Test
+    void lostLease_isRevokedAfterTheMargin_ifItsSessionGaveItsId() {
+        run((world, client) -> {
+            Session session = world.keep(client.leases().openSession(TTL));
+            client.kv().put(Put.of("owner", "").withLease(session.leaseId().orElseThrow()));
+            CompletableFuture<Boolean> told = new CompletableFuture<>();
+            session.onState(state -> {
+                if (state == Session.State.LOST) {
+                    told.complete(true);
+                }
+            });
+            world.mishaps(request -> request.method().endsWith("KeepAlive") ? Mishap.REQUEST_SWALLOWED : Mishap.NONE);
+            assertThat(world.await(told, TTL)).isTrue();
+
+            world.sleep(MARGIN.minusMillis(100));
+            assertThat(count(world, "Lease/LeaseRevoke")).isZero();
+            world.sleep(ofMillis(110));
+
+            assertThat(count(world, "Lease/LeaseRevoke")).isOne();
+        });
+    }
+
     @ParameterizedTest
     @EnumSource
     void slowLog_delaysNoNotice(Kind kind) {
