@@ -11,6 +11,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.pinwheel.etcd.Tls;
 import dev.pinwheel.etcd.spi.HttpRequest;
 import dev.pinwheel.etcd.spi.TransportFactory;
+import dev.pinwheel.etcd.v2.AsyncEtcdV2Client;
 import dev.pinwheel.etcd.v2.EtcdV2Client;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import java.net.URI;
@@ -97,9 +98,37 @@ class ClientBuilderTest {
                             view.async().elections()))
                     .map(Object::toString)
                     .allMatch(text -> text.matches("\\w+ at \\[http://a:1] in the namespace \"shop/eu.+\""));
+            assertThat(List.of(v2.keys().namespace("app"), v2.async().keys().namespace("app")))
+                    .map(Object::toString)
+                    .allMatch(text -> text.matches("\\w+ at \\[http://a:2379] in the namespace \"/app\""));
             assertThat(List.of(v2, v2.keys(), v2.async(), v2.async().keys()))
                     .map(Object::toString)
                     .allMatch(text -> text.matches("\\w+ at \\[http://a:2379]"));
+        }
+    }
+
+    @Test // E9
+    void toString_ofAdministration_hasOnlyEndpoints() {
+        try (EtcdClient v3 = new ScriptedEtcd()
+                        .builder()
+                        .endpoints("a")
+                        .namespace("shop/")
+                        .build();
+                EtcdV2Client v2 = clientOf(transport, "a").build()) {
+            AsyncEtcdV2Client async = v2.async();
+
+            assertThat(List.of(
+                            List.of(v3.auth(), v3.auth().users(), v3.auth().roles(), v3.members(), v3.maintenance()),
+                            List.of(v2.auth(), v2.auth().users(), v2.auth().roles(), v2.members(), v2.stats()),
+                            List.of(
+                                    async.auth(),
+                                    async.auth().users(),
+                                    async.auth().roles(),
+                                    async.members(),
+                                    async.stats())))
+                    .allSatisfy(apis -> assertThat(apis)
+                            .map(Object::toString)
+                            .allMatch(text -> text.matches("\\w+ at \\[http://a:2379]")));
         }
     }
 

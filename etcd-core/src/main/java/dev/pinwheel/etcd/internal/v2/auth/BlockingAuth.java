@@ -1,6 +1,7 @@
 package dev.pinwheel.etcd.internal.v2.auth;
 
 import dev.pinwheel.etcd.internal.engine.Calls;
+import dev.pinwheel.etcd.internal.engine.ViewText;
 import dev.pinwheel.etcd.internal.v2.V2Names;
 import dev.pinwheel.etcd.v2.auth.AuthApi;
 import dev.pinwheel.etcd.v2.auth.RolesApi;
@@ -32,5 +33,10 @@ public record BlockingAuth(Calls calls, AuthOperations operations) implements Au
     @Override
     public RolesApi roles() {
         return new BlockingRoles(calls, new RolesOperations(operations.api()));
+    }
+
+    @Override
+    public String toString() {
+        return ViewText.of(AuthApi.class, calls);
     }
 }

@@ -1,6 +1,7 @@
 package dev.pinwheel.etcd.internal.v2.auth;
 
 import dev.pinwheel.etcd.internal.engine.Calls;
+import dev.pinwheel.etcd.internal.engine.ViewText;
 import dev.pinwheel.etcd.internal.v2.V2Names;
 import dev.pinwheel.etcd.v2.auth.Permissions;
 import dev.pinwheel.etcd.v2.auth.Role;
@@ -38,5 +39,10 @@ record BlockingRoles(Calls calls, RolesOperations operations) implements RolesAp
     @Override
     public Role revoke(String name, Permissions permissions) {
         return calls.observe(V2Names.ROLES_REVOKE, operations.revoke(name, permissions));
+    }
+
+    @Override
+    public String toString() {
+        return ViewText.of(RolesApi.class, calls);
     }
 }

@@ -1,6 +1,7 @@
 package dev.pinwheel.etcd.internal.v2.auth;
 
 import dev.pinwheel.etcd.internal.engine.Calls;
+import dev.pinwheel.etcd.internal.engine.ViewText;
 import dev.pinwheel.etcd.internal.v2.V2Names;
 import dev.pinwheel.etcd.v2.auth.User;
 import dev.pinwheel.etcd.v2.auth.UsersApi;
@@ -45,5 +46,10 @@ record BlockingUsers(Calls calls, UsersOperations operations) implements UsersAp
                 V2Names.USERS_CHANGE_PASSWORD,
                 "user " + name,
                 on -> on.await(operations.changePassword(name, password)));
+    }
+
+    @Override
+    public String toString() {
+        return ViewText.of(UsersApi.class, calls);
     }
 }

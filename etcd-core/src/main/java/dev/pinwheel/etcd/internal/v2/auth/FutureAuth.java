@@ -1,6 +1,7 @@
 package dev.pinwheel.etcd.internal.v2.auth;
 
 import dev.pinwheel.etcd.internal.engine.Calls;
+import dev.pinwheel.etcd.internal.engine.ViewText;
 import dev.pinwheel.etcd.internal.v2.V2Names;
 import dev.pinwheel.etcd.v2.auth.AsyncAuthApi;
 import dev.pinwheel.etcd.v2.auth.AsyncRolesApi;
@@ -33,5 +34,10 @@ public record FutureAuth(Calls calls, AuthOperations operations) implements Asyn
     @Override
     public AsyncRolesApi roles() {
         return new FutureRoles(calls, new RolesOperations(operations.api()));
+    }
+
+    @Override
+    public String toString() {
+        return ViewText.of(AsyncAuthApi.class, calls);
     }
 }

@@ -1,6 +1,7 @@
 package dev.pinwheel.etcd.internal.v2.auth;
 
 import dev.pinwheel.etcd.internal.engine.Calls;
+import dev.pinwheel.etcd.internal.engine.ViewText;
 import dev.pinwheel.etcd.internal.v2.V2Names;
 import dev.pinwheel.etcd.v2.auth.AsyncRolesApi;
 import dev.pinwheel.etcd.v2.auth.Permissions;
@@ -39,5 +40,10 @@ record FutureRoles(Calls calls, RolesOperations operations) implements AsyncRole
     @Override
     public CompletableFuture<Role> revoke(String name, Permissions permissions) {
         return calls.observeFuture(V2Names.ROLES_REVOKE, operations.revoke(name, permissions));
+    }
+
+    @Override
+    public String toString() {
+        return ViewText.of(AsyncRolesApi.class, calls);
     }
 }

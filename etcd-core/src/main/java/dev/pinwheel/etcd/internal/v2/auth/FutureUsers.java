@@ -1,6 +1,7 @@
 package dev.pinwheel.etcd.internal.v2.auth;
 
 import dev.pinwheel.etcd.internal.engine.Calls;
+import dev.pinwheel.etcd.internal.engine.ViewText;
 import dev.pinwheel.etcd.internal.v2.V2Names;
 import dev.pinwheel.etcd.v2.auth.AsyncUsersApi;
 import dev.pinwheel.etcd.v2.auth.User;
@@ -47,5 +48,10 @@ record FutureUsers(Calls calls, UsersOperations operations) implements AsyncUser
                 V2Names.USERS_CHANGE_PASSWORD,
                 "user " + name,
                 on -> on.start(operations.changePassword(name, password)));
+    }
+
+    @Override
+    public String toString() {
+        return ViewText.of(AsyncUsersApi.class, calls);
     }
 }

@@ -54,6 +54,6 @@ public record BlockingKeys(Calls calls, KeysOperations operations, OpenWatches w
 
     @Override
     public String toString() {
-        return ViewText.of(KeysApi.class, calls);
+        return ViewText.of(KeysApi.class, calls, operations.space().namespace());
     }
 }

@@ -56,6 +56,6 @@ public record FutureKeys(Calls calls, KeysOperations operations, OpenWatches wat
 
     @Override
     public String toString() {
-        return ViewText.of(AsyncKeysApi.class, calls);
+        return ViewText.of(AsyncKeysApi.class, calls, operations.space().namespace());
     }
 }

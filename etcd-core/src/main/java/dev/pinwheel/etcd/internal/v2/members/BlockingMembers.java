@@ -1,6 +1,7 @@
 package dev.pinwheel.etcd.internal.v2.members;
 
 import dev.pinwheel.etcd.internal.engine.Calls;
+import dev.pinwheel.etcd.internal.engine.ViewText;
 import dev.pinwheel.etcd.internal.v2.V2Names;
 import dev.pinwheel.etcd.v2.members.Member;
 import dev.pinwheel.etcd.v2.members.MembersApi;
@@ -32,5 +33,10 @@ public record BlockingMembers(Calls calls, MembersOperations operations) impleme
     @Override
     public void remove(String id) {
         calls.observe(V2Names.MEMBERS_REMOVE, operations.remove(id));
+    }
+
+    @Override
+    public String toString() {
+        return ViewText.of(MembersApi.class, calls);
     }
 }

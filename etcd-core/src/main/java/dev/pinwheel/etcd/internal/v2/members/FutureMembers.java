@@ -1,6 +1,7 @@
 package dev.pinwheel.etcd.internal.v2.members;
 
 import dev.pinwheel.etcd.internal.engine.Calls;
+import dev.pinwheel.etcd.internal.engine.ViewText;
 import dev.pinwheel.etcd.internal.v2.V2Names;
 import dev.pinwheel.etcd.v2.members.AsyncMembersApi;
 import dev.pinwheel.etcd.v2.members.Member;
@@ -33,5 +34,10 @@ public record FutureMembers(Calls calls, MembersOperations operations) implement
     @Override
     public CompletableFuture<Void> remove(String id) {
         return calls.observeFuture(V2Names.MEMBERS_REMOVE, operations.remove(id));
+    }
+
+    @Override
+    public String toString() {
+        return ViewText.of(AsyncMembersApi.class, calls);
     }
 }

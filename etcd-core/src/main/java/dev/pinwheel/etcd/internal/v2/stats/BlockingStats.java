@@ -1,6 +1,7 @@
 package dev.pinwheel.etcd.internal.v2.stats;
 
 import dev.pinwheel.etcd.internal.engine.Calls;
+import dev.pinwheel.etcd.internal.engine.ViewText;
 import dev.pinwheel.etcd.internal.failover.Endpoints;
 import dev.pinwheel.etcd.internal.v2.V2Names;
 import dev.pinwheel.etcd.v2.stats.LeaderStats;
@@ -31,5 +32,10 @@ public record BlockingStats(Calls calls, StatsOperations operations) implements 
     @Override
     public StatsApi at(URI endpoint) {
         return new BlockingStats(calls.at(Endpoints.parse(endpoint)), operations);
+    }
+
+    @Override
+    public String toString() {
+        return ViewText.of(StatsApi.class, calls);
     }
 }

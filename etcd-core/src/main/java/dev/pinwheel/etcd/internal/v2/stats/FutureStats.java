@@ -1,6 +1,7 @@
 package dev.pinwheel.etcd.internal.v2.stats;
 
 import dev.pinwheel.etcd.internal.engine.Calls;
+import dev.pinwheel.etcd.internal.engine.ViewText;
 import dev.pinwheel.etcd.internal.failover.Endpoints;
 import dev.pinwheel.etcd.internal.v2.V2Names;
 import dev.pinwheel.etcd.v2.stats.AsyncStatsApi;
@@ -32,5 +33,10 @@ public record FutureStats(Calls calls, StatsOperations operations) implements As
     @Override
     public AsyncStatsApi at(URI endpoint) {
         return new FutureStats(calls.at(Endpoints.parse(endpoint)), operations);
+    }
+
+    @Override
+    public String toString() {
+        return ViewText.of(AsyncStatsApi.class, calls);
     }
 }

@@ -6,6 +6,7 @@ import static dev.pinwheel.etcd.internal.v3.wire.AuthMessages.texts;
 import dev.pinwheel.etcd.RefusedException;
 import dev.pinwheel.etcd.internal.engine.ApiCall;
 import dev.pinwheel.etcd.internal.engine.Calls;
+import dev.pinwheel.etcd.internal.engine.ViewText;
 import dev.pinwheel.etcd.internal.failover.CallKind;
 import dev.pinwheel.etcd.internal.v3.GrpcCalls;
 import dev.pinwheel.etcd.internal.v3.V3Names;
@@ -70,5 +71,10 @@ public record BlockingAuth(Calls calls) implements Auth {
     @Override
     public Roles roles() {
         return new BlockingRoles(calls);
+    }
+
+    @Override
+    public String toString() {
+        return ViewText.of(Auth.class, calls);
     }
 }

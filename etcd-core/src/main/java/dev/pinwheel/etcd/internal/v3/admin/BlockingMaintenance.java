@@ -7,6 +7,7 @@ import dev.pinwheel.etcd.RefusedException.Reason;
 import dev.pinwheel.etcd.internal.cluster.Cluster;
 import dev.pinwheel.etcd.internal.engine.ApiCall;
 import dev.pinwheel.etcd.internal.engine.Calls;
+import dev.pinwheel.etcd.internal.engine.ViewText;
 import dev.pinwheel.etcd.internal.failover.CallKind;
 import dev.pinwheel.etcd.internal.failover.Endpoints;
 import dev.pinwheel.etcd.internal.v3.GrpcCalls;
@@ -141,5 +142,10 @@ public record BlockingMaintenance(Calls calls, Cluster cluster) implements Maint
         List<Member> members = together.await(MemberCalls.list(CallKind.LOCAL_READ, "list members"));
         return cluster.endpointsOf(members.stream().map(MemberCalls::address).toList())
                 .contains(endpoint);
+    }
+
+    @Override
+    public String toString() {
+        return ViewText.of(Maintenance.class, calls);
     }
 }

@@ -8,6 +8,7 @@ import dev.pinwheel.etcd.NoLeaderException;
 import dev.pinwheel.etcd.internal.cluster.Cluster;
 import dev.pinwheel.etcd.internal.engine.ApiCall;
 import dev.pinwheel.etcd.internal.engine.Calls;
+import dev.pinwheel.etcd.internal.engine.ViewText;
 import dev.pinwheel.etcd.internal.failover.CallKind;
 import dev.pinwheel.etcd.internal.v3.GrpcCalls;
 import dev.pinwheel.etcd.internal.v3.MemberCalls;
@@ -122,5 +123,10 @@ public record BlockingMembers(Calls calls, Cluster cluster) implements Members {
 
     private static NoLeaderException noLeader(@Nullable ClusterException cause) {
         return new NoLeaderException("no endpoint knows a leader; try again when the members have elected one", cause);
+    }
+
+    @Override
+    public String toString() {
+        return ViewText.of(Members.class, calls);
     }
 }

@@ -7,6 +7,7 @@ import static dev.pinwheel.etcd.internal.v3.wire.AuthMessages.texts;
 
 import dev.pinwheel.etcd.auth.PermissionType;
 import dev.pinwheel.etcd.internal.engine.Calls;
+import dev.pinwheel.etcd.internal.engine.ViewText;
 import dev.pinwheel.etcd.internal.v3.V3Names;
 import dev.pinwheel.etcd.internal.v3.wire.AuthMessages;
 import dev.pinwheel.etcd.v3.admin.Auth;
@@ -47,5 +48,10 @@ record BlockingRoles(Calls calls) implements Auth.Roles {
     public void revoke(String name, KeyRange keys) {
         String subject = "revoke " + keys + " from " + role(name);
         change(calls, "Auth/RoleRevokePermission", subject, AuthMessages.revoke(name, keys));
+    }
+
+    @Override
+    public String toString() {
+        return ViewText.of(Auth.Roles.class, calls);
     }
 }

@@ -7,6 +7,7 @@ import static dev.pinwheel.etcd.internal.v3.admin.Arguments.user;
 import static dev.pinwheel.etcd.internal.v3.wire.AuthMessages.texts;
 
 import dev.pinwheel.etcd.internal.engine.Calls;
+import dev.pinwheel.etcd.internal.engine.ViewText;
 import dev.pinwheel.etcd.internal.v3.wire.AuthMessages;
 import dev.pinwheel.etcd.v3.admin.Auth;
 import java.util.List;
@@ -54,5 +55,10 @@ record BlockingUsers(Calls calls) implements Auth.Users {
     public void changePassword(String name, String password) {
         String subject = "change the password of " + user(name);
         change(calls, "Auth/UserChangePassword", subject, texts(name, Arguments.password(password)));
+    }
+
+    @Override
+    public String toString() {
+        return ViewText.of(Auth.Users.class, calls);
     }
 }
