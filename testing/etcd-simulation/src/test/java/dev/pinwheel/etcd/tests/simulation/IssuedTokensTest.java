@@ -42,7 +42,7 @@ class IssuedTokensTest {
                         next.set(ofRound.getAndSet(Mishap.NONE)); // The check of the token looks like a probe.
                         return world.cluster().issueToken();
                     }));
-            try (Lock lock = client.locks().withTtl(ofSeconds(60)).acquire("job");
+            try (Lock lock = client.locks().acquire("job");
                     Mirror mirror = client.kv().mirror(KeyRange.key("count"))) {
                 for (int i = 1; i <= 6; i++) {
                     ofRound.set(mishap);
