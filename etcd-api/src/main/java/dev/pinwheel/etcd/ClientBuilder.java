@@ -168,9 +168,9 @@ public interface ClientBuilder<B extends ClientBuilder<B, C>, C extends ClusterC
      * Sets how long one endpoint may take until its response starts: connecting, redirects and waiting together. The
      * body may pause for the same time. A time that you set is a hard limit.
      *
-     * <p>By default, a v3 call has no such limit: it waits until its deadline, unless probes show that another member or
-     * a new connection works better. The default is 2 s for the v2 API, for {@code health()}, for calls to one member,
-     * and without probes.
+     * <p>By default, a v3 call has no such limit: it waits until its deadline, unless probes show that another member
+     * or a new connection works better. The default is 2 s for the v2 API, for {@code health()}, for calls to one
+     * member, and without probes.
      *
      * <p>Until the client has received its first response the limit is at least 20 s, because loading classes and the
      * first TLS handshake take seconds in a small container.
@@ -181,16 +181,17 @@ public interface ClientBuilder<B extends ClientBuilder<B, C>, C extends ClusterC
     B responseTimeout(Duration timeout);
 
     /**
-     * Sets how long a call waits for a response before the client probes the endpoint. The default is 250 ms.
+     * Sets how long a call waits for a response before the client probes the endpoint. The default is 250 ms. A v3 call
+     * without a {@link #responseTimeout} waits at most 2 s.
      *
      * <p>An endpoint becomes suspect if it stays silent for another 500 ms while a different one responds. If it is
      * usually slow, or is receiving a large request, it gets more time. New calls try a suspect last, and reads that
-     * wait for it move to the next endpoint. A write cannot move, because the server may have received it. An
-     * endpoint with open watches is probed every second, and sooner if a call waits for it. A client that does nothing
-     * sends no such probes.
+     * wait for it move to the next endpoint. A write cannot move, because the server may have received it. An endpoint
+     * with open watches is probed every second, and sooner if a call waits for it. A client that does nothing sends no
+     * such probes.
      *
-     * <p>Probes also find a connection that has fallen silent, which the client then replaces, and let calls wait for
-     * a slow member. Zero switches that off, too.
+     * <p>Probes also find a connection that has fallen silent, which the client then replaces, and let calls wait for a
+     * slow member. Zero switches that off, too.
      *
      * @param wait zero for no such probes
      * @throws IllegalArgumentException if the time is negative

@@ -4,8 +4,8 @@ import java.io.Serial;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The call took longer than its deadline. Attempts that had failed before are attached as a suppressed exception. If the
- * cluster has served nothing for the last 2 s, a v3 call usually throws a {@link ClusterException} instead.
+ * The call took longer than its deadline. Attempts that had failed before are attached as a suppressed exception. If
+ * the cluster has served nothing for the last 2 s, a v3 call usually throws a {@link ClusterException} instead.
  */
 public final class DeadlineExceededException extends ContextException {
     @Serial

@@ -17,7 +17,6 @@ import dev.pinwheel.etcd.internal.protocol.Response;
 import dev.pinwheel.etcd.internal.protocol.Secret;
 import dev.pinwheel.etcd.internal.protocol.UnreadableResponseException;
 import dev.pinwheel.etcd.internal.runtime.Deadline;
-import dev.pinwheel.etcd.internal.runtime.Durations;
 import dev.pinwheel.etcd.internal.runtime.Futures;
 import dev.pinwheel.etcd.internal.runtime.SharedWork;
 import java.lang.System.Logger.Level;
@@ -35,7 +34,7 @@ import java.util.function.Function;
  * the current credentials, and logs in if the API has logins (K4). Thread-safe.
  */
 public final class Authorization {
-    private static final Duration MAX_BACK_OFF = Duration.ofSeconds(5);
+    private static final BackOff AFTER_REFUSALS = BackOff.RECONNECTS.upTo(Duration.ofSeconds(5));
 
     /** Refused logins in a row. Each costs etcd a password hash, so the next one waits for the back-off (K4.5). */
     private record Refusal(Secret secret, RefusedLogin last, int count, Deadline backOff) {}
@@ -146,7 +145,7 @@ public final class Authorization {
         } catch (RefusedException refused) {
             RefusedLogin last = new RefusedLogin(refused.reason(), String.valueOf(refused.getMessage()));
             int count = refusal(secret, target).map(Refusal::count).orElse(0) + 1;
-            Duration time = Durations.min(BackOff.before(count, environment.random()), MAX_BACK_OFF);
+            Duration time = AFTER_REFUSALS.randomPause(count - 1, environment.random());
             refusals.put(target, new Refusal(secret, last, count, Deadline.in(environment.runtime(), time)));
             return Optional.of(last);
         }

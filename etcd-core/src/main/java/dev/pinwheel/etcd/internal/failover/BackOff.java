@@ -32,9 +32,4 @@ public record BackOff(Duration first, Duration max) {
         long half = pause(number).toNanos() / 2;
         return half == 0 ? Duration.ZERO : Duration.ofNanos(half + random.nextLong(half));
     }
-
-    /** The time before the next attempt: none after one failure, then longer each time, up to 6.4 s, with jitter. */
-    public static Duration before(int failures, RandomGenerator random) {
-        return RECONNECTS.randomPause(failures - 1, random);
-    }
 }

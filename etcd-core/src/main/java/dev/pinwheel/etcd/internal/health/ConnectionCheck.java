@@ -26,14 +26,16 @@ final class ConnectionCheck {
     private final Probes sender;
     private final ConnectionProbes probes;
     private final Waiters waiters = new Waiters();
-    private long callWaitedAt;
+    private final long longAgo;
+    private volatile long callWaitedAt;
 
     ConnectionCheck(EndpointMonitor monitor, Connection connection, Probes sender, long now) {
         this.monitor = monitor;
         this.connection = connection;
         this.sender = sender;
         this.probes = new ConnectionProbes(monitor, connection, sender, now);
-        this.callWaitedAt = now - Duration.ofDays(1).toNanos();
+        this.longAgo = now - Duration.ofDays(1).toNanos();
+        this.callWaitedAt = longAgo;
     }
 
     Waiters waiters() {
@@ -76,13 +78,17 @@ final class ConnectionCheck {
     private void check(Waiting waiting, ProbeLog own, Moment now) {
         if (FailoverPolicy.isLate(waiting, own, now)) {
             race(waiting, own, now);
-        } else if (FailoverPolicy.needsProbe(waiting, own, callWaitedAt, sender.settings(), now)) {
+        } else if (FailoverPolicy.needsProbe(waiting, own, callWaitedAt(own.probe()), sender.settings(), now)) {
             if (waiting.isRequest()) {
                 probes.send(own.probe(), now);
             } else {
                 probes.sendRegular(own.probe(), now);
             }
         }
+    }
+
+    private long callWaitedAt(Probe probe) {
+        return sender.isNeededByCalls(probe) ? callWaitedAt : longAgo;
     }
 
     private void race(Waiting waiting, ProbeLog own, Moment now) {

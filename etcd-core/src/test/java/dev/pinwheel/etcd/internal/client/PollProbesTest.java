@@ -10,6 +10,7 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pinwheel.etcd.internal.client.ScriptedTransport.Reaction;
+import dev.pinwheel.etcd.internal.engine.Call;
 import dev.pinwheel.etcd.internal.engine.CallOptions;
 import dev.pinwheel.etcd.internal.engine.Engine;
 import dev.pinwheel.etcd.internal.engine.MessageStream;
@@ -129,6 +130,23 @@ class PollProbesTest {
             await().until(() -> rings.current().suspects().isEmpty());
             assertThat(rings.current().first()).as("the pin stays").isEqualTo(uri("b"));
             elsewhere.close();
+        }
+    }
+
+    @Test // F13
+    void waitingCall_causesNoQuorumProbes() {
+        transport
+                .onPath("a", "/version", VERSION)
+                .onPath("a", "/health", HEALTHY)
+                .onPath("a", "/slow", silence());
+        try (Engine engine = engine(SOON, Duration.ofMinutes(1))) {
+            Poll poll = poll(engine);
+
+            new Call(CallOptions.of(engine), Request.read("/slow")).start(result -> {});
+            pass(Duration.ofSeconds(10));
+
+            assertThat(transport.count("a", "/health")).isZero();
+            poll.close();
         }
     }
 

@@ -204,7 +204,7 @@ class ProbesTest {
             await().until(() -> client.keys().get("/foo").endpoint().equals(uri("c")));
 
             await().untilAsserted(() -> assertThat(events.told)
-                    .containsExactly("a suspect: has not reached a quorum for 500 ms; it may be busy or cut off"));
+                    .containsExactly("a suspect: has not reached a quorum for 1000 ms; it may be busy or cut off"));
         }
     }
 

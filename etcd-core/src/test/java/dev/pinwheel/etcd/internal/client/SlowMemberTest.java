@@ -11,10 +11,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pinwheel.etcd.ClusterException;
+import dev.pinwheel.etcd.DeadlineExceededException;
 import dev.pinwheel.etcd.internal.client.ScriptedTransport.Reaction;
+import dev.pinwheel.etcd.spi.Headers;
 import dev.pinwheel.etcd.spi.HttpRequest;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,6 +25,7 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -148,6 +152,53 @@ class SlowMemberTest extends SlowScenarios {
         try (EtcdClient client = warm(builder("http://a:1"))) {
             servers = (host, request) -> new Reaction.Late(ofSeconds(isGet(request) ? 7 : 0), member.apply(request));
             assertTakes(2_000 + 7_000, () -> client.kv().get("wanted"));
+        }
+    }
+
+    @ParameterizedTest // F11.10
+    @CsvSource({"2200, 3", "3500, 5"})
+    void slowRead_withoutTimeForARepetition_isAwaited(int millis, int deadlineSeconds) {
+        try (EtcdClient client = warm(builder("http://a:1").deadline(ofSeconds(deadlineSeconds)))) {
+            servers =
+                    (host, request) -> new Reaction.Late(ofMillis(isGet(request) ? millis : 0), member.apply(request));
+            assertTakes(millis, () -> client.kv().get("wanted"));
+        }
+    }
+
+    @Test
+    void rareProbes_stillLeaveAStoppedMember() {
+        try (EtcdClient client = warm(builder(ABC).livenessProbeAfter(ofSeconds(10)))) {
+            servers = (host, request) -> host.equals("a") ? silence() : member.apply(request);
+            assertTakes(2_500, () -> client.kv().get("k"));
+        }
+    }
+
+    @Test
+    void deadlineOfASecond_getsPastAMemberThatIsCutOff() {
+        try (EtcdClient client = warm(builder(ABC).deadline(ofMillis(990)))) {
+            servers = (host, request) ->
+                    host.equals("a") && FakeMember.is(request, "Range") ? silence() : member.apply(request);
+            assertTakes(750, () -> client.kv().get("k"));
+        }
+    }
+
+    @Test
+    void slowSnapshot_getsNoQuorumProbes(@TempDir Path folder) {
+        List<String> pieces = Stream.concat(
+                        Stream.of("\0\0\0\1\0"), Stream.generate(() -> "x").limit(200))
+                .toList();
+        Reaction download =
+                new Reaction.Drip(Headers.of("content-type", "application/grpc"), pieces, ofMillis(100), false, 200);
+        try (EtcdClient client = warm(builder("http://a:1"))) {
+            servers = (host, request) -> FakeMember.is(request, "Snapshot") ? download : member.apply(request);
+            long before = sent("Range");
+
+            assertThatThrownBy(() ->
+                            client.withDeadline(ofSeconds(10)).maintenance().snapshot(folder.resolve("db")))
+                    .isInstanceOf(DeadlineExceededException.class);
+
+            assertThat(sent("Snapshot")).isOne();
+            assertThat(sent("Range")).isEqualTo(before);
         }
     }
 

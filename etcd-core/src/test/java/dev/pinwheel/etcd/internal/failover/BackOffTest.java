@@ -16,7 +16,8 @@ class BackOffTest {
 
         assertThat(BackOff.RECONNECTS.pause(number)).isEqualTo(ofMillis(millis));
         for (int i = 0; i < 1_000; i++) {
-            assertThat(BackOff.RECONNECTS.randomPause(number, random)).isBetween(ofMillis(millis / 2), ofMillis(millis));
+            assertThat(BackOff.RECONNECTS.randomPause(number, random))
+                    .isBetween(ofMillis(millis / 2), ofMillis(millis));
         }
     }
 }

@@ -127,6 +127,13 @@ class FailoverPolicyTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"READ, 4001, true", "READ, 4000, false", "EXACTLY_ONCE, 1, true"})
+    void repetition_afterTwoSeconds_needsTime(CallKind kind, int left, boolean hasTime) {
+        assertThat(FailoverPolicy.hasTimeToRepeat(kind, nanos(2_000), nanos(left)))
+                .isEqualTo(hasTime);
+    }
+
+    @ParameterizedTest
     @CsvSource({"2000, 10, true", "2000, 100, true", "2000, 101, false", "0, 1, false"})
     void laterProbe_overtakesByFar_ifTwentyTimesQuicker(int sentAt, int took, boolean hasOvertaken) {
         Answers answers = new Evidence(0).of(Probe.QUORUM);

@@ -1,7 +1,7 @@
 package dev.pinwheel.etcd.internal.v3.kv;
 
-import dev.pinwheel.etcd.internal.failover.BackOff;
 import dev.pinwheel.etcd.Bytes;
+import dev.pinwheel.etcd.internal.failover.BackOff;
 import dev.pinwheel.etcd.internal.runtime.WaitingThreads;
 import java.time.Duration;
 import java.util.Optional;

@@ -1,7 +1,7 @@
 package dev.pinwheel.etcd.internal.v3.once;
 
-import dev.pinwheel.etcd.internal.failover.BackOff;
 import dev.pinwheel.etcd.internal.engine.Calls;
+import dev.pinwheel.etcd.internal.failover.BackOff;
 import dev.pinwheel.etcd.internal.runtime.Deadline;
 import dev.pinwheel.etcd.internal.v3.once.WriteTask.Request;
 import java.time.Duration;
@@ -57,8 +57,7 @@ record TimeLimits(Optional<Deadline> deadline) {
             case MAKE_GUARD, RESET_GUARD, WRITE ->
                 deadline.map(until -> calls.within(atLeastShortest(timeToWrite(until))))
                         .orElse(calls);
-            case FENCE, DELETE_GUARD ->
-                calls.within(FOR_FENCES.pause(repetitions + 1));
+            case FENCE, DELETE_GUARD -> calls.within(FOR_FENCES.pause(repetitions + 1));
             case READ_HISTORY -> calls.within(timeToRead());
         };
     }

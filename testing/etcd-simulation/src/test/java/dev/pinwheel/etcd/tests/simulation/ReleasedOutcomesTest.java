@@ -49,7 +49,7 @@ class ReleasedOutcomesTest {
                     "get, deadline 5 s",
                     etcd -> etcd.withDeadline(ofSeconds(5)).kv().get("a")),
             entry("get joined", etcd -> etcd.kv().joined().get("a")),
-            entry("get async", etcd -> etcd.async().kv().get("a")),
+            entry("get async", ReleasedOutcomesTest::getAsync),
             entry("put", etcd -> etcd.kv().put("a", "1")),
             entry(
                     "put, deadline 5 s",
@@ -171,6 +171,10 @@ class ReleasedOutcomesTest {
             return "Deadline" + doubt;
         }
         return failure instanceof ClusterException ? "Cluster" + doubt : failure.toString();
+    }
+
+    private static Object getAsync(EtcdClient etcd) {
+        return etcd.async().kv().get("a");
     }
 
     private static String ok(Runnable call) {
