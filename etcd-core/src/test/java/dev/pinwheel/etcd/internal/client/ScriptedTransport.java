@@ -1,5 +1,6 @@
 package dev.pinwheel.etcd.internal.client;
 
+import java.util.Optional;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.pinwheel.etcd.internal.runtime.ClientRuntime;
@@ -263,7 +264,8 @@ final class ScriptedTransport implements TransportFactory, Transport {
         } else if (reaction instanceof Reaction.Fail fail) {
             exchange.fail(new TransportException(fail.kind(), fail.notSent(), "scripted", null));
         } else if (reaction instanceof Reaction.Drip drip) {
-            exchange.headers(new ResponseHead(drip.status(), "HTTP/1.1", drip.headers()));
+            boolean isGrpc = drip.headers().first("content-type").equals(Optional.of("application/grpc"));
+            exchange.headers(new ResponseHead(drip.status(), isGrpc ? "HTTP/2" : "HTTP/1.1", drip.headers()));
             VirtualTime.start(() -> drip(exchange, drip));
         } else if (reaction instanceof Reaction.Held held) {
             exchange.headers(new ResponseHead(200, "HTTP/1.1", held.headers()));
