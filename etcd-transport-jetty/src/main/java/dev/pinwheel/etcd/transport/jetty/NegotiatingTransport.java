@@ -140,7 +140,9 @@ final class NegotiatingTransport extends AbstractConnectorHttpClientTransport {
         }
         SSLEngine engine = encrypted.getSslConnection().getSSLEngine();
         offer(engine, secure.getProtocols());
-        leaveHostToAdapter(engine);
+        if (verifiesHost()) { // Otherwise a check that a customizer has given to the engine must stay.
+            leaveHostToAdapter(engine);
+        }
         HandshakeConnection handshake =
                 new HandshakeConnection(encrypted, getClientConnector(), handshakeMillis(context), new Outcome() {
                     @Override
@@ -181,9 +183,13 @@ final class NegotiatingTransport extends AbstractConnectorHttpClientTransport {
 
     /** The JDK accepts a common name, and checks no host if the trust manager checks only the chain (T1.5). */
     private void verifyHost(SSLEngine engine) throws IOException {
-        if (getClientConnector().getSslContextFactory().getEndpointIdentificationAlgorithm() != null) {
+        if (verifiesHost()) {
             CertificateNames.verify(engine.getPeerHost(), engine.getSession());
         }
+    }
+
+    private boolean verifiesHost() {
+        return getClientConnector().getSslContextFactory().getEndpointIdentificationAlgorithm() != null;
     }
 
     /** The part of the connect timeout that TCP has left (T5.2). */

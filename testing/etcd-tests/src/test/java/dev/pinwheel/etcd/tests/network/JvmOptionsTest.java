@@ -8,6 +8,7 @@ import dev.pinwheel.etcd.embedded.EmbeddedEtcd;
 import dev.pinwheel.etcd.embedded.tls.CertificateAuthority;
 import dev.pinwheel.etcd.embedded.tls.CertificateSpec;
 import dev.pinwheel.etcd.embedded.tls.Identity;
+import dev.pinwheel.etcd.embedded.tls.ServerTls;
 import dev.pinwheel.etcd.spi.TransportFactory;
 import dev.pinwheel.etcd.tck.server.RawServer;
 import dev.pinwheel.etcd.tck.server.ServerConnection;
@@ -23,6 +24,8 @@ import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.Certificate;
 import java.util.List;
+import javax.net.ssl.SSLParameters;
+import org.eclipse.jetty.util.ssl.SslContextFactory;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -114,6 +117,30 @@ class JvmOptionsTest {
                     assertThat(client.kv().get("a")).isEmpty();
                 }
             }
+        }
+    }
+
+    @Test
+    void hostCheckThatACustomizerGivesToJettysEngine_stays() {
+        SslContextFactory.Client checking = new SslContextFactory.Client() {
+            @Override
+            public SSLParameters customize(SSLParameters parameters) {
+                parameters.setEndpointIdentificationAlgorithm("HTTPS");
+                return parameters;
+            }
+        };
+        checking.setEndpointIdentificationAlgorithm(null);
+        checking.setSslContext(authority.clientContext());
+        Identity elsewhere = authority.issue(CertificateSpec.server("elsewhere.test"));
+        ServerTls tls = new ServerTls(authority.serverContext(elsewhere), ServerTls.ClientAuth.NONE);
+        try (EmbeddedEtcd etcd = EmbeddedEtcd.builder().tls(tls).start();
+                EtcdClient client = V3Clients.builder()
+                        .transport(new JettyTransportFactory().customize(jetty -> jetty.setSslContextFactory(checking)))
+                        .endpoints(etcd.endpoints())
+                        .build()) {
+            assertThatThrownBy(() -> client.kv().get("a"))
+                    .isInstanceOf(ClusterException.class)
+                    .hasMessageContaining("the server's certificate is not valid for the host");
         }
     }
 
