@@ -1,12 +1,14 @@
 package dev.pinwheel.etcd.spring.internal.discovery;
 
+import dev.pinwheel.etcd.spring.internal.client.DaemonThreads;
 import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.commons.logging.LogFactory;
 import org.springframework.context.ApplicationEvent;
 import org.springframework.context.ApplicationEventPublisher;
-import org.springframework.scheduling.concurrent.CustomizableThreadFactory;
 
 /**
  * Publishes events of one kind, so that a slow listener cannot hold up discovery or the registration. While listeners
@@ -18,8 +20,8 @@ final class EventThread {
 
     EventThread(ApplicationEventPublisher publisher) {
         this.publisher = publisher;
-        CustomizableThreadFactory threads = new CustomizableThreadFactory("etcd-events-");
-        threads.setDaemon(true);
+        AtomicInteger count = new AtomicInteger();
+        ThreadFactory threads = work -> DaemonThreads.newThread("etcd-events-" + count.incrementAndGet(), work);
         executor = new ThreadPoolExecutor(
                 0,
                 1,

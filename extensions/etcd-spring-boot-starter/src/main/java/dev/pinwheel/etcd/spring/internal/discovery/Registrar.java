@@ -2,6 +2,7 @@ package dev.pinwheel.etcd.spring.internal.discovery;
 
 import dev.pinwheel.etcd.EtcdException;
 import dev.pinwheel.etcd.spi.ServerText;
+import dev.pinwheel.etcd.spring.internal.client.DaemonThreads;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import dev.pinwheel.etcd.v3.kv.Put;
 import dev.pinwheel.etcd.v3.lease.Leases.Registration;
@@ -69,7 +70,6 @@ final class Registrar implements SmartLifecycle, ApplicationListener<Availabilit
         } else if (worker == null) {
             Worker started = new Worker(instance.get());
             worker = started;
-            started.thread.setDaemon(true);
             started.thread.start();
         }
     }
@@ -96,7 +96,7 @@ final class Registrar implements SmartLifecycle, ApplicationListener<Availabilit
         private final Failures failures;
         private final EventThread events = new EventThread(publisher);
         private final Semaphore changes = new Semaphore(0);
-        private final Thread thread = new Thread(this::run, "etcd-registration");
+        private final Thread thread = DaemonThreads.newThread("etcd-registration", this::run);
         private volatile boolean isStopped;
 
         /** The time in nanoseconds until which callers may still choose this instance. */

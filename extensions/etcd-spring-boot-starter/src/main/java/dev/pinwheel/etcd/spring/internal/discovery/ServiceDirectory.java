@@ -1,6 +1,7 @@
 package dev.pinwheel.etcd.spring.internal.discovery;
 
 import dev.pinwheel.etcd.RefusedException;
+import dev.pinwheel.etcd.spring.internal.client.DaemonThreads;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import dev.pinwheel.etcd.v3.kv.KeyRange;
 import dev.pinwheel.etcd.v3.watch.KeyChange;
@@ -36,7 +37,7 @@ final class ServiceDirectory implements AutoCloseable {
     private final EventThread events;
     private final BlockingQueue<KeyChange> changes = new LinkedBlockingQueue<>();
     private final CompletableFuture<Void> firstRead = new CompletableFuture<>();
-    private final Thread thread = new Thread(this::run, "etcd-discovery");
+    private final Thread thread = DaemonThreads.newThread("etcd-discovery", this::run);
     private volatile Map<String, List<ServiceInstance>> services = Map.of();
     private volatile boolean isClosed;
     private volatile boolean hasLookedUp;
@@ -61,7 +62,6 @@ final class ServiceDirectory implements AutoCloseable {
     }
 
     void start() {
-        thread.setDaemon(true);
         thread.start();
     }
 

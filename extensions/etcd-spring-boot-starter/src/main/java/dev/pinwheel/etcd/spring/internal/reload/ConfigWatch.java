@@ -1,5 +1,6 @@
 package dev.pinwheel.etcd.spring.internal.reload;
 
+import dev.pinwheel.etcd.spring.internal.client.DaemonThreads;
 import dev.pinwheel.etcd.spring.internal.config.ConfigStatus;
 import dev.pinwheel.etcd.spring.internal.config.Imports;
 import dev.pinwheel.etcd.spring.internal.config.Snapshot;
@@ -48,8 +49,7 @@ final class ConfigWatch {
         this.etcd = etcd;
         this.reload = reload;
         this.status = status;
-        thread = new Thread(this::run, "etcd-config-watch");
-        thread.setDaemon(true);
+        thread = DaemonThreads.newThread("etcd-config-watch", this::run);
     }
 
     void start() {

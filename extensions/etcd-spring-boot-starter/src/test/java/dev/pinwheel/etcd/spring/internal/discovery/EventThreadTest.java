@@ -1,0 +1,27 @@
+package dev.pinwheel.etcd.spring.internal.discovery;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+import org.springframework.context.PayloadApplicationEvent;
+
+/** The starter's threads do not belong to the request that has started them. */
+class EventThreadTest {
+    private static final InheritableThreadLocal<String> USER = new InheritableThreadLocal<>();
+
+    @Test
+    void listener_hasNoUserOfThePublisher() {
+        CompletableFuture<String> seen = new CompletableFuture<>();
+        EventThread events = new EventThread(event -> seen.complete(USER.get()));
+        USER.set("alice");
+        try {
+            events.publish(new PayloadApplicationEvent<>(this, "changed"));
+
+            assertThat(seen.join()).isNull();
+        } finally {
+            USER.remove();
+            events.stop();
+        }
+    }
+}
