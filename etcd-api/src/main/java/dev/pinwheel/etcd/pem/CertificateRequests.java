@@ -3,6 +3,7 @@ package dev.pinwheel.etcd.pem;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
@@ -15,6 +16,7 @@ public final class CertificateRequests {
     private static final int MAX_SERVERS = 1000;
 
     private final Map<String, Optional<ShownCertificate>> shown = new ConcurrentHashMap<>();
+    private final Set<String> responded = ConcurrentHashMap.newKeySet();
 
     CertificateRequests() {}
 
@@ -31,6 +33,18 @@ public final class CertificateRequests {
      */
     public Optional<Optional<ShownCertificate>> shownTo(String host, int port) {
         return Optional.ofNullable(shown.get(key(host, port)));
+    }
+
+    /** Remembers that a server has responded, and so has accepted the settings. */
+    public void markResponded(String host, int port) {
+        if (responded.size() < MAX_SERVERS) {
+            responded.add(key(host, port));
+        }
+    }
+
+    /** Returns whether a server has responded to one of the clients that share the settings. */
+    public boolean hasResponded(String host, int port) {
+        return responded.contains(key(host, port));
     }
 
     /** Some HTTP stacks leave out the brackets of IPv6 addresses. */

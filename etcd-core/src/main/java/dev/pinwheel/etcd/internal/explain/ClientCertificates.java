@@ -25,6 +25,8 @@ public final class ClientCertificates {
     /** The extended key usages "clientAuth" and "any". */
     private static final Set<String> FOR_CLIENTS = Set.of("1.3.6.1.5.5.7.3.2", "2.5.29.37.0");
 
+    private final String host;
+    private final int port;
     private final Optional<CertificateRequests> requests;
     private final Optional<Optional<ShownCertificate>> shown;
 
@@ -35,10 +37,21 @@ public final class ClientCertificates {
      * @param tls the context of https connections, unless it is that of the platform
      */
     public ClientCertificates(URI server, Optional<String> serverName, Optional<SSLContext> tls) {
-        int port = server.getPort() < 0 ? HTTPS_PORT : server.getPort();
+        host = serverName.orElse(HttpUris.host(server));
+        port = server.getPort() < 0 ? HTTPS_PORT : server.getPort();
         requests = tls.filter(context -> server.getScheme().equalsIgnoreCase("https"))
                 .flatMap(PemContexts::certificateRequests);
-        shown = requests.flatMap(all -> all.shownTo(serverName.orElse(HttpUris.host(server)), port));
+        shown = requests.flatMap(all -> all.shownTo(host, port));
+    }
+
+    /** Tells other clients with the same TLS settings that the server has responded. */
+    public void markAccepted() {
+        requests.ifPresent(all -> all.markResponded(host, port));
+    }
+
+    /** Returns whether the server has responded to a client with the same TLS settings. */
+    boolean wasAccepted() {
+        return requests.filter(all -> all.hasResponded(host, port)).isPresent();
     }
 
     /**

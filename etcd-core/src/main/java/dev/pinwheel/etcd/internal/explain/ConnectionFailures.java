@@ -52,19 +52,20 @@ public final class ConnectionFailures {
                     : "the request was refused after it was sent, perhaps by a proxy that had forwarded it";
         }
         ClientCertificates certificates = new ClientCertificates(asked, serverName, tls);
+        boolean hasWorked = hasResponded || certificates.wasAccepted();
         if (kind == Kind.TLS) {
-            return HANDSHAKE + TlsFailures.explain(asked, serverName, failure, hasResponded, certificates);
+            return HANDSHAKE + TlsFailures.explain(asked, serverName, failure, hasWorked, certificates);
         }
         if (isEndedByServer(failure)) {
             // With TLS 1.3, a server can refuse the client's certificate after the handshake.
-            Optional<String> refusal = certificates.problem(!hasResponded);
+            Optional<String> refusal = certificates.problem(!hasWorked);
             if (refusal.isPresent()) {
                 return HANDSHAKE + refusal.get();
             }
             if (kind == Kind.CONNECTION_LOST || !hasResponded) {
                 // The HTTP stacks have many words for this, and none says more.
                 return TransportFailures.describe(Kind.CONNECTION_LOST)
-                        + (hasResponded ? "" : suggestion(asked, certificates));
+                        + (hasWorked ? "" : suggestion(asked, certificates));
             }
         }
         Throwable cause = failure.getCause() == null ? failure : failure.getCause();
