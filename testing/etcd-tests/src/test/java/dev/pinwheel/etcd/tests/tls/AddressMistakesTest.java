@@ -17,6 +17,7 @@ import dev.pinwheel.etcd.tck.server.ServerConnection;
 import dev.pinwheel.etcd.tck.server.TlsOptions;
 import dev.pinwheel.etcd.testing.EtcdVersions;
 import dev.pinwheel.etcd.testing.RealEtcd;
+import dev.pinwheel.etcd.testing.Relay;
 import dev.pinwheel.etcd.tests.support.Face;
 import dev.pinwheel.etcd.tests.support.Responder;
 import dev.pinwheel.etcd.tests.support.Timeouts;
@@ -195,6 +196,26 @@ class AddressMistakesTest {
                     assertFails(client, transport, "the same after a response");
                 }
             }
+        }
+    }
+
+    @Test
+    void balancerWithoutMember_blamesNoCertificateThatHasWorked() throws Exception {
+        Tls shared = showing(AUTHORITY.issue(CertificateSpec.client("ann")));
+        try (EmbeddedEtcd etcd =
+                        EmbeddedEtcd.builder().tls(AUTHORITY.mutualTls()).start();
+                RawServer closing = RawServer.plain(ServerConnection::readByte);
+                Relay balancer = Relay.to(etcd.endpoints().get(0))) {
+            Mistake behindBalancer = client ->
+                    client.endpoints("https://127.0.0.1:" + balancer.port()).tls(shared);
+            EtcdClient.Builder builder = V3Clients.builder();
+            behindBalancer.make(builder);
+            try (EtcdClient first = builder.build()) {
+                first.kv().put("foo", "bar");
+            }
+            balancer.sendTo(closing.uri("/"));
+
+            assertExplainedByV3(behindBalancer, "the same after a response");
         }
     }
 
