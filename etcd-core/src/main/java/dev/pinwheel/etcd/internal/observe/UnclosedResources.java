@@ -104,15 +104,18 @@ public final class UnclosedResources {
         }
     }
 
+    /** Reports one resource at a time, so that thousands of them cannot keep the timer from its other tasks. */
     private void check() {
-        for (Reference<?> next = unreachable.poll(); next != null; next = unreachable.poll()) {
-            Tracked forgotten = (Tracked) next;
-            if (tracked.remove(forgotten) && forgotten.isOpen.getAsBoolean()) {
-                events.notClosed(forgotten.what, forgotten.close.isPresent(), forgotten.openedHere);
-                forgotten.close.ifPresent(callbacks::execute);
-            }
+        Tracked forgotten = (Tracked) unreachable.poll();
+        if (forgotten == null) {
+            isChecking.set(false);
+            checkLater();
+            return;
         }
-        isChecking.set(false);
-        checkLater();
+        timer.after(Duration.ZERO, this::check);
+        if (tracked.remove(forgotten) && forgotten.isOpen.getAsBoolean()) {
+            events.notClosed(forgotten.what, forgotten.close.isPresent(), forgotten.openedHere);
+            forgotten.close.ifPresent(callbacks::execute);
+        }
     }
 }

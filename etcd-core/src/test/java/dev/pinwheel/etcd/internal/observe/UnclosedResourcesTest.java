@@ -10,6 +10,7 @@ import dev.pinwheel.etcd.ClientListener;
 import dev.pinwheel.etcd.internal.runtime.SystemRuntime;
 import dev.pinwheel.etcd.internal.runtime.Timer;
 import java.lang.ref.Reference;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
@@ -41,6 +42,22 @@ class UnclosedResourcesTest {
         }
         assertThat(reports)
                 .containsExactly("the lost one: unreachableResource_isClosedAndReported", "closed the lost one");
+    }
+
+    @Test // V2.10
+    void manyUnreachableResources_letOtherTasksOfTheTimerRun() {
+        try (Timer timer = new Timer(runtime())) {
+            UnclosedResources unclosed = new UnclosedResources(
+                    timer, Runnable::run, new ClientEvents(List.of(), Runnable::run, List::of, new SystemRuntime()));
+            for (int i = 0; i < 3; i++) {
+                unclosed.track(new Object(), "a lost one", () -> reports.add("closed"));
+            }
+            timer.after(Duration.ofSeconds(2), () -> reports.add("renewed"));
+            collectGarbage();
+            await().until(() -> reports.size() == 4);
+            assertThat(elapsed()).hasMillis(2_000);
+        }
+        assertThat(reports).containsExactly("closed", "renewed", "closed", "closed");
     }
 
     private final class Listener implements ClientListener {
