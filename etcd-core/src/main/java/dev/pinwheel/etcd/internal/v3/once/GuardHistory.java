@@ -1,6 +1,5 @@
 package dev.pinwheel.etcd.internal.v3.once;
 
-import dev.pinwheel.etcd.GapReason;
 import dev.pinwheel.etcd.RefusedException.Reason;
 import dev.pinwheel.etcd.WatchGapException;
 import dev.pinwheel.etcd.internal.engine.Calls;
@@ -124,9 +123,18 @@ final class GuardHistory implements Source.Listener<WatchEvent> {
     @Override
     public void ended(Supplier<RuntimeException> reason) {
         if (reason.get() instanceof WatchGapException gap) {
-            end(gap.reason() == GapReason.HISTORY_CLEARED ? Plain.COMPACTED : Plain.RESTORED);
+            end(afterGap(gap));
         } else {
             end(Plain.UNANSWERED);
         }
+    }
+
+    /** All watches have a gap after a restore, even if the backup has the write. So the client has to look again. */
+    private Plain afterGap(WatchGapException gap) {
+        return switch (gap.reason()) {
+            case HISTORY_CLEARED -> Plain.COMPACTED;
+            case OTHER_CLUSTER -> Plain.RESTORED;
+            case WENT_BACK -> gap.position().revision() < revision ? Plain.RESTORED : Plain.UNANSWERED;
+        };
     }
 }

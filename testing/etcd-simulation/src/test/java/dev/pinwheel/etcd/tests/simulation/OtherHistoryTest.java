@@ -126,6 +126,39 @@ class OtherHistoryTest {
         });
     }
 
+    /** The write looks for the first change of its deleted guard, and the gap of all watches comes before that. */
+    @Test
+    void exactlyOnceWriteThatIsInTheBackup_isNotRepeated() {
+        World.run(OPTIONS, world -> {
+            Kv kv = world.client("a").withDeadline(ofSeconds(30)).kv();
+            Watcher watcher = world.keep(kv.watch(ROUTES));
+            kv.exactlyOnce().put("key", "first");
+            world.sleep(ofSeconds(1));
+            int[] step = {0};
+            world.mishaps(request -> {
+                if (request.method().equals("KV/Txn") && step[0] < 2) {
+                    if (++step[0] == 1) {
+                        return Mishap.RESPONSE_LOST;
+                    }
+                    world.cluster().deleteAll();
+                    world.cluster().put("routes/old", "1");
+                } else if (request.method().equals("Watch/Watch") && step[0] == 2) {
+                    step[0]++;
+                    world.cluster().restore(world.history().revision() - 1);
+                    fill(world, "other", "2", 5);
+                }
+                return Mishap.NONE;
+            });
+
+            kv.exactlyOnce().put("key", "second");
+
+            assertThat(kv.get("key")).as("it was deleted after the write").isEmpty();
+            assertThat(watcher.next(ofSeconds(1))).containsInstanceOf(WatchEvent.Put.class);
+            world.sleep(ofSeconds(10));
+            assertWentBack(watcher);
+        });
+    }
+
     private static Watcher watcherWithEntry(World world, Kv kv) {
         Watcher watcher = world.keep(kv.watch(ROUTES));
         world.cluster().put("routes/old", "1");
