@@ -9,6 +9,9 @@ public enum GapReason {
     HISTORY_CLEARED,
     /** The endpoints now belong to another cluster. */
     OTHER_CLUSTER,
-    /** The cluster counts from an earlier point than before: it was restored from a backup. */
+    /**
+     * The cluster was restored from a backup, or has started again without its data. Its revision may already be higher
+     * than before.
+     */
     WENT_BACK
 }

@@ -62,8 +62,9 @@ final class WatchExceptions {
                 "changes from revision " + gap.from() + " on may be lost, because another cluster responds, "
                         + gap.position().clusterId() + " at revision " + to;
             case WENT_BACK ->
-                "changes from revision " + gap.from() + " on may be lost, because the cluster is only at revision " + to
-                        + ": it was restored from a backup, or the watch started after its present";
+                "changes from revision " + gap.from() + " on may be lost, because the cluster, now at revision " + to
+                        + ", has another history: it was restored from a backup or has started again without its data,"
+                        + " or the watch started after its present";
         };
         return new WatchGapException(
                 "watch of " + range + ": " + lost

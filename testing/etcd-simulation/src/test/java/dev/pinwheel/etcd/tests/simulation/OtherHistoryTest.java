@@ -159,6 +159,20 @@ class OtherHistoryTest {
         });
     }
 
+    @Test
+    void gap_doesNotClaimThatTheRevisionIsTooLow() {
+        World.run(OPTIONS, world -> {
+            Watcher watcher = watcherWithEntry(world, world.client("a").kv());
+
+            world.cluster().restore(1);
+            fill(world, "other", "2", 5);
+
+            assertThatThrownBy(() -> watcher.next(ofSeconds(10)))
+                    .hasMessageContaining("the cluster, now at revision 6, has another history")
+                    .hasMessageContaining("started again without its data");
+        });
+    }
+
     private static Watcher watcherWithEntry(World world, Kv kv) {
         Watcher watcher = world.keep(kv.watch(ROUTES));
         world.cluster().put("routes/old", "1");
