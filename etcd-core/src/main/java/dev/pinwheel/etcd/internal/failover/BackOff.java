@@ -1,6 +1,5 @@
 package dev.pinwheel.etcd.internal.failover;
 
-import dev.pinwheel.etcd.internal.runtime.Durations;
 import java.time.Duration;
 import java.util.random.RandomGenerator;
 
@@ -22,7 +21,8 @@ public record BackOff(Duration first, Duration max) {
         if (number < 1) {
             return Duration.ZERO;
         }
-        return Durations.min(max, first.multipliedBy(1L << Math.min(number - 1, MAX_DOUBLINGS)));
+        Duration doubled = first.multipliedBy(1L << Math.min(number - 1, MAX_DOUBLINGS));
+        return doubled.compareTo(max) < 0 ? doubled : max;
     }
 
     /**

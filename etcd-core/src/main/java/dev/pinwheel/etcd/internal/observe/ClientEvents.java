@@ -151,7 +151,7 @@ public final class ClientEvents {
         String why = switch (reason) {
             case HISTORY_CLEARED -> "the cluster no longer has them";
             case OTHER_CLUSTER -> "the endpoints belong to another cluster now";
-            case WENT_BACK -> "the cluster is behind the watch, as after a restore from a backup";
+            case WENT_BACK -> "the cluster has another history, as after a restore from a backup";
         };
         warn(
                 "the watch of " + range + " may have missed changes, because " + why

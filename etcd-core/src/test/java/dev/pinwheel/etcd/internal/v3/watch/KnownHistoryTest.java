@@ -12,6 +12,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** Which entry the client reads after a reconnection, and what follows from the response (V4.4). */
+@SuppressWarnings("NullAway") // The history only passes the reader on, so these tests have none.
 class KnownHistoryTest {
     private int notices;
     private final KnownHistory history = new KnownHistory(() -> notices++);

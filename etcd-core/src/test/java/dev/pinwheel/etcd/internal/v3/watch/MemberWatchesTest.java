@@ -23,6 +23,7 @@ class MemberWatchesTest {
 
     /** Counts how often it is looked at. Each third one is cancelled. */
     private final class CountedWatch extends MemberWatch {
+        @SuppressWarnings("NullAway") // Nothing here uses the watch.
         CountedWatch(long number) {
             super(null, WatchOptions.fromNow(), FakeWatches.FIRST + number, 1, false, false);
         }

@@ -173,6 +173,7 @@ class ReleasedOutcomesTest {
         return failure instanceof ClusterException ? "Cluster" + doubt : failure.toString();
     }
 
+    @SuppressWarnings("FutureReturnValueIgnored") // endOf waits for it.
     private static Object getAsync(EtcdClient etcd) {
         return etcd.async().kv().get("a");
     }
