@@ -78,7 +78,7 @@ class BrokenLeaseStepsTest {
 
     @Test
     void acquire_endsWithTheCause() {
-        breakAfter("KV/Txn");
+        breakAfter("KV/Txn", 2); // The call itself tries again once.
         assertBroken(client.async().locks().acquire("a"));
     }
 
@@ -185,9 +185,13 @@ class BrokenLeaseStepsTest {
 
     /** Loses the response to the next such request, so that the client computes a pause. */
     private void breakAfter(String pattern) {
+        breakAfter(pattern, 1);
+    }
+
+    private void breakAfter(String pattern, int requestCount) {
         client.kv().put("warm", "1");
         Requests requests = Requests.any().with(request -> request.path().matches("/etcdserverpb." + pattern));
-        etcd.faults().next(1).matching(requests).inject(Fault.resetAfterApplying());
+        etcd.faults().next(requestCount).matching(requests).inject(Fault.resetAfterApplying());
     }
 
     private void assertBroken(CompletableFuture<?> work) {
