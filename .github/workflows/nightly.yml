@@ -13,4 +13,4 @@ jobs:
     uses: ./.github/workflows/stages.yml
     with:
       script: .ci/nightly
-      stages: '["samples", "search", "real_search", "races", "applications"]'
+      stages: '["samples", "search", "real_search", "races", "applications", "timed_jdk25"]'
