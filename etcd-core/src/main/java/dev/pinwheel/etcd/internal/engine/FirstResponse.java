@@ -5,13 +5,15 @@ import dev.pinwheel.etcd.internal.runtime.Durations;
 import java.time.Duration;
 
 /**
- * Knows whether the client has received a response from any endpoint, and extends response timeouts until then.
+ * Knows whether and when the client has received responses, and extends response timeouts until then.
  *
  * <p>The first request of a process loads classes and makes the first TLS handshake. In a small container this takes
  * seconds, and says nothing about the endpoint. Thread-safe.
  */
 public final class FirstResponse {
     private static final Duration MIN_TIMEOUT = Duration.ofSeconds(20);
+
+    /** Far below the 2 s of silence that make an outage. */
     private static final long RESOLUTION = Duration.ofMillis(10).toNanos();
 
     private final ClientRuntime runtime;

@@ -85,7 +85,7 @@ class OtherHistoryTest {
     }
 
     @Test
-    void revisionThatWentBackForOneWatch_isAGapForAWatchThatHasSeenLess() {
+    void restoreFoundByOneWatch_isAGapForAWatchThatHasSeenLess() {
         World.run(OPTIONS, world -> {
             Kv kv = world.client("a").kv();
             Watcher quiet = world.keep(kv.watch(KeyRange.key("quiet")));
