@@ -32,6 +32,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -89,7 +90,7 @@ class ReleasedOutcomesTest {
             entry("awaitAvailable 3 s", etcd -> ok(() -> etcd.awaitAvailable(ofSeconds(3)))));
 
     @ParameterizedTest
-    @ValueSource(strings = {"frozen", "dead", "no rights", "no quorum"})
+    @ValueSource(strings = {"frozen", "dead", "no rights", "no quorum", "three frozen"})
     void eachCall_endsAsInTheReleasedVersions(String situation) throws IOException {
         Map<String, String> released = releasedIn(situation);
         Map<String, String> today = new LinkedHashMap<>();
@@ -119,12 +120,15 @@ class ReleasedOutcomesTest {
         return switch (situation) {
             case "no rights" -> one.withLogin(true).withDays(Set.of(Day.LEAST_RIGHTS));
             case "no quorum" -> one.withMembers(3).withAccess(Access.BALANCER);
+            case "three frozen" -> one.withMembers(3);
             default -> one;
         };
     }
 
     private static EtcdClient clientIn(String situation, World world) {
-        EtcdClient client = world.client("app");
+        EtcdClient client = situation.equals("three frozen")
+                ? world.client("app", builder -> builder.deadline(ofSeconds(3)))
+                : world.client("app");
         switch (situation) {
             case "frozen" -> {
                 client.kv().get("warm");
@@ -140,6 +144,10 @@ class ReleasedOutcomesTest {
                 world.cluster().stop(1);
                 world.cluster().stop(2);
                 world.sleep(ofSeconds(6));
+            }
+            case "three frozen" -> {
+                client.kv().get("warm");
+                IntStream.range(0, 3).forEach(world.cluster()::freeze);
             }
             default -> throw new IllegalArgumentException(situation);
         }

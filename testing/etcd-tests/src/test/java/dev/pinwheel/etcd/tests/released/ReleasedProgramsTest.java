@@ -35,7 +35,7 @@ class ReleasedProgramsTest {
     private Path dir;
 
     @ParameterizedTest
-    @ValueSource(strings = {"programs.jar", "programs-0.2.0.jar", "programs-0.3.0.jar", "programs-0.4.0.jar"})
+    @ValueSource(strings = {"programs.jar", "programs-0.2.0.jar", "programs-0.3.0.jar", "programs-0.4.0.jar", "programs-0.5.0.jar"})
     void sources_compile(String jar) throws IOException {
         assertCompiles(jar);
     }
@@ -54,6 +54,11 @@ class ReleasedProgramsTest {
     @Test
     void classFilesOf5f7d9117_getTheResultsOfTheirVersion() throws Exception {
         run("programs-0.4.0.jar", "Logins");
+    }
+
+    @Test
+    void classFilesOfDb922964_getTheResultsOfTheirVersion() throws Exception {
+        run("programs-0.5.0.jar", "Ports");
     }
 
     /** The class file is the same for 0.1.0-SNAPSHOT and 0.2.0-SNAPSHOT. Neither has {@code ContextException}. */
