@@ -18,7 +18,6 @@ import dev.pinwheel.etcd.internal.protocol.Response;
 import dev.pinwheel.etcd.internal.protocol.Verdict;
 import dev.pinwheel.etcd.internal.runtime.Deadline;
 import dev.pinwheel.etcd.internal.v2.json.ErrorBody;
-import dev.pinwheel.etcd.internal.v2.members.MembersOperations;
 import dev.pinwheel.etcd.internal.v2.nodes.KeysDecoder;
 import dev.pinwheel.etcd.spi.Headers;
 import dev.pinwheel.etcd.spi.HttpRequest;

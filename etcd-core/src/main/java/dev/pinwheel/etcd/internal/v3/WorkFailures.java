@@ -3,7 +3,6 @@ package dev.pinwheel.etcd.internal.v3;
 import dev.pinwheel.etcd.CallCancelledException;
 import dev.pinwheel.etcd.EtcdException;
 import dev.pinwheel.etcd.Outcome;
-import dev.pinwheel.etcd.internal.v3.kv.RestatedFailures;
 
 /** Makes the exceptions of work that takes several requests. Their outcome speaks of the whole work. */
 public final class WorkFailures {

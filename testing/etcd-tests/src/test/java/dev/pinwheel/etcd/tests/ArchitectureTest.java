@@ -172,7 +172,9 @@ class ArchitectureTest {
                                                 .lookingAt()))
                                 .as(
                                         "the core and the recipes have their clock, threads, waiting and random numbers from the runtime"),
-                        slices().matching(ROOT + ".internal.(*)..").should().beFreeOfCycles())
+                        slices().matching(ROOT + ".internal.(*)..").should().beFreeOfCycles(),
+                        // Here each package is a slice of its own, so v3 and its subpackages are checked, too.
+                        slices().matching(ROOT + ".internal.(**)").should().beFreeOfCycles())
                 .map(rule -> DynamicTest.dynamicTest(rule.getDescription(), () -> rule.check(CLASSES)));
     }
 

@@ -2,6 +2,7 @@ package dev.pinwheel.etcd.internal.v2.members;
 
 import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.engine.ViewText;
+import dev.pinwheel.etcd.internal.v2.MembersOperations;
 import dev.pinwheel.etcd.internal.v2.V2Names;
 import dev.pinwheel.etcd.v2.members.AsyncMembersApi;
 import dev.pinwheel.etcd.v2.members.Member;

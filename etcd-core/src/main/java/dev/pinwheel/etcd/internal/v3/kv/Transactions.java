@@ -8,6 +8,7 @@ import dev.pinwheel.etcd.RefusedException.Reason;
 import dev.pinwheel.etcd.WatchPosition;
 import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.runtime.Deadline;
+import dev.pinwheel.etcd.internal.v3.RestatedFailures;
 import dev.pinwheel.etcd.internal.v3.kv.ConditionalWrite.Answer;
 import dev.pinwheel.etcd.v3.kv.Kv.Transacted;
 import dev.pinwheel.etcd.v3.kv.Kv.Transaction;

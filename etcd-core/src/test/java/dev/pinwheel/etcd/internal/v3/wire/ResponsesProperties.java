@@ -11,13 +11,17 @@ import dev.pinwheel.etcd.v3.kv.Get;
 import dev.pinwheel.etcd.v3.kv.Operation;
 import dev.pinwheel.etcd.v3.kv.Put;
 import dev.pinwheel.etcd.v3.kv.Txn;
+import java.lang.reflect.Field;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.TreeMap;
 import java.util.function.Function;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import org.junit.platform.commons.support.ReflectionSupport;
 
 /**
  * Reads random responses, with fields that we do not know, and compares the results with what protobuf-java reads. Does
@@ -94,20 +98,15 @@ class ResponsesProperties {
                 expected -> values(expected.status()));
     }
 
-    static List<Object> values(Status status) {
-        return List.of(
-                status.memberId(),
-                status.version(),
-                status.dbSize(),
-                status.dbSizeInUse(),
-                status.dbSizeQuota(),
-                status.leaderId(),
-                status.revision(),
-                status.raftIndex(),
-                status.raftAppliedIndex(),
-                status.raftTerm(),
-                status.isLearner(),
-                status.errors());
+    /** Returns all fields by their names, so that a new one is compared, too. A status has no {@code equals}. */
+    static Map<String, Object> values(Status status) {
+        Map<String, Object> values = new TreeMap<>();
+        for (Field field : Status.class.getDeclaredFields()) {
+            values.put(
+                    field.getName(),
+                    ReflectionSupport.tryToReadFieldValue(field, status).getOrThrow(IllegalStateException::new));
+        }
+        return values;
     }
 
     @Property(tries = TRIES)

@@ -13,13 +13,18 @@ final class Parts {
     /** Returns the classes whose names end so, in the order of their names. */
     static List<Class<?>> named(String suffix) {
         String prefix = Parts.class.getPackageName();
-        return ReflectionSupport.findAllClassesInPackage(
+        List<Class<?>> parts = ReflectionSupport.findAllClassesInPackage(
                         prefix,
                         type -> type.getPackageName().equals(prefix),
                         name -> name.endsWith(suffix) && !name.contains("$"))
                 .stream()
                 .sorted(Comparator.comparing(Class::getName))
                 .toList();
+        if (parts.isEmpty()) {
+            throw new IllegalStateException("no class in " + prefix + " has a name that ends with " + suffix
+                    + ", so the simulation would check nothing; keep these classes in the package of Parts");
+        }
+        return parts;
     }
 
     /** Calls a static method. */

@@ -14,6 +14,8 @@ import org.junit.jupiter.api.Test;
 
 /** The page "Configuring the client" has one row for each option of the builder. */
 class ConfigurationPageTest {
+    private static final String PAGE = "docs/start/configuration.md";
+
     /** Matches a row with an option, its default, and the reason to change it. */
     private static final Pattern OPTION = Pattern.compile("(?m)^\\| `(\\w+)\\(…?\\)` \\| [^|]+ \\| [^|]+ \\|$");
 
@@ -25,11 +27,15 @@ class ConfigurationPageTest {
                 .distinct()
                 .toList();
 
-        List<String> rows = OPTION.matcher(Files.readString(Project.file("docs/start/configuration.md")))
+        List<String> rows = OPTION.matcher(Files.readString(Project.file(PAGE)))
                 .results()
                 .map(row -> row.group(1))
                 .toList();
 
-        assertThat(rows).containsExactlyInAnyOrderElementsOf(options);
+        assertThat(rows)
+                .as(
+                        "%s needs one row for each method of the builder: | `name(…)` | default | when to change it |",
+                        PAGE)
+                .containsExactlyInAnyOrderElementsOf(options);
     }
 }

@@ -35,7 +35,14 @@ class ReleasedProgramsTest {
     private Path dir;
 
     @ParameterizedTest
-    @ValueSource(strings = {"programs.jar", "programs-0.2.0.jar", "programs-0.3.0.jar", "programs-0.4.0.jar", "programs-0.5.0.jar"})
+    @ValueSource(
+            strings = {
+                "programs.jar",
+                "programs-0.2.0.jar",
+                "programs-0.3.0.jar",
+                "programs-0.4.0.jar",
+                "programs-0.5.0.jar"
+            })
     void sources_compile(String jar) throws IOException {
         assertCompiles(jar);
     }

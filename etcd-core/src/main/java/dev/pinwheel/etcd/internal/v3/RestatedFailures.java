@@ -1,4 +1,4 @@
-package dev.pinwheel.etcd.internal.v3.kv;
+package dev.pinwheel.etcd.internal.v3;
 
 import dev.pinwheel.etcd.CallCancelledException;
 import dev.pinwheel.etcd.ClusterException;
@@ -43,7 +43,7 @@ public final class RestatedFailures {
     }
 
     /** Returns the failure with the outcome {@code UNKNOWN}, and with what the client will find out about the call. */
-    static EtcdException of(EtcdException failure, String message, CompletableFuture<Boolean> wasApplied) {
+    public static EtcdException of(EtcdException failure, String message, CompletableFuture<Boolean> wasApplied) {
         EtcdException restated;
         if (failure instanceof DeadlineExceededException) {
             restated = new DeadlineExceededException(message, wasApplied);

@@ -1,4 +1,4 @@
-package dev.pinwheel.etcd.internal.v2.members;
+package dev.pinwheel.etcd.internal.v2;
 
 import dev.pinwheel.etcd.internal.engine.ApiCall;
 import dev.pinwheel.etcd.internal.protocol.Request;
@@ -33,15 +33,18 @@ public record MembersOperations(JsonApi api) {
         return api.operation(Request.read(PATH + "/leader"), MembersOperations::member);
     }
 
-    ApiCall<Member> add(String... peerUrls) {
+    /** Adds a member. */
+    public ApiCall<Member> add(String... peerUrls) {
         return api.operation(Request.write("POST", PATH, body(peerUrls)), MembersOperations::member);
     }
 
-    ApiCall<Void> update(String id, String... peerUrls) {
+    /** Changes the peer URLs of a member. */
+    public ApiCall<Void> update(String id, String... peerUrls) {
         return api.operation(Request.write("PUT", pathOf(id), body(peerUrls)));
     }
 
-    ApiCall<Void> remove(String id) {
+    /** Removes a member. */
+    public ApiCall<Void> remove(String id) {
         return api.operation(Request.write("DELETE", pathOf(id), null));
     }
 
