@@ -1,5 +1,6 @@
 package dev.pinwheel.etcd.internal.engine;
 
+import dev.pinwheel.etcd.internal.failover.FailoverPolicy;
 import dev.pinwheel.etcd.Outcome;
 import dev.pinwheel.etcd.RefusedException;
 import dev.pinwheel.etcd.internal.failover.BackOff;
@@ -45,6 +46,8 @@ public final class Authorization {
     private final SharedWork<Optional<CallResult>> renewal = new SharedWork<>();
     private volatile String value;
     private volatile boolean isPassword;
+    private volatile boolean hasAcceptedIssuedToken;
+    private volatile long answeredAt; // When etcd last made or checked a token.
 
     // Only the running renewal uses the fields below.
     private final Map<URI, Refusal> refusals = new HashMap<>(); // A target of another cluster has other passwords.
@@ -62,6 +65,23 @@ public final class Authorization {
     /** Returns the value of the header; empty if there is none. */
     public String value() {
         return value;
+    }
+
+    /** Returns whether etcd has accepted a token of {@code tokenFrom}. A refusal then means that the next one is late. */
+    public boolean hasAcceptedIssuedToken() {
+        return hasAcceptedIssuedToken;
+    }
+
+    /** etcd has checked the token of a request, and answered it. Most calls report here, so few reports write. */
+    void answered(long now) {
+        if (now - answeredAt > FailoverPolicy.MIN_STEP) {
+            answeredAt = now;
+        }
+    }
+
+    /** Returns whether this is a token, and etcd has not answered a request with a token for a while. */
+    boolean isUnanswered(String token) {
+        return !isPassword && !token.isEmpty() && environment.nanoTime() - answeredAt >= FailoverPolicy.ELECTION_TIME;
     }
 
     public boolean isLoggingIn() {
@@ -138,6 +158,8 @@ public final class Authorization {
         }
         try {
             value = login.reader().read(login.request(), response);
+            answeredAt = environment.nanoTime();
+            hasAcceptedIssuedToken = secret.canExpire();
             refusals.clear();
             return Optional.empty();
         } catch (UnreadableResponseException unreadable) {

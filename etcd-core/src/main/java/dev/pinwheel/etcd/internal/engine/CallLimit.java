@@ -1,5 +1,6 @@
 package dev.pinwheel.etcd.internal.engine;
 
+import java.util.concurrent.atomic.AtomicBoolean;
 import static java.util.Objects.requireNonNull;
 
 import dev.pinwheel.etcd.internal.runtime.Futures;
@@ -71,14 +72,14 @@ public final class CallLimit {
 
     /** The permit of one call. */
     final class Permit {
-        private volatile boolean isHeld;
+        private final AtomicBoolean isHeld = new AtomicBoolean();
         private volatile boolean isStarting;
         private @Nullable Runnable later; // Written before the call joins the queue, and read after it has left.
 
         /** Runs {@code now} if a permit is free. Otherwise, the thread that releases one runs {@code whenAcquired}. */
         void acquire(Runnable now, Runnable whenAcquired) {
             if (waiting == 0 && takeFree()) {
-                isHeld = true;
+                isHeld.set(true);
                 start(now);
             } else {
                 later = whenAcquired;
@@ -88,7 +89,7 @@ public final class CallLimit {
         }
 
         private void acquired() {
-            isHeld = true;
+            isHeld.set(true);
             isStarting = true;
             // This thread is ending another call, which has nothing to do with a failure of this one.
             Futures.guard(() -> start(requireNonNull(later, "acquired from outside the queue")), Futures::log);
@@ -110,10 +111,9 @@ public final class CallLimit {
             return waiting > 0 && remove(this);
         }
 
-        /** Releases the permit, if the call has one. May be called more than once. */
+        /** Releases the permit, if the call has one. Any thread may call this, also more than once. */
         void release() {
-            if (isHeld) {
-                isHeld = false;
+            if (isHeld.getAndSet(false)) {
                 free.incrementAndGet();
                 if (waiting > 0 && !isStarting) { // The loop that started it starts the next one.
                     startWaiting();

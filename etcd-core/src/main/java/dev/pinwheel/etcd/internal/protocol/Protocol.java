@@ -98,8 +98,11 @@ public interface Protocol {
         return probe(Probe.QUORUM);
     }
 
-    /** Returns whether only a member that reaches a quorum answers a liveness probe well. */
-    boolean livenessNeedsQuorum();
+    /**
+     * Returns whether this is the v3 API. Only there are quorum probes so cheap that the failover of calls can rely on
+     * them. The v2 API keeps its fixed timeouts.
+     */
+    boolean isV3();
 
     /** Returns whether a member has failed a request because the cluster had no leader, or has changed it. */
     default boolean showsElection(EndpointFailure failure) {

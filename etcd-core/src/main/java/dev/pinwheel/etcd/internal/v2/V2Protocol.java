@@ -147,7 +147,7 @@ public record V2Protocol(JsonFactory json, MembersOperations ofMembers, Redirect
     }
 
     @Override
-    public boolean livenessNeedsQuorum() {
+    public boolean isV3() {
         return false;
     }
 

@@ -79,6 +79,22 @@ class FailoverPolicyTest {
         assertThat(FailoverPolicy.needsNewConnection(nanos(millis), service)).isTrue();
     }
 
+    @ParameterizedTest // F19.5
+    @CsvSource({"1, 750", "100, 750", "300, 1800", "1000, 4000"})
+    void newConnection_onASlowLink_getsTimeForItsHandshakes(int roundTrip, int replacedAfter) {
+        Evidence old = new Evidence(0);
+        old.of(Probe.LIVENESS).arrived(0);
+        old.of(Probe.LIVENESS).probePassed(0, nanos(roundTrip));
+        ProbeLog next = new ProbeLog(Probe.LIVENESS, old.next(0), 0);
+
+        next.sent(0, true);
+
+        assertThat(times().filter(time ->
+                                FailoverPolicy.needsNewConnection(next, false, new Moment(nanos(time), Duration.ZERO)))
+                        .findFirst())
+                .hasValue(replacedAfter);
+    }
+
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             # kind       | login | limit   | can follow | leaves after
@@ -94,7 +110,7 @@ class FailoverPolicyTest {
             WRITE        | false | NONE    | false      | -1
             """)
     void attempt_atTheLoser(CallKind kind, boolean isLogin, Limit limit, boolean canFollow, int leavesAfter) {
-        assertThat(times().filter(time -> FailoverPolicy.leaves(kind, isLogin, limit, canFollow, nanos(time)))
+        assertThat(times().filter(time -> FailoverPolicy.leaves(kind, isLogin, limit, canFollow, false, nanos(time)))
                         .findFirst()
                         .orElse(NEVER))
                 .isEqualTo(leavesAfter);

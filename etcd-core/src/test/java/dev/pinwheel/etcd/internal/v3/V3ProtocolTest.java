@@ -1,5 +1,9 @@
 package dev.pinwheel.etcd.internal.v3;
 
+import org.junit.jupiter.api.Test;
+import java.nio.charset.StandardCharsets;
+import dev.pinwheel.etcd.Credentials;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pinwheel.etcd.internal.failover.CallKind;
@@ -22,6 +26,14 @@ class V3ProtocolTest {
                 .httpRequest(
                         URI.create("http://a:1"), request, "", Optional.of(Deadline.in(new SystemRuntime(), deadline)))
                 .headers();
+    }
+
+    @Test // E9
+    void login_withAPasswordInTheName_hidesItOnlyInMessages() {
+        Request login = new V3Protocol().proof(new Credentials("shop:secret", "other")).request();
+
+        assertThat(login.toString()).isEqualTo("the login of shop:…");
+        assertThat(new String(requireNonNull(login.body()).bytes(), StandardCharsets.UTF_8)).contains("shop:secret");
     }
 
     @ParameterizedTest // K1

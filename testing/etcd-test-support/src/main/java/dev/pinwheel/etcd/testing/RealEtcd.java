@@ -165,10 +165,30 @@ public final class RealEtcd implements AutoCloseable {
     /** Starts a cluster of one member with the data of a snapshot. */
     public static RealEtcd restore(String version, Path snapshot) throws IOException, InterruptedException {
         String program = Programs.require("etcd", version);
-        String tool = Programs.require(version.equals("3.4") ? "etcdctl" : "etcdutl", version);
         Path dir = Files.createTempDirectory("etcd");
         List<Integer> ports = Ports.free(2);
         URI peer = URI.create("http://127.0.0.1:" + ports.get(1));
+        restoreData(version, snapshot, dir, peer);
+        PeerNetwork network = new PeerNetwork();
+        Member member = launch(program, dir, "m1", ports.get(0), peer, "m1=" + peer, network);
+        RealEtcd etcd = new RealEtcd(program, dir, List.of(member), network);
+        etcd.awaitReady();
+        return etcd;
+    }
+
+    /** Restarts the only member with the data of a snapshot. Its URLs stay, and so does the id of the cluster. */
+    public void restartFrom(String version, Path snapshot) throws IOException, InterruptedException {
+        Member only = members.get(0);
+        only.kill();
+        delete(dir.resolve("m1"));
+        restoreData(version, snapshot, dir, only.peer());
+        only.restart();
+        awaitReady();
+    }
+
+    private static void restoreData(String version, Path snapshot, Path dir, URI peer)
+            throws IOException, InterruptedException {
+        String tool = Programs.require(version.equals("3.4") ? "etcdctl" : "etcdutl", version);
         Process restore = new ProcessBuilder(
                         tool,
                         "snapshot",
@@ -184,11 +204,6 @@ public final class RealEtcd implements AutoCloseable {
         if (restore.waitFor() != 0) {
             throw new IllegalStateException("no restore: " + Files.readString(dir.resolve("restore.log")));
         }
-        PeerNetwork network = new PeerNetwork();
-        Member member = launch(program, dir, "m1", ports.get(0), peer, "m1=" + peer, network);
-        RealEtcd etcd = new RealEtcd(program, dir, List.of(member), network);
-        etcd.awaitReady();
-        return etcd;
     }
 
     /** Starts the process of a member that was added to this cluster. */

@@ -286,7 +286,7 @@ final class Acquisition {
         }
         if (Refusals.is(failure, Reason.LEASE_NOT_FOUND)) {
             lostPlace();
-        } else if (isTimeUp || !queues.isRetryable(failure)) {
+        } else if (isTimeUp || !outlasts(failure)) {
             fail(failure);
         } else {
             if (again.isEmpty()) {
@@ -295,6 +295,11 @@ final class Acquisition {
             pausesAfter = failure;
             sleep(new CompletableFuture<>(), retries.pauseAfter(failure), again.orElse(this::grant));
         }
+    }
+
+    /** A caller who has given a time limit learns of a refused token at once. */
+    private boolean outlasts(Throwable failure) {
+        return queues.isRetryable(failure) && (limit.isEmpty() || !Refusals.is(failure, Reason.WRONG_PASSWORD));
     }
 
     private void timeUp() {

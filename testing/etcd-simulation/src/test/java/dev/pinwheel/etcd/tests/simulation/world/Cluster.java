@@ -179,6 +179,11 @@ public final class Cluster {
         return tokens.issue(Roles.ROOT);
     }
 
+    /** Lets requests with the present tokens wait for ever, as etcd does after a restore of a long log. */
+    public void stallTokens() {
+        tokens().stall();
+    }
+
     public void expireTokens() {
         members.forEach(member -> expireTokens(member.index()));
     }

@@ -72,7 +72,7 @@ abstract class ServerCall {
     }
 
     final void receive(Request request) {
-        if (!isClosed) {
+        if (!isClosed && !cluster.tokens().isStalled(headers)) {
             handle(request);
         }
     }

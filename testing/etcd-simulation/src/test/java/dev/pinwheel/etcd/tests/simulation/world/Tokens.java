@@ -21,6 +21,7 @@ final class Tokens {
     private final Roles roles;
     private final Map<String, Token> issued = new HashMap<>();
     private final Map<Integer, Integer> expiredByMember = new HashMap<>();
+    private int stalledUpTo;
 
     /** A token with its last use on each member. */
     private record Token(int number, String user, int revision, Duration time, Map<Integer, Duration> uses) {}
@@ -42,6 +43,15 @@ final class Tokens {
     /** Lets all tokens that exist now expire on one member. */
     void expire(int member) {
         expiredByMember.put(member, issued.size());
+    }
+
+    /** Lets requests wait for ever if they have a token that exists now. */
+    void stall() {
+        stalledUpTo = issued.size();
+    }
+
+    boolean isStalled(Headers headers) {
+        return tokenOf(headers).filter(token -> token.number() <= stalledUpTo).isPresent();
     }
 
     /** Returns the user of a call; root where it has no token. */

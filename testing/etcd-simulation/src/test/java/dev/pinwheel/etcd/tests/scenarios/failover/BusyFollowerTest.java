@@ -1,0 +1,135 @@
+package dev.pinwheel.etcd.tests.scenarios.failover;
+
+import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofMinutes;
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.pinwheel.etcd.ClusterException;
+import dev.pinwheel.etcd.Credentials;
+import dev.pinwheel.etcd.DeadlineExceededException;
+import dev.pinwheel.etcd.EtcdException;
+import dev.pinwheel.etcd.Outcome;
+import dev.pinwheel.etcd.RefusedException;
+import dev.pinwheel.etcd.RefusedException.Reason;
+import dev.pinwheel.etcd.EndpointFailure;
+import dev.pinwheel.etcd.tests.simulation.world.Access;
+import dev.pinwheel.etcd.tests.simulation.world.Day;
+import dev.pinwheel.etcd.tests.simulation.world.Job;
+import dev.pinwheel.etcd.tests.simulation.world.Mishap;
+import dev.pinwheel.etcd.tests.simulation.world.Request;
+import dev.pinwheel.etcd.tests.simulation.world.World;
+import dev.pinwheel.etcd.tests.simulation.world.WorldOptions;
+import dev.pinwheel.etcd.v3.EtcdClient;
+import dev.pinwheel.etcd.v3.kv.Get;
+import dev.pinwheel.etcd.v3.kv.KeyRange;
+import dev.pinwheel.etcd.v3.kv.KeyValue;
+import dev.pinwheel.etcd.v3.kv.Kv;
+import dev.pinwheel.etcd.v3.kv.Put;
+import dev.pinwheel.etcd.v3.lease.Lease;
+import dev.pinwheel.etcd.v3.lease.Session;
+import dev.pinwheel.etcd.v3.lock.Lock;
+import dev.pinwheel.etcd.v3.watch.Mirror;
+import dev.pinwheel.etcd.v3.watch.WatchOptions;
+import dev.pinwheel.etcd.recipes.Recipes;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A follower that runs, but applies nothing, because it defragments or because its disk hangs (F13.3, F14.1). */
+class BusyFollowerTest {
+    private static final Duration HANG = ofMinutes(1);
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 700, 1_400})
+    void watch_besideRenewals_leavesWithinFourSeconds(int phase) {
+        World.run(WorldOptions.of(phase), world -> {
+            EtcdClient client = atFollower(world);
+            CompletableFuture<Object> event = new CompletableFuture<>();
+            world.keep(client.async().kv().watch(KeyRange.key("key"), WatchOptions.fromNow(), event::complete));
+            world.keep(client.leases().grant(ofSeconds(3)));
+            world.sleep(ofMillis(5_000 + phase));
+
+            world.cluster().lag(0, HANG);
+            world.cluster().put("key", "value");
+
+            assertThat(world.await(event, ofSeconds(4))).isTrue();
+        });
+    }
+
+    @Test
+    void plainPut_whileItsMemberIsBusyForFourSeconds_succeeds() {
+        World.run(WorldOptions.of(1), world -> {
+            EtcdClient client = atFollower(world);
+            world.cluster().lag(0, ofSeconds(4));
+            Duration start = world.now();
+
+            client.kv().put("key", "value");
+
+            assertThat(world.now().minus(start)).isBetween(ofSeconds(4), ofMillis(4_100));
+        });
+    }
+
+    @Test
+    void plainPut_whoseBusyMemberStops_failsSoonAfter() {
+        World.run(WorldOptions.of(1), world -> {
+            EtcdClient client = atFollower(world);
+            world.cluster().lag(0, HANG);
+            CompletableFuture<?> put = client.async().kv().put("key", "value");
+            assertThat(world.await(put, ofSeconds(3))).isFalse();
+
+            world.cluster().freeze(0);
+
+            assertThat(world.await(put, ofMillis(1_200))).isTrue();
+            assertThat(put).isCompletedExceptionally();
+        });
+    }
+
+    @Test
+    void read_beside300PutsThatStay_isAnsweredWithinASecond() {
+        World.run(WorldOptions.of(1), world -> {
+            EtcdClient client = atFollower(world);
+            world.cluster().lag(0, HANG);
+            List<CompletableFuture<Put.Result>> puts = IntStream.range(0, 300)
+                    .mapToObj(i -> client.async().kv().put("key" + i, "value"))
+                    .toList();
+            Duration start = world.now();
+
+            client.kv().get("key0");
+
+            assertThat(world.now().minus(start)).isLessThan(ofSeconds(1));
+            world.sleep(ofSeconds(3));
+            assertThat(puts).filteredOn(put -> !put.isDone()).hasSize(256);
+            world.cluster().lag(0, Duration.ZERO);
+            world.sleep(ofMillis(100));
+            assertThat(puts).allSatisfy(put -> assertThat(put).isCompleted());
+        });
+    }
+
+    /** Returns a client that uses member 0, which is not the leader. */
+    private static EtcdClient atFollower(World world) {
+        while (world.cluster().leader().orElseThrow() == 0) {
+            world.cluster().newTerm();
+            world.settle();
+        }
+        EtcdClient client = world.client("client", builder -> builder.keepEndpointOrder());
+        client.kv().get("key");
+        return client;
+    }
+}

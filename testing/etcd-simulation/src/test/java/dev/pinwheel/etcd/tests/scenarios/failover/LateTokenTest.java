@@ -1,0 +1,151 @@
+package dev.pinwheel.etcd.tests.scenarios.failover;
+
+import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofMinutes;
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.pinwheel.etcd.ClusterException;
+import dev.pinwheel.etcd.Credentials;
+import dev.pinwheel.etcd.DeadlineExceededException;
+import dev.pinwheel.etcd.EtcdException;
+import dev.pinwheel.etcd.Outcome;
+import dev.pinwheel.etcd.RefusedException;
+import dev.pinwheel.etcd.RefusedException.Reason;
+import dev.pinwheel.etcd.EndpointFailure;
+import dev.pinwheel.etcd.tests.simulation.world.Access;
+import dev.pinwheel.etcd.tests.simulation.world.Day;
+import dev.pinwheel.etcd.tests.simulation.world.Job;
+import dev.pinwheel.etcd.tests.simulation.world.Mishap;
+import dev.pinwheel.etcd.tests.simulation.world.Request;
+import dev.pinwheel.etcd.tests.simulation.world.World;
+import dev.pinwheel.etcd.tests.simulation.world.WorldOptions;
+import dev.pinwheel.etcd.v3.EtcdClient;
+import dev.pinwheel.etcd.v3.kv.Get;
+import dev.pinwheel.etcd.v3.kv.KeyRange;
+import dev.pinwheel.etcd.v3.kv.KeyValue;
+import dev.pinwheel.etcd.v3.kv.Kv;
+import dev.pinwheel.etcd.v3.kv.Put;
+import dev.pinwheel.etcd.v3.lease.Lease;
+import dev.pinwheel.etcd.v3.lease.Session;
+import dev.pinwheel.etcd.v3.lock.Lock;
+import dev.pinwheel.etcd.v3.watch.Mirror;
+import dev.pinwheel.etcd.v3.watch.WatchOptions;
+import dev.pinwheel.etcd.recipes.Recipes;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** etcd refuses all tokens that exist, and the issuer of {@code tokenFrom} needs 20 s for the next one (K4.8). */
+class LateTokenTest {
+    private static final WorldOptions OPTIONS = WorldOptions.of(1).withLogin(true);
+    private static final Duration DELAY = ofSeconds(20);
+
+    private final AtomicReference<String> token = new AtomicReference<>("never valid");
+
+    @Test
+    void mirror_whoseStreamStaysOpen_goesOn() {
+        World.run(OPTIONS, world -> {
+            Mirror mirror = world.keep(connect(world).kv().mirror(KeyRange.key("key")));
+            world.sleep(ofSeconds(1));
+
+            expire(world);
+            world.sleep(DELAY);
+            world.cluster().put("key", "value");
+            world.sleep(ofSeconds(1));
+
+            assertThat(mirror.get("key")).isPresent();
+        });
+    }
+
+    @Test
+    void lead_standsForElectionAgain() {
+        World.run(OPTIONS, world -> {
+            EtcdClient client = connect(world);
+            AtomicInteger terms = new AtomicInteger();
+            world.spawn("client", () -> {
+                client.elections().withTtl(ofSeconds(5)).lead("election", "me", leadership -> {
+                    if (terms.incrementAndGet() == 1) {
+                        world.awaitUntil(() -> !leadership.isHeld(), DELAY);
+                    }
+                });
+                return true;
+            });
+            world.sleep(ofSeconds(1));
+
+            expire(world);
+            world.sleep(DELAY.plusSeconds(10));
+
+            assertThat(terms).hasValue(2);
+        });
+    }
+
+    @Test
+    void waitsWithoutALimit_outlastIt() {
+        World.run(OPTIONS, world -> {
+            EtcdClient client = connect(world);
+            expire(world);
+
+            try (Lock lock = client.locks().acquire("job")) {
+                assertThat(lock.isHeld()).isTrue();
+            }
+        });
+    }
+
+    @Test
+    void timedTryAndPlainCall_failAtOnce() {
+        World.run(OPTIONS, world -> {
+            EtcdClient client = connect(world);
+            expire(world);
+            Duration start = world.now();
+
+            assertWrongPassword(() -> client.locks().tryAcquire("job", ofMinutes(1)));
+            assertWrongPassword(() -> client.kv().get("key"));
+
+            assertThat(world.now().minus(start)).isLessThan(ofSeconds(1));
+        });
+    }
+
+    @Test
+    void waitWithoutALimit_ifNoTokenWasEverAccepted_fails() {
+        World.run(OPTIONS, world -> {
+            EtcdClient client = world.client("client", builder -> builder.tokenFrom(token::get));
+
+            assertWrongPassword(() -> client.locks().acquire("job"));
+        });
+    }
+
+    private EtcdClient connect(World world) {
+        token.set(world.cluster().issueToken());
+        EtcdClient client = world.client("client", builder -> builder.tokenFrom(token::get));
+        client.kv().get("key");
+        return client;
+    }
+
+    private void expire(World world) {
+        world.cluster().expireTokens();
+        world.after(DELAY, () -> token.set(world.cluster().issueToken()));
+    }
+
+    private static void assertWrongPassword(Runnable call) {
+        assertThatThrownBy(call::run)
+                .isInstanceOfSatisfying(
+                        RefusedException.class, refused -> assertThat(refused.reason()).isEqualTo(Reason.WRONG_PASSWORD));
+    }
+}

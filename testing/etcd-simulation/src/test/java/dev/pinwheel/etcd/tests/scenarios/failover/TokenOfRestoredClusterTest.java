@@ -1,0 +1,161 @@
+package dev.pinwheel.etcd.tests.scenarios.failover;
+
+import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofMinutes;
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.pinwheel.etcd.ClusterException;
+import dev.pinwheel.etcd.Credentials;
+import dev.pinwheel.etcd.DeadlineExceededException;
+import dev.pinwheel.etcd.EtcdException;
+import dev.pinwheel.etcd.Outcome;
+import dev.pinwheel.etcd.RefusedException;
+import dev.pinwheel.etcd.RefusedException.Reason;
+import dev.pinwheel.etcd.EndpointFailure;
+import dev.pinwheel.etcd.tests.simulation.world.Access;
+import dev.pinwheel.etcd.tests.simulation.world.Day;
+import dev.pinwheel.etcd.tests.simulation.world.Job;
+import dev.pinwheel.etcd.tests.simulation.world.Mishap;
+import dev.pinwheel.etcd.tests.simulation.world.Request;
+import dev.pinwheel.etcd.tests.simulation.world.World;
+import dev.pinwheel.etcd.tests.simulation.world.WorldOptions;
+import dev.pinwheel.etcd.v3.EtcdClient;
+import dev.pinwheel.etcd.v3.kv.Get;
+import dev.pinwheel.etcd.v3.kv.KeyRange;
+import dev.pinwheel.etcd.v3.kv.KeyValue;
+import dev.pinwheel.etcd.v3.kv.Kv;
+import dev.pinwheel.etcd.v3.kv.Put;
+import dev.pinwheel.etcd.v3.lease.Lease;
+import dev.pinwheel.etcd.v3.lease.Session;
+import dev.pinwheel.etcd.v3.lock.Lock;
+import dev.pinwheel.etcd.v3.watch.Mirror;
+import dev.pinwheel.etcd.v3.watch.WatchOptions;
+import dev.pinwheel.etcd.recipes.Recipes;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** After a restore, etcd lets requests with an earlier token wait. It does not refuse them (K4.9). */
+class TokenOfRestoredClusterTest {
+
+    @ParameterizedTest
+    @CsvSource({"1, false, 10000", "3, false, 10000", "1, true, 10000", "3, true, 10000", "1, false, 1000"})
+    void calls_succeedAgain_afterOneLogin(int members, boolean isWrite, int deadline) {
+        World.run(WorldOptions.of(1).withMembers(members).withLogin(true), world -> {
+            EtcdClient client = world.client("client", builder -> builder.deadline(ofMillis(deadline)));
+            client.kv().put("key", "old");
+            restore(world);
+
+            // The first call notices it, and the second may have begun before the login has ended.
+            assertThat(IntStream.range(0, 3).anyMatch(i -> succeeds(() -> call(client, isWrite)))).isTrue();
+            assertThat(logins(world)).isEqualTo(2);
+        });
+    }
+
+    @Test
+    void mirror_ofAClientWithoutCalls_follows() {
+        World.run(WorldOptions.of(1).withMembers(1).withLogin(true), world -> {
+            world.cluster().put("key", "old");
+            Mirror mirror = world.keep(world.client("client").kv().mirror(KeyRange.key("key")));
+
+            restore(world);
+            world.cluster().put("key", "new");
+
+            assertThat(world.awaitUntil(() -> mirror.get("key").orElseThrow().value().equals("new"), ofSeconds(15)))
+                    .isTrue();
+        });
+    }
+
+    @Test
+    void watch_ofAClientWithoutCalls_goesOn() {
+        World.run(WorldOptions.of(1).withMembers(1).withLogin(true), world -> {
+            CompletableFuture<Object> event = new CompletableFuture<>();
+            EtcdClient client = world.client("client");
+            world.keep(client.async().kv().watch(KeyRange.key("key"), WatchOptions.fromNow(), event::complete));
+            world.sleep(ofSeconds(5));
+
+            restore(world);
+            world.cluster().put("key", "new");
+
+            assertThat(world.await(event, ofSeconds(15))).isTrue();
+        });
+    }
+
+    @Test
+    void slowWrites_besideQuickReads_causeNoLogin() {
+        World.run(WorldOptions.of(1).withLogin(true), world -> {
+            EtcdClient client = world.client("client", builder -> builder.deadline(ofSeconds(3)));
+            client.kv().get("key");
+            world.cluster().slowDisk(ofSeconds(5));
+
+            for (int i = 0; i < 60; i++) {
+                world.keep(client.async().kv().put("key", "value"));
+                client.kv().get("key");
+                world.sleep(ofMillis(500));
+            }
+
+            assertThat(logins(world)).isEqualTo(1);
+        });
+    }
+
+    @Test
+    void manyWritesThatAllTimeOut_causeFewLogins() {
+        World.run(WorldOptions.of(1).withLogin(true), world -> {
+            EtcdClient client = world.client("client", builder -> builder.deadline(ofSeconds(3)));
+            client.kv().get("key");
+            world.cluster().slowDisk(ofSeconds(5));
+
+            for (int i = 0; i < 600; i++) {
+                world.keep(client.async().kv().put("key", "value"));
+                world.sleep(ofMillis(50));
+            }
+
+            assertThat(logins(world)).as("at most one in two seconds").isLessThanOrEqualTo(15);
+        });
+    }
+
+    private static void restore(World world) {
+        world.cluster().stallTokens();
+        world.network().resetConnections("client");
+    }
+
+    private static void call(EtcdClient client, boolean isWrite) {
+        if (isWrite) {
+            client.kv().put("key", "new");
+        } else {
+            client.kv().get("key");
+        }
+    }
+
+    private static boolean succeeds(Runnable call) {
+        try {
+            call.run();
+            return true;
+        } catch (EtcdException failed) {
+            return false;
+        }
+    }
+
+    private static long logins(World world) {
+        return world.requests().stream()
+                .filter(request -> request.method().equals("Auth/Authenticate"))
+                .count();
+    }
+}
