@@ -17,9 +17,12 @@ public interface ClusterClient extends AutoCloseable {
     /**
      * Replaces the endpoints. Calls in flight continue with the old ones.
      *
-     * <p>Setting the same endpoints again changes nothing, not even their order. But a client with
+     * <p>Setting the same endpoints again does not change their order. But a client with
      * {@link ClientBuilder#keepEndpointOrder} always takes the given order, and begins with the first endpoint that is
      * not suspect.
+     *
+     * <p>After you have switched a proxy to another cluster, call this method, even if the endpoints are the same.
+     * Otherwise the calls of a v3 client fail as long as one of its connections still reaches the old cluster.
      *
      * @throws IllegalArgumentException if there is no endpoint, or one of them is not usable; then nothing changes
      * @throws IllegalStateException if the client is closed
