@@ -14,7 +14,6 @@ import dev.pinwheel.etcd.v3.kv.Kv.Transaction;
 import dev.pinwheel.etcd.v3.kv.Operation;
 import dev.pinwheel.etcd.v3.kv.Put;
 import dev.pinwheel.etcd.v3.kv.Txn;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -122,11 +121,6 @@ final class BufferedTransaction implements Transaction {
         return writes.isEmpty();
     }
 
-    /** Returns whether it has read a key that was missing. That condition can fail, and hold again later. */
-    boolean hasReadMissingKey() {
-        return reads.values().stream().anyMatch(Optional::isEmpty);
-    }
-
     /** Gives the keys with a time to live their leases. */
     void lease(TimedKeys timed) {
         writes.replaceAll((key, put) -> put.map(timed::lease));
@@ -149,14 +143,17 @@ final class BufferedTransaction implements Transaction {
 
     /**
      * Returns the transaction as a write that can be repeated. Empty if it does not change any key that it has read.
-     * Prefers a key that existed, because its revision never comes back.
+     * Also empty if it has read a missing key, because that condition can fail and become true again (K3.8).
      */
     Optional<ConditionalWrite> repeatable() {
+        if (reads.containsValue(Optional.empty())) {
+            return Optional.empty();
+        }
         return writes.entrySet().stream()
-                .filter(write -> reads.containsKey(write.getKey()))
-                .filter(write -> write.getValue().isPresent() || isExisting(write.getKey()))
-                .min(Comparator.comparing(write -> !isExisting(write.getKey())))
-                .map(write -> new ConditionalWrite(
-                        txn(), write.getKey(), reads.getOrDefault(write.getKey(), Optional.empty()), write.getValue()));
+                .flatMap(write -> reads
+                        .getOrDefault(write.getKey(), Optional.empty())
+                        .map(read -> new ConditionalWrite(txn(), read, write.getValue()))
+                        .stream())
+                .findFirst();
     }
 }

@@ -17,49 +17,37 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
-import java.util.stream.LongStream;
 
 /**
- * A transaction that changes a key only if the key is still as it was read. So it can be sent again after an attempt
- * without a response. If the condition then fails, that attempt may have been the reason (K3).
+ * A transaction that changes a key only if the key is still as it was read. None of its conditions can become true
+ * again, so it can be sent again after an attempt without a response. If a condition then fails, that attempt may have
+ * been the reason (K3).
  *
- * @param key a key that the transaction changes
- * @param before the entry of that key as it was read; empty if the key was missing
+ * @param read the entry of a key that the transaction changes, as it was read
  * @param put how the transaction writes that key; empty if it deletes the key
  */
-record ConditionalWrite(Txn txn, Bytes key, Optional<KeyValue> before, Optional<Put> put) {
-
-    private static final int MAX_READS = 128; // As many as etcd accepts in one transaction.
+record ConditionalWrite(Txn txn, KeyValue read, Optional<Put> put) {
 
     /**
      * How the last copy of the transaction has ended.
      *
      * @param isRepeated whether an earlier copy was not answered
      */
-    record Answer(Txn.Result result, boolean isRepeated) {}
-
-    static ConditionalWrite putIfAbsent(Put put) {
-        if (put.keepsValue()) {
-            throw new IllegalArgumentException(
-                    put + " keeps the value, but putIfAbsent writes only if there is none; give one with Put.of");
-        }
-        Txn txn = Txn.when(Condition.missing(KeyRange.key(put.keyBytes()))).then(put);
-        return new ConditionalWrite(txn, put.keyBytes(), Optional.empty(), Optional.of(put));
-    }
+    private record Answer(Txn.Result result, boolean isRepeated) {}
 
     static ConditionalWrite putIfUnchanged(KeyValue read, Bytes value) {
         Put put = Put.of(read.keyBytes(), value).keepLease();
         Txn txn = Txn.when(Condition.unchanged(read)).then(put);
-        return new ConditionalWrite(txn, read.keyBytes(), Optional.of(read), Optional.of(put));
+        return new ConditionalWrite(txn, read, Optional.of(put));
     }
 
     static ConditionalWrite deleteIfUnchanged(KeyValue read) {
         Txn txn = Txn.when(Condition.unchanged(read)).then(Delete.range(KeyRange.key(read.keyBytes())));
-        return new ConditionalWrite(txn, read.keyBytes(), Optional.of(read), Optional.empty());
+        return new ConditionalWrite(txn, read, Optional.empty());
     }
 
     /** Returns how to apply the transaction. The result says whether it wrote. */
-    Steps<Answer> steps(KvOperations operations) {
+    Steps<Txn.Result> steps(KvOperations operations) {
         ApiCall<Txn.Result> commit = operations.commitRepeatably(txn);
         ApiCall<Answer> answered = new ApiCall<>(commit.request(), (request, response) -> {
             try {
@@ -69,9 +57,9 @@ record ConditionalWrite(Txn txn, Bytes key, Optional<KeyValue> before, Optional<
             }
         });
         return answered.then(answer -> answer.result().succeeded() || !answer.isRepeated()
-                ? Steps.done(answer)
+                ? Steps.done(answer.result())
                 : proveNotWritten(operations, answer.result().header().revision())
-                        .map(wrote -> answer));
+                        .map(wrote -> answer.result()));
     }
 
     /**
@@ -79,17 +67,13 @@ record ConditionalWrite(Txn txn, Bytes key, Optional<KeyValue> before, Optional<
      *
      * @param changed the last revision to look at
      */
-    Steps<Boolean> proveNotWritten(KvOperations operations, long changed) {
-        return stateAt(operations, changed, state -> {
-            if (before.isPresent()) {
-                return isAsRead(state, before.get())
+    private Steps<Boolean> proveNotWritten(KvOperations operations, long changed) {
+        return stateAt(
+                operations,
+                changed,
+                state -> isAsRead(state)
                         ? Steps.done(false) // The condition of another key has failed.
-                        : search(operations, before.get(), before.get().modRevision(), changed, state);
-            }
-            return state.isPresent() && state.get().version() > 1
-                    ? stateAt(operations, state.get().createRevision(), this::judge)
-                    : judge(state);
-        });
+                        : search(operations, read.modRevision(), changed, state));
     }
 
     /**
@@ -99,10 +83,9 @@ record ConditionalWrite(Txn txn, Bytes key, Optional<KeyValue> before, Optional<
      * @param changed a later one at which it had changed
      * @param state the entry at that later revision
      */
-    private Steps<Boolean> search(
-            KvOperations operations, KeyValue read, long same, long changed, Optional<KeyValue> state) {
+    private Steps<Boolean> search(KvOperations operations, long same, long changed, Optional<KeyValue> state) {
         if (state.isPresent() && state.get().createRevision() > read.createRevision()) {
-            return search(operations, read, same, state.get().createRevision() - 1, Optional.empty());
+            return search(operations, same, state.get().createRevision() - 1, Optional.empty());
         }
         boolean isFirst =
                 changed <= same + 1 || (state.isPresent() && state.get().version() == read.version() + 1);
@@ -113,66 +96,40 @@ record ConditionalWrite(Txn txn, Bytes key, Optional<KeyValue> before, Optional<
         return stateAt(
                 operations,
                 middle,
-                found -> isAsRead(found, read)
-                        ? search(operations, read, middle, changed, state)
-                        : search(operations, read, same, middle, found));
+                found -> isAsRead(found)
+                        ? search(operations, middle, changed, state)
+                        : search(operations, same, middle, found));
     }
 
-    private static boolean isAsRead(Optional<KeyValue> state, KeyValue read) {
+    private boolean isAsRead(Optional<KeyValue> state) {
         return state.isPresent() && state.get().modRevision() == read.modRevision();
     }
 
     private Steps<Boolean> stateAt(
             KvOperations operations, long revision, Function<Optional<KeyValue>, Steps<Boolean>> then) {
-        Get get = Get.range(KeyRange.key(key)).atRevision(revision);
-        return ofHistory(operations.get(get), result -> then.apply(result.first()));
-    }
-
-    private <T> Steps<Boolean> ofHistory(ApiCall<T> call, Function<T, Steps<Boolean>> then) {
-        Steps<T> read = options -> {
+        ApiCall<Get.Result> get =
+                operations.get(Get.range(KeyRange.key(read.keyBytes())).atRevision(revision));
+        Steps<Get.Result> history = options -> {
             try {
-                return call.start(options);
+                return get.start(options);
             } catch (IllegalStateException closed) { // That would say that nothing was sent.
                 return CompletableFuture.failedFuture(inDoubt("the client was closed", closed));
             }
         };
-        return read.then(then, failure -> {
-            throw inDoubt("the history of " + key + " cannot be read", failure);
+        return history.then(result -> then.apply(result.first()), failure -> {
+            throw inDoubt("the history of " + read.keyBytes() + " cannot be read", failure);
         });
     }
 
     /** Decides by the first change. Only a change that this transaction cannot have made proves anything. */
     private Steps<Boolean> judge(Optional<KeyValue> change) {
-        requireOthers(change);
-        return Steps.done(false);
-    }
-
-    private void requireOthers(Optional<KeyValue> change) {
         boolean isOurs = put.isPresent()
                 ? change.filter(entry -> isWrittenBy(put.get(), entry)).isPresent()
                 : change.isEmpty();
         if (isOurs) {
-            throw inDoubt(key + " has changed as this call changes it, which another client may have done");
+            throw inDoubt(read.keyBytes() + " has changed as this call changes it, which another client may have done");
         }
-    }
-
-    /**
-     * Proves that the transaction has not created its key in these revisions, or fails. A key that was missing before
-     * and after them shows nothing of what happened in between, so this reads each revision.
-     */
-    Steps<Boolean> proveNotCreated(KvOperations operations, long first, long last) {
-        if (first > last) {
-            return Steps.done(false);
-        }
-        Get[] creations = LongStream.rangeClosed(first, last)
-                .limit(MAX_READS)
-                .mapToObj(revision ->
-                        Get.range(KeyRange.key(key)).atRevision(revision).createdBetween(revision, revision))
-                .toArray(Get[]::new);
-        return ofHistory(operations.read(creations), read -> {
-            read.results().forEach(found -> requireOthers(((Get.Result) found).first()));
-            return proveNotCreated(operations, first + creations.length, last);
-        });
+        return Steps.done(false);
     }
 
     private static boolean isWrittenBy(Put put, KeyValue entry) {

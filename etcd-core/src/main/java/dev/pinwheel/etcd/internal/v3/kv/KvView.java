@@ -3,6 +3,7 @@ package dev.pinwheel.etcd.internal.v3.kv;
 import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.engine.Steps;
 import dev.pinwheel.etcd.internal.v3.watch.WatchedRange;
+import dev.pinwheel.etcd.v3.kv.Condition;
 import dev.pinwheel.etcd.v3.kv.Delete;
 import dev.pinwheel.etcd.v3.kv.Get;
 import dev.pinwheel.etcd.v3.kv.KeyRange;
@@ -75,11 +76,13 @@ public record KvView(
     }
 
     Steps<Boolean> putIfAbsent(Put put) {
-        if (isOnce) {
-            return tryWrite(ConditionalWrite.putIfAbsent(put));
+        if (put.keepsValue()) {
+            throw new IllegalArgumentException(
+                    put + " keeps the value, but putIfAbsent writes only if there is none; give one with Put.of");
         }
-        TimedKeys timed = new TimedKeys(services);
-        return timed.afterGrants(timed.using(tryWrite(ConditionalWrite.putIfAbsent(timed.lease(put))), wrote -> wrote));
+        // This is no ConditionalWrite, because a deletion of the key makes the condition true again (K3.8).
+        Txn txn = Txn.when(Condition.missing(KeyRange.key(put.keyBytes()))).then(put);
+        return commit(txn).map(Txn.Result::succeeded);
     }
 
     Steps<Delete.Result> delete(Delete delete) {
@@ -100,9 +103,8 @@ public record KvView(
 
     /** Writes if the condition holds. The result says whether it did. */
     Steps<Boolean> tryWrite(ConditionalWrite write) {
-        return isOnce
-                ? commit(write.txn()).map(Txn.Result::succeeded)
-                : write.steps(operations).map(answer -> answer.result().succeeded());
+        Steps<Txn.Result> commit = isOnce ? commit(write.txn()) : write.steps(operations);
+        return commit.map(Txn.Result::succeeded);
     }
 
     private static <R extends OperationResult> Steps<R> only(Steps<Txn.Result> write, Class<R> type) {

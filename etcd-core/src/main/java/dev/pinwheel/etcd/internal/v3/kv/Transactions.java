@@ -9,16 +9,12 @@ import dev.pinwheel.etcd.WatchPosition;
 import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.runtime.Deadline;
 import dev.pinwheel.etcd.internal.v3.RestatedFailures;
-import dev.pinwheel.etcd.internal.v3.kv.ConditionalWrite.Answer;
+import dev.pinwheel.etcd.v3.kv.Get;
 import dev.pinwheel.etcd.v3.kv.Kv.Transacted;
 import dev.pinwheel.etcd.v3.kv.Kv.Transaction;
 import dev.pinwheel.etcd.v3.kv.Txn;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
-import java.util.function.Predicate;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** One call of {@code Kv.transact}: runs the work until its transaction succeeds. For one thread. */
@@ -26,10 +22,7 @@ final class Transactions {
     private final Calls calls;
     private final KvView view;
 
-    /** The commits that have an unanswered copy, whose conditions may hold again. */
-    private final List<UnansweredCommit> open = new ArrayList<>();
-
-    /** The last failure of the transaction's own requests, unlike those of other calls that the work makes. */
+    /** The last failure of the transaction's own reads, unlike those of other calls that the work makes. */
     private @Nullable EtcdException ownFailure;
 
     /** All runs share the deadline of {@code calls}. */
@@ -42,11 +35,10 @@ final class Transactions {
         try (ConflictPauses pauses = new ConflictPauses(
                 () -> calls.newDeadline().map(Deadline::left), view.services().turns())) {
             while (true) {
-                BufferedTransaction transaction = new BufferedTransaction(
-                        get -> ofWholeCall(() -> calls.await(view.operations().get(get))));
+                BufferedTransaction transaction = new BufferedTransaction(this::read);
                 try {
                     T result = work.apply(transaction);
-                    Optional<WatchPosition> position = ofWholeCall(() -> write(transaction));
+                    Optional<WatchPosition> position = write(transaction);
                     if (position.isPresent()) {
                         return new Transacted<>(result, position.get());
                     }
@@ -66,32 +58,23 @@ final class Transactions {
         }
     }
 
-    /** While a commit of an earlier run can still be applied, no failure proves that nothing is written. */
-    private <T> T ofWholeCall(Supplier<T> requests) {
+    private Get.Result read(Get get) {
         try {
-            return requests.get();
+            return calls.await(view.operations().get(get));
         } catch (EtcdException failure) {
-            String message = "the transaction may still be applied, outcome UNKNOWN: an attempt of an earlier run was"
-                    + " not answered, and then: " + RestatedFailures.headline(failure);
-            boolean isOfWholeCall = open.isEmpty() || failure.outcome() == Outcome.UNKNOWN;
-            ownFailure = isOfWholeCall ? failure : RestatedFailures.of(failure, message, Outcome.UNKNOWN);
-            throw ownFailure;
+            ownFailure = failure;
+            throw failure;
         }
     }
 
     /** Returns the position after the transaction; empty if another client has changed a key that it had read. */
     private Optional<WatchPosition> write(BufferedTransaction transaction) {
-        // If this run has seen what a late copy wrote, it would do the work a second time.
-        long seen = transaction.position().revision();
-        open.forEach(earlier -> earlier.proveNotWritten(calls, view.operations(), seen));
         if (transaction.isReadOnly()) {
             return Optional.of(transaction.position()); // All reads belong to one revision.
         }
         Txn.Result result = view.isOnce() || transaction.repeatable().isEmpty()
                 ? calls.await(view.commit(transaction.txn()))
                 : commitRepeatably(transaction);
-        long revision = result.header().revision();
-        open.forEach(copy -> copy.proveNotCreated(calls, view.operations(), revision - 1));
         return result.succeeded() ? Optional.of(result.position()) : Optional.empty();
     }
 
@@ -99,13 +82,7 @@ final class Transactions {
         TimedKeys timed = new TimedKeys(view.services());
         transaction.lease(timed);
         ConditionalWrite write = transaction.repeatable().orElseThrow();
-        Predicate<Answer> isOpen = answer -> answer.isRepeated() && transaction.hasReadMissingKey();
-        Answer answer = calls.await(timed.afterGrants(timed.using(
-                write.steps(view.operations()), isOpen.or(last -> last.result().succeeded()))));
-        if (isOpen.test(answer)) {
-            open.add(new UnansweredCommit(write, transaction.position().revision()));
-        }
-        return answer.result();
+        return calls.await(timed.afterGrants(timed.using(write.steps(view.operations()), Txn.Result::succeeded)));
     }
 
     private static EtcdException explained(DeadlineExceededException late, int conflicts) {

@@ -8,10 +8,8 @@ import dev.pinwheel.etcd.RefusedException;
 import dev.pinwheel.etcd.tests.simulation.Script.At;
 import dev.pinwheel.etcd.tests.simulation.Script.AtRequest;
 import dev.pinwheel.etcd.tests.simulation.Script.Disturb;
-import dev.pinwheel.etcd.tests.simulation.Script.Hit;
 import dev.pinwheel.etcd.tests.simulation.Script.Step;
 import dev.pinwheel.etcd.tests.simulation.Script.Use;
-import dev.pinwheel.etcd.tests.simulation.world.Mishap;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,42 +19,6 @@ import org.junit.jupiter.api.Test;
 
 /** The failures and results of calls that no client can prevent. */
 class CallAllowancesTest extends AllowanceScenarios {
-
-    @Test
-    void putIfAbsent_mayMissItsCopyOnlyIfTheKeyWasCreatedAgain() {
-        Run.Result result = allowed(
-                new Step(new At(100), "a", new Hit(Mishap.RESPONSE_LOST, 0)),
-                new Step(new At(100), "a", new Use(Usage.named("putIfAbsent"), View.PLAIN, 1)),
-                new Step(new AtRequest(1), "a", new Disturb(Fault.OTHERS_DELETE, 0)),
-                new Step(new AtRequest(1), "a", new Disturb(Fault.OTHERS_PUT, 2)));
-
-        List<Past.Entry> withoutCreation = result.past().entries().stream()
-                .filter(entry -> entry.origin() != Past.Origin.OTHERS || entry.onlyDeletes())
-                .toList();
-
-        assertThat(Judge.violations(result.journal(), new Past(withoutCreation, Map.of(), 0)))
-                .extracting(Judge.Violation::rule)
-                .contains("the result of a write is not what it did");
-    }
-
-    /** The repetition finds the key. Others delete it, and the first copy arrives while the call reads the history. */
-    @Test
-    void putIfAbsent_mayReturnFalseThoughItsLateCopyCreatesTheKey() {
-        Run.Result result = allowed(
-                new Step(new At(0), "a", new Disturb(Fault.OTHERS_PUT, 2)),
-                new Step(new At(100), "a", new Hit(Mishap.HELD, 0)),
-                new Step(new At(100), "a", new Use(Usage.named("putIfAbsent"), View.PLAIN, 1)),
-                new Step(new AtRequest(2), "a", new Hit(Mishap.RESPONSE_LATE, 0)),
-                new Step(new At(110), "a", new Disturb(Fault.OTHERS_DELETE, 0)),
-                new Step(new At(110), "a", new Disturb(Fault.RELEASE_HELD_REQUESTS, 0)));
-        assertUses(result, Allowance.SECOND_CREATION);
-
-        result.journal().disturbances.clear();
-
-        assertThat(result.violations())
-                .extracting(Judge.Violation::rule)
-                .contains("the result of a write is not what it did");
-    }
 
     @Test
     void mirror_mayMissItsDeadlineOnlyIfItsLoadWasCompacted() {

@@ -188,8 +188,7 @@ final class KeyUsages {
         String key = actor.dataKey();
         Put plain = Put.of(key, actor.run.newValue());
         Put put = actor.random.nextBoolean() ? plain : plain.withTtl(actor.ttl());
-        Call call = actor.begin("putIfAbsent", 1 + deadlines(put));
-        call.onlyNeedsAbsence = true;
+        Call call = actor.begin("putIfAbsent", deadlines(put));
         conditional(
                 actor,
                 call,
@@ -307,10 +306,6 @@ final class KeyUsages {
                     two.map(Condition::unchanged).orElse(Condition.missing(keys.get(1))));
             Put again = Put.of(keys.get(0), value).keepLease();
             Put blind = Put.of(keys.get(2), value);
-            if (call.onlyNeedsAbsence && !actor.view.isOnce()) {
-                call.earlierRuns.addAll(call.parts);
-            }
-            call.onlyNeedsAbsence = one.isEmpty();
             call.parts = List.of(
                     switch (shape) {
                         case 0, 1 -> txn.then(again);

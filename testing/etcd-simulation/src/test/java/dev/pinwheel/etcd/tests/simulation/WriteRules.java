@@ -9,13 +9,11 @@ import dev.pinwheel.etcd.tests.simulation.Past.Entry;
 import dev.pinwheel.etcd.tests.simulation.Past.Origin;
 import dev.pinwheel.etcd.v3.kv.Txn;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 
@@ -27,9 +25,6 @@ final class WriteRules {
 
     private final Judge judge;
     private final Set<String> explained = new HashSet<>();
-
-    /** The revisions at which a {@code putIfAbsent} that returned false has created its key (K3.5). */
-    private final Set<Long> unwantedCreations = new HashSet<>();
 
     private final Map<Call, Long> applied = new LinkedHashMap<>();
 
@@ -50,7 +45,6 @@ final class WriteRules {
         for (Call call : judge.journal.calls) {
             if (judge.knowsPastOf(call)) {
                 call.parts.forEach(part -> check(call, part));
-                call.earlierRuns.forEach(run -> excuseLateCopies(call, run));
             }
         }
         matchDeletions();
@@ -81,16 +75,6 @@ final class WriteRules {
                     call,
                     entry);
         }
-        if (call.onlyNeedsAbsence && !call.view.isOnce()) {
-            List<Entry> copies = own;
-            own = withoutOtherCopies(call, copies).stream()
-                    .filter(entry -> !isMissed(call, part, entry) && !isOvertaken(call, part, entry))
-                    .toList();
-            judge.allows(Allowance.SECOND_CREATION, own.size() < copies.size());
-            if (own.isEmpty() && call.hasReturned() && call.name.equals("putIfAbsent")) {
-                copies.forEach(copy -> unwantedCreations.add(copy.revision()));
-            }
-        }
         judge.require(own.size() <= 1, OUTCOMES_ARE_TRUE, "a write was applied twice", call, own);
         if (call.isDenied()) {
             judge.require(
@@ -105,55 +89,6 @@ final class WriteRules {
                     own);
         } else {
             checkWithoutPut(call, part, candidates);
-        }
-    }
-
-    /**
-     * Rule K3: an unanswered copy can create the key, too. Only {@code transact} knows since when the key was missing,
-     * so it must notice a copy that was applied before the one that it reports.
-     */
-    private static List<Entry> withoutOtherCopies(Call call, List<Entry> copies) {
-        List<Entry> inTime = copies.stream()
-                .filter(entry -> !call.hasReturned() || entry.revision() <= call.end.revision())
-                .toList();
-        Optional<Entry> answered = inTime.stream().max(Comparator.comparing(Entry::sentAt));
-        boolean mustNotice = call.hasReturned() && call.name.equals("transact");
-        return inTime.stream()
-                .filter(entry -> entry.equals(answered.get())
-                        || (mustNotice && entry.revision() < answered.get().revision()))
-                .toList();
-    }
-
-    /** Rule K3: {@code putIfAbsent} misses its unanswered copy if the repetition finds a key that was created later. */
-    private boolean isMissed(Call call, Txn part, Entry copy) {
-        Past past = judge.pastOf(call);
-        return call.name.equals("putIfAbsent")
-                && !fits(call, part, copy)
-                && past.between(copy.revision(), call.end.revision())
-                        .dropWhile(revision -> !Model.of(part, past, revision).writes())
-                        .anyMatch(revision -> !Model.of(part, past, revision).writes());
-    }
-
-    /** Rule K3: the repetition has found the key. The copy comes after its deletion, while the call reads history. */
-    private boolean isOvertaken(Call call, Txn part, Entry copy) {
-        Past past = judge.pastOf(call);
-        return call.name.equals("putIfAbsent")
-                && !fits(call, part, copy)
-                && Trouble.of(judge.journal, call).setbacks() > 0
-                && past.between(call.start.revision(), copy.revision() - 1)
-                        .anyMatch(revision -> !Model.of(part, past, revision).writes());
-    }
-
-    /** Rule K3: a copy of an earlier run can be applied after the last run, or if the call fails. */
-    private void excuseLateCopies(Call call, Txn run) {
-        Past past = judge.pastOf(call);
-        for (Entry entry : past.entries()) {
-            Model model = Model.of(run, past, entry.revision() - 1);
-            boolean isLate = !call.hasReturned() || entry.revision() > applied.getOrDefault(call, Long.MAX_VALUE);
-            if (isLate && entry.client().equals(call.client) && model.explains(entry)) {
-                model.effects()
-                        .forEach(effect -> explained.add(entry.revision() + call.view.namespace() + effect.key()));
-            }
         }
     }
 
@@ -233,9 +168,7 @@ final class WriteRules {
             }
             boolean isAskedFor = entry.origin() == Origin.WRITE
                     ? explained.contains(entry.revision() + change.key())
-                    : mayRevoke(change.previous().orElseThrow().leaseId(), entry)
-                            || unwantedCreations.contains(
-                                    change.previous().orElseThrow().createRevision());
+                    : mayRevoke(change.previous().orElseThrow().leaseId(), entry);
             judge.require(isAskedFor, NOTHING_IS_UNDONE, "no call accounts for a change", change, entry);
         }
     }
