@@ -11,7 +11,9 @@ import dev.pinwheel.etcd.RefusedException;
 import dev.pinwheel.etcd.internal.failover.FailoverCall;
 import dev.pinwheel.etcd.internal.runtime.Caller;
 import dev.pinwheel.etcd.spi.ServerText;
+import dev.pinwheel.etcd.spi.TransportException;
 import dev.pinwheel.etcd.spi.TransportException.Kind;
+import java.net.URI;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -53,6 +55,23 @@ public final class CallExceptions {
                 invalid.status(),
                 outcome,
                 invalid.cause());
+    }
+
+    /**
+     * Returns the exception for work that has stopped waiting for its calls, which have no failures of their own yet.
+     *
+     * @param endpoints those that have answered neither the calls nor the probes
+     */
+    public static ClusterException ofSilentEndpoints(String headline, List<URI> endpoints, Outcome outcome) {
+        return new ClusterException(
+                headline, endpoints.stream().map(CallExceptions::silence).toList(), outcome);
+    }
+
+    private static EndpointFailure silence(URI endpoint) {
+        return new EndpointFailure.Interrupted(
+                endpoint,
+                "no response to requests or probes",
+                new TransportException(Kind.OTHER, false, "the time limit has passed", null));
     }
 
     public static CallCancelledException interruptedBefore(Object request) {

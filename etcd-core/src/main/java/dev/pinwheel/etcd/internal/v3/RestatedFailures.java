@@ -3,6 +3,7 @@ package dev.pinwheel.etcd.internal.v3;
 import dev.pinwheel.etcd.CallCancelledException;
 import dev.pinwheel.etcd.ClusterException;
 import dev.pinwheel.etcd.DeadlineExceededException;
+import dev.pinwheel.etcd.EndpointFailure;
 import dev.pinwheel.etcd.EtcdException;
 import dev.pinwheel.etcd.InvalidResponseException;
 import dev.pinwheel.etcd.LockLostException;
@@ -10,6 +11,7 @@ import dev.pinwheel.etcd.Outcome;
 import dev.pinwheel.etcd.RefusedException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Turns the failure of one request into that of a whole call, which can have another outcome. The new exception has the
@@ -35,8 +37,7 @@ public final class RestatedFailures {
         } else if (failure instanceof InvalidResponseException invalid) {
             restated = new InvalidResponseException(message, invalid.endpoint(), invalid.status(), outcome, null);
         } else {
-            restated = new ClusterException(
-                    message, failure instanceof ClusterException cluster ? cluster.failures() : List.of(), outcome);
+            restated = new ClusterException(message, endpointFailuresOf(failure), outcome);
         }
         restated.addSuppressed(failure);
         return restated;
@@ -58,6 +59,11 @@ public final class RestatedFailures {
         }
         restated.addSuppressed(failure);
         return restated;
+    }
+
+    /** Returns why each endpoint has failed, which a restatement has to keep (E2). Empty for other exceptions. */
+    public static List<EndpointFailure> endpointFailuresOf(@Nullable Throwable failure) {
+        return failure instanceof ClusterException cluster ? cluster.failures() : List.of();
     }
 
     /** Returns the first line of the message. The other lines list endpoints, which a restatement lists again. */

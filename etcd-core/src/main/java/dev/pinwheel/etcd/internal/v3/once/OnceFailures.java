@@ -3,6 +3,7 @@ package dev.pinwheel.etcd.internal.v3.once;
 import dev.pinwheel.etcd.CallCancelledException;
 import dev.pinwheel.etcd.ClusterException;
 import dev.pinwheel.etcd.DeadlineExceededException;
+import dev.pinwheel.etcd.EndpointFailure;
 import dev.pinwheel.etcd.EtcdException;
 import dev.pinwheel.etcd.Outcome;
 import dev.pinwheel.etcd.RefusedException;
@@ -12,6 +13,7 @@ import dev.pinwheel.etcd.internal.engine.CallOptions;
 import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.runtime.Deadline;
 import dev.pinwheel.etcd.internal.runtime.Futures;
+import dev.pinwheel.etcd.internal.v3.RestatedFailures;
 import dev.pinwheel.etcd.internal.v3.kv.GuardKeys;
 import dev.pinwheel.etcd.internal.v3.once.WriteTask.Request;
 import java.util.List;
@@ -148,8 +150,9 @@ final class OnceFailures {
                         ? ""
                         : "; it has waited until it is known whether earlier writes of this client were applied");
         if (isGuardUnanswered && cancellation.isEmpty()) {
+            List<EndpointFailure> ofGuard = RestatedFailures.endpointFailuresOf(failure);
             return () -> {
-                throw with(failure, new ClusterException(text, List.of(), Outcome.NOT_APPLIED));
+                throw with(failure, new ClusterException(text, ofGuard, Outcome.NOT_APPLIED));
             };
         }
         return () -> {
@@ -237,7 +240,9 @@ final class OnceFailures {
                                     subject + " was applied" + lost + "; do not repeat the write",
                                     CompletableFuture.completedFuture(true))
                             : new ClusterException(
-                                    subject + " took a branch without writes" + lost, List.of(), Outcome.NOT_APPLIED));
+                                    subject + " took a branch without writes" + lost,
+                                    RestatedFailures.endpointFailuresOf(failure),
+                                    Outcome.NOT_APPLIED));
         };
     }
 
