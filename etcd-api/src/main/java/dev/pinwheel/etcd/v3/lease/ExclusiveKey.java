@@ -4,7 +4,8 @@ import dev.pinwheel.etcd.Bytes;
 import dev.pinwheel.etcd.v3.lock.Lock;
 
 /**
- * A key that only this process has, from {@link Session#claim}. Closing deletes it. Thread-safe.
+ * A key that only this process has, from {@link Session#claim}. Closing deletes it, and waits for that as
+ * {@link Lock#close} describes. Thread-safe.
  *
  * <p>It is lost if its session loses the lease, or if another process deletes or overwrites it. Unlike a registration,
  * it is never written again then: claim it again, which gives a higher fencing token.

@@ -171,7 +171,12 @@ public interface Leases {
             throw new UnsupportedOperationException("this registration does not know its position");
         }
 
-        /** Deletes the key. Closing twice does nothing. */
+        /**
+         * Deletes the key. Closing twice does nothing.
+         *
+         * <p>Waits for etcd at most for the deadline for calls, and only for 3 s if the cluster serves nothing. The
+         * client then goes on trying until it is closed. If it does not succeed, the key ends with its lease.
+         */
         @Override
         void close();
     }

@@ -332,22 +332,14 @@ final class KeptKey {
             }
         } finally {
             if (isAwaited) {
-                releaseAfterWrite(last);
+                // A cancelled write could still create the key, which a session can only prevent at a cost.
+                key.afterWrite(steps, () -> release(last));
             } else {
                 release(last);
             }
             changes.forEach(change -> change.fail(reason.apply(change)));
             changes.clear();
         }
-    }
-
-    /** A cancelled write could still create the key, which a session can only prevent at a cost. So let it end. */
-    private void releaseAfterWrite(@Nullable KeptLease last) {
-        calls.newDeadline()
-                .ifPresent(until -> calls.timer()
-                        .after(until.left(), () -> ended.complete(true))
-                        .cancelWhenDone(ended));
-        key.afterWrite(steps, () -> release(last));
     }
 
     private void release(@Nullable KeptLease last) {
