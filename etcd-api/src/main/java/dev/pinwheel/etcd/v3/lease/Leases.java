@@ -174,7 +174,7 @@ public interface Leases {
         /**
          * Deletes the key. Closing twice does nothing.
          *
-         * <p>Waits for etcd at most for the deadline for calls, and only for 3 s if the cluster serves nothing. The
+         * <p>Waits for etcd at most for the deadline for calls, and at most 3 s if the cluster serves nothing. The
          * client then goes on trying until it is closed. If it does not succeed, the key ends with its lease.
          */
         @Override
