@@ -2,10 +2,12 @@ package dev.pinwheel.etcd.internal.v3.kv;
 
 import dev.pinwheel.etcd.Bytes;
 import dev.pinwheel.etcd.ClusterException;
+import dev.pinwheel.etcd.EndpointFailure;
 import dev.pinwheel.etcd.Outcome;
 import dev.pinwheel.etcd.RefusedException;
 import dev.pinwheel.etcd.internal.engine.ApiCall;
 import dev.pinwheel.etcd.internal.engine.Steps;
+import dev.pinwheel.etcd.internal.v3.RestatedFailures;
 import dev.pinwheel.etcd.v3.kv.Condition;
 import dev.pinwheel.etcd.v3.kv.Delete;
 import dev.pinwheel.etcd.v3.kv.Get;
@@ -127,7 +129,7 @@ record ConditionalWrite(Txn txn, KeyValue read, Optional<Put> put) {
                 ? change.filter(entry -> isWrittenBy(put.get(), entry)).isPresent()
                 : change.isEmpty();
         if (isOurs) {
-            throw inDoubt(read.keyBytes() + " has changed as this call changes it, which another client may have done");
+            throw inDoubt(read.keyBytes() + " has changed as this call changes it, which another client may have done", List.of());
         }
         return Steps.done(false);
     }
@@ -137,15 +139,15 @@ record ConditionalWrite(Txn txn, KeyValue read, Optional<Put> put) {
     }
 
     private ClusterException inDoubt(String why, RuntimeException failure) {
-        ClusterException inDoubt = inDoubt(why);
+        ClusterException inDoubt = inDoubt(why, RestatedFailures.endpointFailuresOf(failure));
         inDoubt.addSuppressed(failure);
         return inDoubt;
     }
 
-    private ClusterException inDoubt(String why) {
+    private ClusterException inDoubt(String why, List<EndpointFailure> failures) {
         return new ClusterException(
                 txn + " may have been applied: an attempt was not answered, and " + why + "; exactlyOnce() avoids this",
-                List.of(),
+                failures,
                 Outcome.UNKNOWN);
     }
 }

@@ -1,5 +1,6 @@
 package dev.pinwheel.etcd.internal.v3.session;
 
+import dev.pinwheel.etcd.internal.v3.Refusals;
 import dev.pinwheel.etcd.Outcome;
 import dev.pinwheel.etcd.RefusedException;
 import dev.pinwheel.etcd.RefusedException.Reason;
@@ -33,6 +34,7 @@ final class KeyClaim {
     private final Retries retries;
     private @Nullable SessionKey ownKey; // The key of this session that is in the way.
     private Timer.Task next = Timer.Task.NEVER;
+    private boolean hasLimit;
     private boolean isTimeUp;
     private boolean isInDoubt;
 
@@ -65,6 +67,7 @@ final class KeyClaim {
 
     private void limitTo(Duration time) {
         retries.logNothing();
+        hasLimit = true;
         isTimeUp = time.isZero();
         if (!isTimeUp) {
             session.calls()
@@ -149,7 +152,8 @@ final class KeyClaim {
 
     private void failed(Throwable failure) {
         isInDoubt |= WorkFailures.mayBeApplied(failure);
-        if (isTimeUp || !session.calls().isOutage(failure)) {
+        boolean isRetryable = session.calls().isOutage(failure) || (!hasLimit && Refusals.isLateToken(failure, session.calls()));
+        if (isTimeUp || !isRetryable) {
             fail(failure);
         } else {
             next = session.services().leases().after(retries.pauseAfter(failure), () -> steps.execute(this::tryNow));

@@ -52,7 +52,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A follower that runs, but applies nothing, because it defragments or because its disk hangs (F13.3, F14.1). */
+/** A follower that runs, but applies nothing, because it defragments or because its disk hangs (F13.12, F14.5). */
 class BusyFollowerTest {
     private static final Duration HANG = ofMinutes(1);
 

@@ -59,7 +59,7 @@ class CrashedLeaderTest {
         return IntStream.range(0, 8);
     }
 
-    @ParameterizedTest // F20
+    @ParameterizedTest // F20.4
     @MethodSource("seeds")
     void repeatableWrite_atTheOnlyEndpoint_isSentAgain(int seed) {
         World.run(WorldOptions.of(seed), world -> {

@@ -52,7 +52,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** etcd refuses all tokens that exist, and the issuer of {@code tokenFrom} needs 20 s for the next one (K4.8). */
+/** etcd refuses all tokens that exist, and the issuer of {@code tokenFrom} needs 20 s for the next one (K4.11, V5.9). */
 class LateTokenTest {
     private static final WorldOptions OPTIONS = WorldOptions.of(1).withLogin(true);
     private static final Duration DELAY = ofSeconds(20);
@@ -97,7 +97,19 @@ class LateTokenTest {
     }
 
     @Test
-    void waitsWithoutALimit_outlastIt() {
+    void claim_outlastsIt() {
+        World.run(OPTIONS, world -> {
+            Session session = world.keep(connect(world).leases().openSession(ofMinutes(5)));
+            expire(world);
+
+            try (Lock key = session.claim(Put.of("key", "mine"))) {
+                assertThat(key.isHeld()).isTrue();
+            }
+        });
+    }
+
+    @Test
+    void acquire_outlastsIt() {
         World.run(OPTIONS, world -> {
             EtcdClient client = connect(world);
             expire(world);
