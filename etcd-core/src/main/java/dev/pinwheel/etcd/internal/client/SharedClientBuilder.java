@@ -298,6 +298,11 @@ abstract class SharedClientBuilder<B extends ClientBuilder<B, C>, C extends Clus
     /** Returns this builder, for its next method. */
     abstract B self();
 
+    /** Only the v3 API has this option. */
+    boolean waitsForReady() {
+        return false;
+    }
+
     /** Returns the checked options, and the transport that they choose. */
     ClientConfig config(UnaryOperator<TransportConfig.Builder> apiOptions) {
         FirstEndpoints first = endpoints.get();
@@ -320,6 +325,7 @@ abstract class SharedClientBuilder<B extends ClientBuilder<B, C>, C extends Clus
                 maxConcurrentCalls,
                 credentials.get(),
                 isMonotonic,
+                waitsForReady(),
                 ofTransport.tls().map(TlsConfig::context),
                 ofTransport.serverName(),
                 factory.capabilities().contains(Capability.CALLER_RUNS),

@@ -21,6 +21,7 @@ final class V3ClientBuilder extends SharedClientBuilder<EtcdClient.Builder, Etcd
 
     private GuardKeys guards = new GuardKeys(Bytes.utf8("pinwheel/"));
     private String namespace = "";
+    private boolean waitsForReady;
 
     V3ClientBuilder(ClientRuntime runtime) {
         super(runtime);
@@ -45,6 +46,17 @@ final class V3ClientBuilder extends SharedClientBuilder<EtcdClient.Builder, Etcd
     public EtcdClient.Builder namespace(String prefix) {
         namespace = requireNonNull(prefix, "prefix");
         return this;
+    }
+
+    @Override
+    public EtcdClient.Builder waitForReady() {
+        waitsForReady = true;
+        return this;
+    }
+
+    @Override
+    boolean waitsForReady() {
+        return waitsForReady;
     }
 
     @Override

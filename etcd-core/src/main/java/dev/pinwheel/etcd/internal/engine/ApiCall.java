@@ -6,7 +6,6 @@ import dev.pinwheel.etcd.internal.protocol.Request;
 import dev.pinwheel.etcd.internal.protocol.Response;
 import dev.pinwheel.etcd.internal.protocol.ResponseReader;
 import dev.pinwheel.etcd.internal.protocol.UnreadableResponseException;
-import dev.pinwheel.etcd.internal.runtime.Caller;
 import dev.pinwheel.etcd.internal.runtime.Futures;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
@@ -34,7 +33,7 @@ public record ApiCall<T>(Request request, ResponseReader<T> reader) implements S
 
         Call call = new Call(options, request);
         CallFuture<T> future = new CallFuture<>(() -> call.cancel("its future was cancelled"));
-        options.onInterrupt(() -> call.cancel(Caller.INTERRUPTED));
+        options.onInterrupt(call::cancel);
         call.start(result -> deliver(future, result, options));
         return future;
     }

@@ -1,9 +1,9 @@
 package dev.pinwheel.etcd.internal.engine;
 
-import dev.pinwheel.etcd.internal.failover.FailoverPolicy;
 import dev.pinwheel.etcd.Outcome;
 import dev.pinwheel.etcd.RefusedException;
 import dev.pinwheel.etcd.internal.failover.BackOff;
+import dev.pinwheel.etcd.internal.failover.FailoverPolicy;
 import dev.pinwheel.etcd.internal.failover.Targets;
 import dev.pinwheel.etcd.internal.protocol.CallResult;
 import dev.pinwheel.etcd.internal.protocol.InternalFailure;
@@ -67,7 +67,9 @@ public final class Authorization {
         return value;
     }
 
-    /** Returns whether etcd has accepted a token of {@code tokenFrom}. A refusal then means that the next one is late. */
+    /**
+     * Returns whether etcd has accepted a token of {@code tokenFrom}. A refusal then means that the next one is late.
+     */
     public boolean hasAcceptedIssuedToken() {
         return hasAcceptedIssuedToken;
     }

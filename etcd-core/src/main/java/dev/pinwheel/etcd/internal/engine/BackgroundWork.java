@@ -73,7 +73,7 @@ public record BackgroundWork<A, T>(
         CompletableFuture<A> started = work.get();
         AtomicBoolean isGivenUp = new AtomicBoolean();
         CallFuture<T> future = new CallFuture<>(() -> isGivenUp.set(true), () -> started.cancel(true));
-        options.onInterrupt(() -> started.cancel(true));
+        options.onInterrupt(why -> started.cancel(true));
         Futures.whenDone(
                 started,
                 (value, failure) -> {

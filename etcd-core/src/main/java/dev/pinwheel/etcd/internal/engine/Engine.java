@@ -43,10 +43,11 @@ public final class Engine implements AutoCloseable {
             ClusterIdentity identity,
             HighestRevision highest,
             CallLimit limit,
+            Overload overload,
+            Readiness readiness,
             WriteGate writes,
             FirstResponse first,
             Observers observers,
-
             Lookups lookups,
             EndpointPreparation preparation,
             AtomicBoolean isClosed) {}
@@ -89,6 +90,8 @@ public final class Engine implements AutoCloseable {
                 new ClusterIdentity(environment),
                 new HighestRevision(protocol, settings),
                 new CallLimit(settings.maxCalls()),
+                new Overload(),
+                new Readiness(environment),
                 new WriteGate(),
                 new FirstResponse(settings.runtime()),
                 new Observers(settings.observers()),

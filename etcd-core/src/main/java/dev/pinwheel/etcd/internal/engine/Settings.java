@@ -21,6 +21,7 @@ import javax.net.ssl.SSLContext;
  * @param maxCalls how many calls may be in flight; streams, logins and probes do not count
  * @param credentials gives the user and password or the token, if any (F10)
  * @param isMonotonic whether a read must not return an older state than an earlier one (F16)
+ * @param waitsForReady whether calls wait for etcd until their deadline (F21)
  * @param tls the context of https connections, unless it is that of the platform (E11)
  * @param serverName the name that the servers' certificates must have, unless it is the host of the endpoint
  * @param callerRuns whether the transport can run an exchange on a thread that waits for it (T2.8)
@@ -34,6 +35,7 @@ public record Settings(
         int maxCalls,
         Optional<CredentialsSource> credentials,
         boolean isMonotonic,
+        boolean waitsForReady,
         Optional<SSLContext> tls,
         Optional<String> serverName,
         boolean callerRuns,

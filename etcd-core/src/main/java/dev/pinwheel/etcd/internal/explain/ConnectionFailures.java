@@ -96,6 +96,13 @@ public final class ConnectionFailures {
         };
     }
 
+    /**
+     * Returns whether the server has closed the connection in the TLS handshake, as a balancer without members does.
+     */
+    public static boolean isHandshakeClosed(TransportException failure) {
+        return failure.kind() == Kind.TLS && TlsFailures.isClosed(failure);
+    }
+
     private static String suggestion(URI asked, ClientCertificates certificates) {
         return asked.getScheme().equalsIgnoreCase("https")
                 ? IF_BALANCER + certificates.ifRequired()

@@ -96,7 +96,7 @@ public final class ClientEvents {
             LOG.log(
                     Level.WARNING,
                     "etcd is not available: no endpoint has served a request for " + since.toSeconds()
-                            + " s. Calls fail; watches wait. " + reason);
+                            + " s. Calls cannot succeed now; watches wait. " + reason);
             listeners.forEach(listener -> listener.add(to -> listener.unavailable(begun, since), MAX_EVENTS));
         }
     }

@@ -4,6 +4,7 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -112,8 +113,8 @@ public final class Caller implements Interruptible {
     }
 
     @Override
-    public void onInterrupt(Runnable end) {
-        endStep = end;
+    public void onInterrupt(Consumer<String> end) {
+        endStep = () -> end.accept(INTERRUPTED);
     }
 
     /** Whether this is the thread that runs now. */

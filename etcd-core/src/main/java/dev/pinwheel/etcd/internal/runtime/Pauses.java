@@ -49,6 +49,16 @@ public final class Pauses {
         return pause;
     }
 
+    /** Runs an action when the client is closed, unless it is cancelled. */
+    public Timer.Task whenClosed(Runnable action) {
+        Pause pause = new Pause(action);
+        open.add(pause);
+        if (isClosed) {
+            pause.end();
+        }
+        return pause;
+    }
+
     /** Completes a future with the value after a pause, unless it has ended before. Returns that future. */
     public <T> CompletableFuture<T> completeAfter(Duration time, CompletableFuture<T> future, T value) {
         if (!future.isDone()) {

@@ -208,6 +208,7 @@ class PollProbesTest {
                 8,
                 Optional.empty(),
                 false,
+                false,
                 Optional.empty(),
                 Optional.empty(),
                 false,

@@ -1,19 +1,19 @@
 package dev.pinwheel.etcd.internal.v3;
 
-import org.junit.jupiter.api.Test;
-import java.nio.charset.StandardCharsets;
-import dev.pinwheel.etcd.Credentials;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pinwheel.etcd.Credentials;
 import dev.pinwheel.etcd.internal.failover.CallKind;
 import dev.pinwheel.etcd.internal.protocol.Request;
 import dev.pinwheel.etcd.internal.runtime.Deadline;
 import dev.pinwheel.etcd.internal.runtime.SystemRuntime;
 import dev.pinwheel.etcd.spi.Headers;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Optional;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -30,10 +30,12 @@ class V3ProtocolTest {
 
     @Test // E9
     void login_withAPasswordInTheName_hidesItOnlyInMessages() {
-        Request login = new V3Protocol().proof(new Credentials("shop:secret", "other")).request();
+        Request login =
+                new V3Protocol().proof(new Credentials("shop:secret", "other")).request();
 
         assertThat(login.toString()).isEqualTo("the login of shop:…");
-        assertThat(new String(requireNonNull(login.body()).bytes(), StandardCharsets.UTF_8)).contains("shop:secret");
+        assertThat(new String(requireNonNull(login.body()).bytes(), StandardCharsets.UTF_8))
+                .contains("shop:secret");
     }
 
     @ParameterizedTest // K1

@@ -97,7 +97,9 @@ public record Queues(LockServices services, Calls calls, String namespace, KvOpe
 
     /** Returns whether a contender waits for the end of a failure: an outage, a full disk, or a late token. */
     public boolean isRetryable(Throwable failure) {
-        return calls.isOutage(failure) || Refusals.is(failure, RefusedException.Reason.OUT_OF_SPACE) || Refusals.isLateToken(failure, calls);
+        return calls.isOutage(failure)
+                || Refusals.is(failure, RefusedException.Reason.OUT_OF_SPACE)
+                || Refusals.isLateToken(failure, calls);
     }
 
     WatchedRange watched(KeyRange range) {

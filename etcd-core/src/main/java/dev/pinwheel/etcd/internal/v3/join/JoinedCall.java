@@ -46,6 +46,7 @@ final class JoinedCall<T extends OperationResult> extends Joinable {
     SharedRequest sharedRequest;
 
     boolean hasLeft;
+    boolean isHeldBack; // By an overloaded client. The joiner no longer has the call, which fails at its deadline.
 
     private volatile Timer.Task deadlineTask = Timer.Task.NEVER;
     private volatile boolean hasEnded;
@@ -63,6 +64,12 @@ final class JoinedCall<T extends OperationResult> extends Joinable {
 
     boolean isLate() {
         return options.deadline().filter(until -> until.left().isZero()).isPresent();
+    }
+
+    /** Returns whether the call has to stay unsent, although it is next (F22). */
+    boolean isTooLateToSend() {
+        return options.deadline().isPresent()
+                && options.shared().overload().holdsBack(options.deadline().get());
     }
 
     /** Runs the action at the deadline, unless the call has ended. */
@@ -129,7 +136,8 @@ final class JoinedCall<T extends OperationResult> extends Joinable {
         fail(() -> why.equals(DEADLINE)
                 ? new DeadlineExceededException(
                         this + " did not end within its deadline of "
-                                + options.deadline().orElseThrow().allowed().toMillis() + " ms" + where,
+                                + options.deadline().orElseThrow().allowed().toMillis() + " ms"
+                                + options.whileOthersWait() + where,
                         outcome)
                 : new CallCancelledException(this + " was cancelled, because " + why + where, outcome));
     }

@@ -129,7 +129,9 @@ record ConditionalWrite(Txn txn, KeyValue read, Optional<Put> put) {
                 ? change.filter(entry -> isWrittenBy(put.get(), entry)).isPresent()
                 : change.isEmpty();
         if (isOurs) {
-            throw inDoubt(read.keyBytes() + " has changed as this call changes it, which another client may have done", List.of());
+            throw inDoubt(
+                    read.keyBytes() + " has changed as this call changes it, which another client may have done",
+                    List.of());
         }
         return Steps.done(false);
     }

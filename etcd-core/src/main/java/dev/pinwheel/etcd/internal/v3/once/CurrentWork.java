@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,7 +17,7 @@ final class CurrentWork implements Interruptible {
     private final Executor steps;
     private @Nullable Object current;
     private Runnable cancel = () -> {};
-    private @Nullable Runnable interrupt; // Null unless the work is a copy of the write.
+    private @Nullable Consumer<String> interrupt; // Null unless the work is a copy of the write.
     private @Nullable CompletableFuture<Void> interruptedEnd;
 
     CurrentWork(Executor steps) {
@@ -54,19 +55,21 @@ final class CurrentWork implements Interruptible {
     }
 
     @Override
-    public void onInterrupt(Runnable end) {
+    public void onInterrupt(Consumer<String> end) {
         interrupt = end;
     }
 
     /**
      * Ends a copy of the write, but keeps its result, which says whether it was sent. Returns false if there is none.
      */
-    boolean interrupt() {
+    boolean interrupt(String why) {
         if (interrupt == null) {
             return false;
         }
-        interruptedEnd = new CompletableFuture<>();
-        interrupt.run();
+        if (interruptedEnd == null) {
+            interruptedEnd = new CompletableFuture<>();
+            interrupt.accept(why);
+        }
         return true;
     }
 

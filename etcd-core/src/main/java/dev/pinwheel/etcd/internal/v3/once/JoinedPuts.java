@@ -133,7 +133,7 @@ final class JoinedPuts {
                 put.ended(transaction.write(), ending, i);
             } else if (put.whyGivenUp().isPresent()) {
                 joiner.remove(put);
-                put.endUnsent(failures(put).cancelled(put.whyGivenUp().get()).givenUp(true));
+                put.endUnsent(failures(put).cancelled(put.whyGivenUp().get()).givenUp());
             } else {
                 unsent.add(put);
                 joiner.again(put, together);
@@ -179,7 +179,7 @@ final class JoinedPuts {
     }
 
     private void endUnsent(JoinedPut put, String why) {
-        endUnsent(put, failures(put).cancelled(why).givenUp(false));
+        endUnsent(put, failures(put).cancelled(why).notBegun(client.calls()));
     }
 
     private void endUnsent(JoinedPut put, DeferredResult why) {

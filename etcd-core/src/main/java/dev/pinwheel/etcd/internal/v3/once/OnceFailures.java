@@ -135,20 +135,24 @@ final class OnceFailures {
         return failure instanceof EtcdException known ? failing(known) : notApplied(failure);
     }
 
-    /**
-     * The write was not answered in time, and is certain not to be applied.
-     *
-     * @param hasBegun false if it has waited for earlier writes all the time
-     */
-    DeferredResult givenUp(boolean hasBegun) {
+    /** The write was not answered in time, and is certain not to be applied. */
+    DeferredResult givenUp() {
+        return givenUp(subject + ended() + ", and was not applied");
+    }
+
+    /** The write has waited behind others all the time. */
+    DeferredResult notBegun(Calls calls) {
+        String cause = cancellation.isEmpty() ? calls.options().whileOthersWait() : "";
+        return givenUp(
+                subject + ended() + cause
+                        + ", and was not applied; it has waited until it is known whether earlier writes of this client were applied");
+    }
+
+    private DeferredResult givenUp(String text) {
         if (thrown != null && cancellation.isEmpty()) {
             return notApplied(thrown);
         }
         EtcdException failure = last;
-        String text = subject + ended() + ", and was not applied"
-                + (hasBegun
-                        ? ""
-                        : "; it has waited until it is known whether earlier writes of this client were applied");
         if (isGuardUnanswered && cancellation.isEmpty()) {
             List<EndpointFailure> ofGuard = RestatedFailures.endpointFailuresOf(failure);
             return () -> {

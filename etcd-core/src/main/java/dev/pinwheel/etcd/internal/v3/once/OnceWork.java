@@ -4,7 +4,6 @@ import dev.pinwheel.etcd.internal.engine.CallFuture;
 import dev.pinwheel.etcd.internal.engine.CallOptions;
 import dev.pinwheel.etcd.internal.engine.Steps;
 import dev.pinwheel.etcd.internal.protocol.CallExceptions;
-import dev.pinwheel.etcd.internal.runtime.Caller;
 import dev.pinwheel.etcd.internal.runtime.Deadline;
 import dev.pinwheel.etcd.internal.runtime.Futures;
 import dev.pinwheel.etcd.internal.runtime.Timer;
@@ -42,7 +41,7 @@ record OnceWork(
         // Code that depends on the future runs while it is being cancelled. A write that it starts has to wait.
         CallFuture<Txn.Result> future =
                 new CallFuture<>(() -> client.order().givenUp(write), () -> write.giveUp("its future was cancelled"));
-        options.onInterrupt(() -> write.giveUp(Caller.INTERRUPTED));
+        options.onInterrupt(write::giveUp);
         Timer.Task late = options.deadline()
                 .map(until -> client.calls().timer().after(until.left(), () -> write.giveUp("")))
                 .orElse(Timer.Task.NEVER);

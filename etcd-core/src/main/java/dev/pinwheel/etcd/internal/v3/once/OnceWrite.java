@@ -4,6 +4,7 @@ import dev.pinwheel.etcd.CallCancelledException;
 import dev.pinwheel.etcd.DeadlineExceededException;
 import dev.pinwheel.etcd.EtcdException;
 import dev.pinwheel.etcd.internal.engine.Calls;
+import dev.pinwheel.etcd.internal.engine.Overload;
 import dev.pinwheel.etcd.internal.engine.Steps;
 import dev.pinwheel.etcd.internal.observe.ObservedCall;
 import dev.pinwheel.etcd.internal.runtime.Caller;
@@ -48,6 +49,7 @@ final class OnceWrite implements PendingWrite {
 
     private boolean isUnderWay; // Whether the state has yet to learn how a copy of the write has ended.
     private boolean hasBegun;
+    private long beganAt;
     private boolean hasEnded;
     private boolean isStopped;
     private boolean isNotSent;
@@ -96,16 +98,24 @@ final class OnceWrite implements PendingWrite {
     }
 
     private void begin(Optional<GuardKey> taken) {
-        if (!hasEnded) {
+        if (!hasEnded && limits.forWriting().filter(overload()::holdsBack).isEmpty()) {
             hasBegun = true;
+            beganAt = client.calls().runtime().nanoTime();
             state = guard.take(taken);
             next();
         } else {
-            client.pool().release(taken); // The caller has not waited so long.
+            client.pool().release(taken); // The caller has not waited so long, or the write fails at its deadline.
         }
     }
 
+    private Overload overload() {
+        return client.calls().options().shared().overload();
+    }
+
     private void next() {
+        if (state.isOpen() && !isSettling() && limits.isTimeForTheFence()) {
+            overload().missed(limits.forWriting().orElseThrow(), beganAt);
+        }
         if (isStopped || limits.isTimeForTheFence()) {
             state = state.givenUp();
         }
@@ -153,13 +163,21 @@ final class OnceWrite implements PendingWrite {
             if (failure == null) {
                 guard.nameOn(granted);
                 next();
-            } else if (failure instanceof DeadlineExceededException late && !limits.isTimeForTheFence()) {
-                failures.add(Request.MAKE_GUARD, late); // The grant had the deadline of an earlier write.
+            } else if (failure instanceof EtcdException known && mayGrantAgain(known)) {
+                failures.add(Request.MAKE_GUARD, known);
                 next();
             } else {
                 failed(failure);
             }
         });
+    }
+
+    /** Writes share the grant, so it can end before the time of this one is up. */
+    private boolean mayGrantAgain(EtcdException failure) {
+        boolean isWorthWaiting = failure instanceof DeadlineExceededException
+                || client.calls().waitsForReadyAfter(failure)
+                || (limits.isChosen() && client.calls().showsElection(failure));
+        return isWorthWaiting && !limits.isTimeForTheFence();
     }
 
     private void failed(Throwable failure) {
@@ -210,11 +228,16 @@ final class OnceWrite implements PendingWrite {
     /** Waits before a request is repeated, except for the first time. */
     private void pause() {
         Duration time = Retries.shortPause(++repetitions);
-        if (time.isZero() || (isStopped && !state.isOpen())) {
+        if (time.isZero() || (isStopped && !isSettling())) {
             next();
         } else {
             work.pause(client.calls().timer(), time, this::next);
         }
+    }
+
+    /** Returns whether the write is finding out what has become of a copy. That goes on after it was stopped. */
+    private boolean isSettling() {
+        return state.isOpen() && state.task() != Request.WRITE;
     }
 
     private void end() {
@@ -232,7 +255,8 @@ final class OnceWrite implements PendingWrite {
         return switch (cause) {
             case CONDITIONS -> result.failedConditions();
             case REFUSED -> failures.refused();
-            case NONE, GIVEN_UP -> isNotSent ? failures.notSent() : failures.givenUp(hasBegun);
+            case NONE, GIVEN_UP ->
+                isNotSent ? failures.notSent() : hasBegun ? failures.givenUp() : failures.notBegun(client.calls());
         };
     }
 
@@ -303,10 +327,10 @@ final class OnceWrite implements PendingWrite {
         steps.execute(() -> {
             failures.cancelled(why);
             isStopped = true;
-            if (why.equals(Caller.INTERRUPTED) && work.interrupt()) {
-                return;
+            if (!why.isEmpty() && work.interrupt(why)) {
+                return; // A copy that was only waiting for etcd needs no fence.
             }
-            if (!hasEnded && (!state.isOpen() || state.task() == Request.WRITE)) {
+            if (!hasEnded && !isSettling()) {
                 dropWork();
             }
         });

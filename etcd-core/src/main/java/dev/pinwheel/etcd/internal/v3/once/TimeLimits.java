@@ -3,6 +3,7 @@ package dev.pinwheel.etcd.internal.v3.once;
 import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.failover.BackOff;
 import dev.pinwheel.etcd.internal.runtime.Deadline;
+import dev.pinwheel.etcd.internal.runtime.Timer;
 import dev.pinwheel.etcd.internal.v3.once.WriteTask.Request;
 import java.time.Duration;
 import java.util.Optional;
@@ -23,7 +24,20 @@ record TimeLimits(Optional<Deadline> deadline) {
     /** Returns the limits of a write that begins now. Earlier writes may have used a part of the same deadline. */
     static TimeLimits of(Optional<Deadline> deadline) {
         return new TimeLimits(
-                deadline.map(until -> new Deadline(until.runtime(), until.left(), until.endsAt(), false)));
+                deadline.map(until -> new Deadline(until.runtime(), until.left(), until.endsAt(), until.isChosen())));
+    }
+
+    boolean isChosen() {
+        return deadline.filter(Deadline::isChosen).isPresent();
+    }
+
+    /** Returns the time before the fence is due, as a deadline. */
+    Optional<Deadline> forWriting() {
+        return deadline.map(until -> {
+            Duration fence = until.allowed().dividedBy(SHARE_OF_THE_FENCE);
+            long endsAt = until.endsAt() - Timer.nanos(fence);
+            return new Deadline(until.runtime(), until.allowed().minus(fence), endsAt, until.isChosen());
+        });
     }
 
     boolean isTimeForTheFence() {
@@ -55,11 +69,16 @@ record TimeLimits(Optional<Deadline> deadline) {
     Calls calls(Calls calls, Request request, int repetitions) {
         return switch (request) {
             case MAKE_GUARD, RESET_GUARD, WRITE ->
-                deadline.map(until -> calls.within(atLeastShortest(timeToWrite(until))))
-                        .orElse(calls);
-            case FENCE, DELETE_GUARD -> calls.within(FOR_FENCES.pause(repetitions + 1));
-            case READ_HISTORY -> calls.within(timeToRead());
+                deadline.map(until -> untilTheFence(calls, until)).orElse(calls);
+            case FENCE, DELETE_GUARD -> calls.withoutWaiting().within(FOR_FENCES.pause(repetitions + 1));
+            case READ_HISTORY -> calls.withoutWaiting().within(timeToRead());
         };
+    }
+
+    /** A deadline of the user lets these requests wait for a leader, as other calls do. */
+    private static Calls untilTheFence(Calls calls, Deadline until) {
+        Duration time = atLeastShortest(timeToWrite(until));
+        return until.isChosen() ? calls.withinChosen(time, false) : calls.within(time);
     }
 
     /** Returns the time until the caller stops waiting. Afterwards, the client reads in the background. */

@@ -1,12 +1,12 @@
 package dev.pinwheel.etcd.internal.v3.session;
 
-import dev.pinwheel.etcd.internal.v3.Refusals;
 import dev.pinwheel.etcd.Outcome;
 import dev.pinwheel.etcd.RefusedException;
 import dev.pinwheel.etcd.RefusedException.Reason;
 import dev.pinwheel.etcd.internal.runtime.Futures;
 import dev.pinwheel.etcd.internal.runtime.Mailbox;
 import dev.pinwheel.etcd.internal.runtime.Timer;
+import dev.pinwheel.etcd.internal.v3.Refusals;
 import dev.pinwheel.etcd.internal.v3.Retries;
 import dev.pinwheel.etcd.internal.v3.WorkFailures;
 import dev.pinwheel.etcd.internal.v3.hold.KeyWatch;
@@ -152,7 +152,8 @@ final class KeyClaim {
 
     private void failed(Throwable failure) {
         isInDoubt |= WorkFailures.mayBeApplied(failure);
-        boolean isRetryable = session.calls().isOutage(failure) || (!hasLimit && Refusals.isLateToken(failure, session.calls()));
+        boolean isRetryable =
+                session.calls().isOutage(failure) || (!hasLimit && Refusals.isLateToken(failure, session.calls()));
         if (isTimeUp || !isRetryable) {
             fail(failure);
         } else {

@@ -40,10 +40,11 @@ class RestoreWithLoginTest {
                 cluster.restartFrom(V3Clients.VERSION, dir.resolve("etcd.db"));
 
                 await().atMost(Duration.ofMinutes(1))
-                        .ignoreExceptionsMatching(
-                                thrown -> thrown instanceof ClusterException || thrown instanceof DeadlineExceededException)
+                        .ignoreExceptionsMatching(thrown ->
+                                thrown instanceof ClusterException || thrown instanceof DeadlineExceededException)
                         .untilAsserted(() -> {
-                            assertThat(etcd.kv().get("color").map(KeyValue::value)).contains("in the backup");
+                            assertThat(etcd.kv().get("color").map(KeyValue::value))
+                                    .contains("in the backup");
                             assertThat(mirror.get("color").map(KeyValue::value)).contains("in the backup");
                         });
             }
@@ -52,7 +53,8 @@ class RestoreWithLoginTest {
 
     /** Makes the log longer than that of the restored cluster becomes, and then asks for logins. */
     private static void prepare(RealEtcd cluster) {
-        try (EtcdClient etcd = V3Clients.builder().endpoints(cluster.endpoints()).build()) {
+        try (EtcdClient etcd =
+                V3Clients.builder().endpoints(cluster.endpoints()).build()) {
             for (int i = 0; i < 100; i++) {
                 etcd.kv().put("color", "in the backup");
             }

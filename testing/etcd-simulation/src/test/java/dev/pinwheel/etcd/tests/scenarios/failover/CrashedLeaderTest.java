@@ -1,54 +1,17 @@
 package dev.pinwheel.etcd.tests.scenarios.failover;
 
 import static java.time.Duration.ofMillis;
-import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.pinwheel.etcd.ClusterException;
-import dev.pinwheel.etcd.Credentials;
-import dev.pinwheel.etcd.DeadlineExceededException;
-import dev.pinwheel.etcd.EtcdException;
-import dev.pinwheel.etcd.Outcome;
-import dev.pinwheel.etcd.RefusedException;
-import dev.pinwheel.etcd.RefusedException.Reason;
-import dev.pinwheel.etcd.EndpointFailure;
-import dev.pinwheel.etcd.tests.simulation.world.Access;
-import dev.pinwheel.etcd.tests.simulation.world.Day;
-import dev.pinwheel.etcd.tests.simulation.world.Job;
 import dev.pinwheel.etcd.tests.simulation.world.Mishap;
-import dev.pinwheel.etcd.tests.simulation.world.Request;
 import dev.pinwheel.etcd.tests.simulation.world.World;
 import dev.pinwheel.etcd.tests.simulation.world.WorldOptions;
 import dev.pinwheel.etcd.v3.EtcdClient;
-import dev.pinwheel.etcd.v3.kv.Get;
-import dev.pinwheel.etcd.v3.kv.KeyRange;
 import dev.pinwheel.etcd.v3.kv.KeyValue;
-import dev.pinwheel.etcd.v3.kv.Kv;
-import dev.pinwheel.etcd.v3.kv.Put;
-import dev.pinwheel.etcd.v3.lease.Lease;
-import dev.pinwheel.etcd.v3.lease.Session;
-import dev.pinwheel.etcd.v3.lock.Lock;
-import dev.pinwheel.etcd.v3.watch.Mirror;
-import dev.pinwheel.etcd.v3.watch.WatchOptions;
-import dev.pinwheel.etcd.recipes.Recipes;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Map;
-import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -83,9 +46,10 @@ class CrashedLeaderTest {
             client.kv().put("key", "old");
             world.cluster().expireTokens();
             Duration end = world.now().plus(hasOwnDeadline ? ofSeconds(5) : ofMillis(1_500));
-            world.mishaps(request -> request.method().equals("Auth/Authenticate") && world.now().compareTo(end) < 0
-                    ? Mishap.NO_LEADER
-                    : Mishap.NONE);
+            world.mishaps(request ->
+                    request.method().equals("Auth/Authenticate") && world.now().compareTo(end) < 0
+                            ? Mishap.NO_LEADER
+                            : Mishap.NONE);
 
             (hasOwnDeadline ? client.withDeadline(ofSeconds(10)) : client).kv().put("key", "new");
 

@@ -1,56 +1,21 @@
 package dev.pinwheel.etcd.tests.scenarios.failover;
 
 import static java.time.Duration.ofMillis;
-import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.pinwheel.etcd.ClusterException;
-import dev.pinwheel.etcd.Credentials;
-import dev.pinwheel.etcd.DeadlineExceededException;
 import dev.pinwheel.etcd.EtcdException;
-import dev.pinwheel.etcd.Outcome;
-import dev.pinwheel.etcd.RefusedException;
-import dev.pinwheel.etcd.RefusedException.Reason;
-import dev.pinwheel.etcd.EndpointFailure;
-import dev.pinwheel.etcd.tests.simulation.world.Access;
-import dev.pinwheel.etcd.tests.simulation.world.Day;
-import dev.pinwheel.etcd.tests.simulation.world.Job;
-import dev.pinwheel.etcd.tests.simulation.world.Mishap;
-import dev.pinwheel.etcd.tests.simulation.world.Request;
 import dev.pinwheel.etcd.tests.simulation.world.World;
 import dev.pinwheel.etcd.tests.simulation.world.WorldOptions;
 import dev.pinwheel.etcd.v3.EtcdClient;
-import dev.pinwheel.etcd.v3.kv.Get;
 import dev.pinwheel.etcd.v3.kv.KeyRange;
-import dev.pinwheel.etcd.v3.kv.KeyValue;
-import dev.pinwheel.etcd.v3.kv.Kv;
-import dev.pinwheel.etcd.v3.kv.Put;
-import dev.pinwheel.etcd.v3.lease.Lease;
-import dev.pinwheel.etcd.v3.lease.Session;
-import dev.pinwheel.etcd.v3.lock.Lock;
 import dev.pinwheel.etcd.v3.watch.Mirror;
 import dev.pinwheel.etcd.v3.watch.WatchOptions;
-import dev.pinwheel.etcd.recipes.Recipes;
-import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.MethodSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** After a restore, etcd lets requests with an earlier token wait. It does not refuse them (K4.9). */
 class TokenOfRestoredClusterTest {
@@ -63,8 +28,10 @@ class TokenOfRestoredClusterTest {
             client.kv().put("key", "old");
             restore(world);
 
-            // The first call notices it, and the second may have begun before the login has ended.
-            assertThat(IntStream.range(0, 3).anyMatch(i -> succeeds(() -> call(client, isWrite)))).isTrue();
+            // Calls have to fail for 2 s, and the next one begins before the login has ended.
+            int calls = deadline < 2_000 ? 4 : 3;
+            assertThat(IntStream.range(0, calls).anyMatch(i -> succeeds(() -> call(client, isWrite))))
+                    .isTrue();
             assertThat(logins(world)).isEqualTo(2);
         });
     }
@@ -78,7 +45,8 @@ class TokenOfRestoredClusterTest {
             restore(world);
             world.cluster().put("key", "new");
 
-            assertThat(world.awaitUntil(() -> mirror.get("key").orElseThrow().value().equals("new"), ofSeconds(15)))
+            assertThat(world.awaitUntil(
+                            () -> mirror.get("key").orElseThrow().value().equals("new"), ofSeconds(15)))
                     .isTrue();
         });
     }

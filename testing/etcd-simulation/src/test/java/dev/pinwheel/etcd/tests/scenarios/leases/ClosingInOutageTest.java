@@ -11,6 +11,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.pinwheel.etcd.recipes.Recipes;
 import dev.pinwheel.etcd.recipes.Worker;
 import dev.pinwheel.etcd.tests.scenarios.HoldScenarios.Kind;
+import dev.pinwheel.etcd.tests.simulation.world.Day;
 import dev.pinwheel.etcd.tests.simulation.world.World;
 import dev.pinwheel.etcd.tests.simulation.world.WorldOptions;
 import dev.pinwheel.etcd.v3.EtcdClient;
@@ -20,7 +21,9 @@ import dev.pinwheel.etcd.v3.lease.Leases.Registration;
 import dev.pinwheel.etcd.v3.lease.Session;
 import dev.pinwheel.etcd.v3.lock.Lock;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -29,7 +32,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A close stops waiting when the cluster has served nothing for 3 s, at its deadline, and at the loss of its lock. */
+/**
+ * A close stops waiting when the cluster has served nothing for 3 s, at its deadline, and at the loss of its lock
+ * (L14).
+ */
 class ClosingInOutageTest {
     private static final Duration LONG_TTL = ofSeconds(120);
     private static final Duration MAX_UNSERVED = ofSeconds(3);
@@ -45,6 +51,27 @@ class ClosingInOutageTest {
             closes.forEach(close -> assertTakes(world, MAX_UNSERVED, close));
             assertTakes(world, MAX_UNSERVED, client::close);
         });
+    }
+
+    @ParameterizedTest // F21.3
+    @CsvSource({"1, 1", "3, 2"})
+    void eachClose_membersDown_ignoresWaitForReady(int members, int down) {
+        List<List<Duration>> times = new ArrayList<>();
+        for (Set<Day> days : List.of(Set.<Day>of(), Set.of(Day.WAITING_CALLS))) {
+            World.run(WorldOptions.of(1).withMembers(members).withDays(days), world -> {
+                EtcdClient client = world.client("a");
+                List<Runnable> closes = new ArrayList<>(openOneOfEach(world, client));
+                closes.add(client::close);
+                IntStream.range(0, down).forEach(world.cluster()::stop);
+                world.sleep(ofSeconds(10));
+
+                times.add(closes.stream().map(close -> timeOf(world, close)).toList());
+            });
+        }
+
+        assertThat(times.get(1))
+                .zipSatisfy(
+                        times.get(0), (waiting, usual) -> assertThat(waiting).isCloseTo(usual, ofMillis(50)));
     }
 
     @Test
@@ -151,6 +178,12 @@ class ClosingInOutageTest {
                 lease::close,
                 session::close,
                 worker::close);
+    }
+
+    private static Duration timeOf(World world, Runnable close) {
+        Duration start = world.now();
+        close.run();
+        return world.now().minus(start);
     }
 
     private static Lock acquireAndFreeze(World world, Kind kind) {

@@ -20,7 +20,9 @@ public enum Day {
     /** A connection carries 3, 12 or 50 Mbit/s in each direction. */
     NARROW_LINKS,
     /** After the loss of a leader, votes are split for 5 to 10 s. */
-    LONG_ELECTIONS;
+    LONG_ELECTIONS,
+    /** The clients have {@code waitForReady}. */
+    WAITING_CALLS;
 
     /** Lets the seed decide. Half of the seeds have an ideal day, and the others up to three kinds at once. */
     public static Set<Day> random(long seed) {

@@ -102,6 +102,9 @@ public final class World {
         if (options.needsLogin()) {
             builder.credentials(options.has(Day.LEAST_RIGHTS) ? name : Roles.ROOT, "simulated");
         }
+        if (options.has(Day.WAITING_CALLS)) {
+            builder.waitForReady();
+        }
         settings.accept(builder);
         EtcdClient client = builder.build();
         clients.add(client);

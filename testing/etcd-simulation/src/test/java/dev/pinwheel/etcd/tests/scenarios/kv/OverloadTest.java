@@ -1,0 +1,148 @@
+package dev.pinwheel.etcd.tests.scenarios.kv;
+
+import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pinwheel.etcd.DeadlineExceededException;
+import dev.pinwheel.etcd.EtcdException;
+import dev.pinwheel.etcd.Outcome;
+import dev.pinwheel.etcd.tests.simulation.world.World;
+import dev.pinwheel.etcd.tests.simulation.world.WorldOptions;
+import dev.pinwheel.etcd.v3.EtcdClient;
+import dev.pinwheel.etcd.v3.kv.AsyncKv;
+import dev.pinwheel.etcd.v3.kv.Put;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** More puts come than a healthy member can answer, so one of the client's three queues grows (F22). */
+class OverloadTest {
+    private static final WorldOptions ONE = WorldOptions.of(1).withMembers(1);
+    private static final Duration DEADLINE = ofMillis(1_500);
+    private static final Duration RESPONSE_TIME = ofMillis(200);
+    private static final String OVERLOADED = "while the client was overloaded";
+
+    private final List<EtcdException> failures = new ArrayList<>();
+    private int succeeded;
+
+    @Test
+    void plainPuts_behindPermits_goOnSucceeding() {
+        World.run(
+                ONE, world -> assertSteadyRate(world, connect(world, 4).async().kv(), 20, Integer.MAX_VALUE));
+    }
+
+    @Test
+    void exactlyOncePuts_behindGuards_goOnSucceeding() {
+        World.run(
+                ONE,
+                world -> assertSteadyRate(
+                        world, connect(world, 1_000).async().kv().exactlyOnce(), 1_280, Integer.MAX_VALUE));
+    }
+
+    @Test
+    void joinedPuts_behindOthersOfTheirKey_goOnSucceeding() {
+        World.run(
+                ONE,
+                world -> assertSteadyRate(
+                        world, connect(world, 1_000).async().kv().joined(), 20, 4));
+    }
+
+    @Test
+    void burst_thatJustFitsItsDeadline_isNotHeldBack() {
+        World.run(ONE, world -> {
+            AsyncKv kv = connect(world, 4).async().kv();
+
+            IntStream.range(0, 28).forEach(i -> count(kv.put("key", "value")));
+            world.sleep(DEADLINE);
+
+            assertThat(succeeded).isEqualTo(28);
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void close_endsThePutsThatAreHeldBack(boolean isJoined) {
+        World.run(ONE, world -> {
+            EtcdClient client = connect(world, 4);
+            AsyncKv kv =
+                    isJoined ? client.async().kv().joined() : client.async().kv();
+            List<CompletableFuture<Put.Result>> puts = offer(world, kv, 40, 4, ofSeconds(6));
+
+            client.close();
+            world.sleep(ofMillis(10));
+
+            assertThat(puts).allSatisfy(put -> assertThat(put).isDone());
+        });
+    }
+
+    /** Offers twice as many puts as can pass, and judges those that begin after the onset. */
+    private void assertSteadyRate(World world, AsyncKv kv, int perSecond, int keys) {
+        offer(world, kv, 2 * perSecond, keys, ofSeconds(4));
+
+        offer(world, kv, 2 * perSecond, keys, ofSeconds(2), put -> {
+            Duration endsAt = world.now().plus(DEADLINE);
+            count(put.whenComplete((result, failure) -> assertThat(
+                            failure == null || world.now().compareTo(endsAt) >= 0)
+                    .as("fails at its deadline, not earlier")
+                    .isTrue()));
+        });
+        offer(world, kv, 2 * perSecond, keys, DEADLINE);
+
+        assertThat(succeeded).isGreaterThanOrEqualTo(2 * perSecond * 4 / 5);
+        assertThat(succeeded + failures.size()).isEqualTo(4 * perSecond);
+        assertThat(failures).isNotEmpty().allSatisfy(failure -> {
+            assertThat(failure.outcome()).isEqualTo(Outcome.NOT_APPLIED);
+            assertThat(failure).isInstanceOf(DeadlineExceededException.class).hasMessageContaining(OVERLOADED);
+        });
+    }
+
+    private static List<CompletableFuture<Put.Result>> offer(
+            World world, AsyncKv kv, int perSecond, int keys, Duration time) {
+        List<CompletableFuture<Put.Result>> puts = new ArrayList<>();
+        offer(world, kv, perSecond, keys, time, puts::add);
+        return puts;
+    }
+
+    private static void offer(
+            World world,
+            AsyncKv kv,
+            int perSecond,
+            int keys,
+            Duration time,
+            Consumer<CompletableFuture<Put.Result>> started) {
+        int number = 0;
+        for (long tick = 0; tick < time.toMillis() / 25; tick++) {
+            for (int i = 0; i < perSecond / 40; i++) {
+                started.accept(kv.put("key" + number++ % keys, "value"));
+            }
+            world.sleep(ofMillis(25));
+        }
+    }
+
+    private void count(CompletableFuture<Put.Result> put) {
+        var unused = put.whenComplete((result, failure) -> {
+            if (failure == null) {
+                succeeded++;
+            } else if ((failure instanceof CompletionException ? failure.getCause() : failure)
+                    instanceof EtcdException known) {
+                failures.add(known);
+            }
+        });
+    }
+
+    private static EtcdClient connect(World world, int maxCalls) {
+        EtcdClient client =
+                world.client("client", builder -> builder.deadline(DEADLINE).maxConcurrentCalls(maxCalls));
+        client.kv().exactlyOnce().put("warm", "up");
+        world.network().slowDown(RESPONSE_TIME);
+        return client;
+    }
+}
