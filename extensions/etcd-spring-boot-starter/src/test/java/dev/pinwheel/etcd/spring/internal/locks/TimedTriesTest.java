@@ -2,6 +2,7 @@ package dev.pinwheel.etcd.spring.internal.locks;
 
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.MINUTES;
+import static java.util.concurrent.TimeUnit.NANOSECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -30,7 +31,7 @@ class TimedTriesTest {
     private final EtcdReentrantLock holder = lockOf(etcd);
     private final EtcdReentrantLock follower = lockOf(other);
     private final AtomicLong now = new AtomicLong();
-    private final TimedTries tries = new TimedTries(other.async().kv(), "locks/", now::get);
+    private final TimedTries tries = new TimedTries(other.async().kv(), "locks/", now::get, NANOSECONDS::sleep);
 
     @BeforeEach
     void timeOutOnce() throws InterruptedException {
