@@ -9,6 +9,10 @@ import java.util.Locale;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import org.apache.commons.logging.LogFactory;
+import org.jspecify.annotations.Nullable;
+import org.springframework.aot.hint.BindingReflectionHintsRegistrar;
+import org.springframework.aot.hint.RuntimeHints;
+import org.springframework.aot.hint.RuntimeHintsRegistrar;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
@@ -22,6 +26,15 @@ final class UnknownSettings {
             DiscoveryProperties.class,
             LockRegistryConfiguration.Settings.class,
             ShedLockConfiguration.Settings.class);
+
+    /** Lets a native image read the components of all groups, also of those whose feature is off. */
+    static final class Hints implements RuntimeHintsRegistrar {
+        @Override
+        public void registerHints(RuntimeHints hints, @Nullable ClassLoader classLoader) {
+            BindingReflectionHintsRegistrar registrar = new BindingReflectionHintsRegistrar();
+            GROUPS.forEach(group -> registrar.registerReflectionHints(hints.reflection(), group));
+        }
+    }
 
     private UnknownSettings() {}
 
