@@ -14,6 +14,8 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import net.javacrumbs.shedlock.core.LockConfiguration;
@@ -31,6 +33,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.event.EventListener;
 import org.springframework.integration.leader.event.AbstractLeaderEvent;
+import org.springframework.integration.support.leader.LockRegistryLeaderInitiator;
 import org.springframework.integration.support.locks.LockRegistry;
 
 /** The beans for Spring Integration and ShedLock. {@code etcd-tests} tests the provider itself. */
@@ -101,19 +104,56 @@ class LocksTest extends ApplicationFixture {
     }
 
     @Test
-    void lock_guardsWritesAsInTheGuide() {
-        LockRegistry locks = start(NAME, REGISTRY).getBean(LockRegistry.class);
+    void lock_guardsWritesAsInTheGuide() throws InterruptedException {
+        shipAsInTheGuide(start(NAME, REGISTRY).getBean(LockRegistry.class));
 
+        assertThat(entries("orders/")).extracting(KeyValue::value).containsExactly("shipped");
+        assertThat(entries("locks/")).isEmpty();
+    }
+
+    @Test
+    @Tag("slow") // Waits for the timeout of the guide.
+    void lockIsHeldElsewhere_requestOfTheGuideGivesUp() {
+        LockRegistry locks = start(NAME, REGISTRY).getBean(LockRegistry.class);
+        assertThat(locks.obtain("order-7").tryLock()).isTrue();
+
+        FutureTask<Boolean> request = new FutureTask<>(() -> {
+            shipAsInTheGuide(locks);
+            return true;
+        });
+        new Thread(request).start();
+
+        assertThat(request).failsWithin(LIMIT).withThrowableThat().withMessageContaining("order 7 is busy");
+    }
+
+    private void shipAsInTheGuide(LockRegistry locks) throws InterruptedException {
         EtcdReentrantLock lock = (EtcdReentrantLock) locks.obtain("order-7");
-        lock.lock();
+        if (!lock.tryLock(2, TimeUnit.SECONDS)) {
+            throw new IllegalStateException("order 7 is busy; try again later");
+        }
         try {
             etcd.kv().guardedBy(lock.held()).put("orders/7", "shipped");
         } finally {
             lock.unlock();
         }
+    }
 
-        assertThat(entries("orders/")).extracting(KeyValue::value).containsExactly("shipped");
-        assertThat(entries("locks/")).isEmpty();
+    @Test
+    void leaderYieldsWithoutEtcd_guideKnowsItBeforeTheEvent() {
+        sources.add(Candidate.class);
+        ApplicationContext leader = start(NAME, REGISTRY, "pinwheel.etcd.lock-registry.ttl=10m");
+        await().until(() -> events(leader).contains("OnGrantedEvent"));
+        member.pause();
+
+        try {
+            leader.getBean(LockRegistryLeaderInitiator.class).getContext().yield();
+
+            await().atMost(LIMIT.dividedBy(2))
+                    .until(() -> !leader.getBean(Leadership.class).isLeader());
+            assertThat(events(leader)).containsExactly("OnGrantedEvent");
+        } finally {
+            member.resume();
+        }
     }
 
     @Test
