@@ -27,9 +27,9 @@ public record Credentials(String userName, String password) {
         }
     }
 
-    /** Returns the user name, without the password. */
+    /** Returns the user name, without the password. Also hides what follows a colon, as in {@code user:password}. */
     @Override
     public String toString() {
-        return "Credentials[" + userName + ", password not shown]";
+        return "Credentials[" + userName.replaceFirst("(?s):.*", ":***") + ", password not shown]";
     }
 }

@@ -321,6 +321,29 @@ class ActuatorTest extends ApplicationFixture {
                 "db.user=${name}"));
     }
 
+    @Test
+    void endpointsThatShowValues_hideAPasswordInTheUserName() {
+        sources.set(0, WithActuator.class);
+        ApplicationContext context = start("pinwheel.etcd.username=root:" + SECRET);
+        Collection<SanitizingFunction> functions =
+                context.getBeansOfType(SanitizingFunction.class).values();
+
+        assertThat(new EnvironmentEndpoint(context.getEnvironment(), functions, Show.ALWAYS)
+                        .environment("pinwheel.etcd.username")
+                        .getPropertySources())
+                .flatMap(source -> source.getProperties().values())
+                .map(value -> String.valueOf(value.getValue()))
+                .containsExactly("******");
+        ConfigurationPropertiesReportEndpoint report =
+                new ConfigurationPropertiesReportEndpoint(functions, Show.ALWAYS);
+        report.setApplicationContext(context);
+        assertThat(report.configurationProperties().getContexts().values())
+                .flatMap(one -> one.getBeans().values())
+                .map(bean -> bean.getProperties() + " " + bean.getInputs())
+                .anyMatch(bean -> bean.contains("username=******"))
+                .noneMatch(bean -> bean.contains(SECRET));
+    }
+
     private static void assertHidesSecrets(ApplicationContext context) {
         Collection<SanitizingFunction> functions =
                 context.getBeansOfType(SanitizingFunction.class).values();

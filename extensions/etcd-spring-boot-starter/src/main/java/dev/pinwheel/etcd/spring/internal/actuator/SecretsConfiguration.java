@@ -18,6 +18,7 @@ import org.springframework.core.env.PropertySource;
 @ConditionalOnClass(SanitizingFunction.class)
 public class SecretsConfiguration {
     private static final Pattern OWN_PASSWORD = Pattern.compile("(?i)pinwheel[._]etcd[._]password");
+    private static final Pattern OWN_USER = Pattern.compile("(?i)pinwheel[._]etcd[._]user[-_]?name");
     private static final Pattern SECRET_NAME =
             Pattern.compile("(?i)pass(w|phrase|\\b)|pwd|secret|token|credential|authorization|keys?\\b");
     private static final Pattern BETWEEN_WORDS = Pattern.compile("(?<=[a-z])(?=[A-Z])|[\\d_]");
@@ -31,10 +32,12 @@ public class SecretsConfiguration {
 
     private static boolean isSecret(SanitizableData data, ConfigurableEnvironment environment) {
         String name = data.getKey();
-        if (OWN_PASSWORD.matcher(name).matches()) {
+        String value = String.valueOf(data.getValue());
+        // A user name may have been given as etcdctl takes it, with the password after a colon.
+        boolean isUserWithPassword = OWN_USER.matcher(name).matches() && value.contains(":");
+        if (OWN_PASSWORD.matcher(name).matches() || isUserWithPassword) {
             return true;
         }
-        String value = String.valueOf(data.getValue());
         PropertySource<?> source = data.getPropertySource();
         boolean isAsStored = source != null && value.equals(String.valueOf(source.getProperty(name)));
         if (source != null && isAsStored && !source.getName().equals(Decryption.SOURCE)) {
