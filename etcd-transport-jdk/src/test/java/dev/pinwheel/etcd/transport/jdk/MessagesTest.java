@@ -31,12 +31,16 @@ class MessagesTest {
     }
 
     @Test
-    void responseInHttp1_namesBothVersions() throws Exception {
+    void responseInHttp1_namesBothVersionsAndBothRemedies() throws Exception {
         RawScript proxy = connection -> {
             connection.write("HTTP/1.1 400 Bad Request\r\n\r\n");
             connection.stall();
         };
-        assertThat(failure(proxy)).hasMessageContaining("answers in HTTP/1, but the v3 API needs HTTP/2");
+        assertThat(failure(proxy))
+                .hasMessageContainingAll(
+                        "answers in HTTP/1, but the v3 API needs HTTP/2",
+                        "port for clients",
+                        "let proxies pass HTTP/2");
     }
 
     @ParameterizedTest

@@ -27,6 +27,8 @@ class MetadataTest {
                         "pinwheel.etcd.ssl.bundle",
                         "pinwheel.etcd.keep-endpoint-order",
                         "Name of the SSL bundle",
-                        "management.health.etcd.enabled");
+                        "By default, most calls have none",
+                        "management.health.etcd.enabled")
+                .doesNotContain("By default 2s");
     }
 }

@@ -104,8 +104,23 @@ class LaunchTest {
         Run run = java("-cp", path, QUICKSTART);
 
         assertThat(run.output())
-                .contains("no etcd transport on the path")
-                .contains("which brings the engine along", "META-INF/services");
+                .contains("etcd-core is not on the path")
+                .contains("etcd-transport-jdk", "which brings it along", "META-INF/services");
+        assertThat(run.code()).isEqualTo(1);
+    }
+
+    @Test
+    void ownTransportWithoutEngine_errorNamesTheEngine() throws IOException {
+        Path service = dir.resolve(SERVICE);
+        Files.createDirectories(service.getParent());
+        Files.writeString(service, AnotherTransport.class.getName());
+        String api = path(entry -> !entry.contains("etcd-transport-") && !entry.contains("etcd-core"));
+
+        Run run = java("-cp", String.join(File.pathSeparator, api, dir.toString(), testClasses()), QUICKSTART);
+
+        assertThat(run.output())
+                .contains("dev.pinwheel.etcd:etcd-core beside a transport of your own")
+                .doesNotContain("no etcd transport");
         assertThat(run.code()).isEqualTo(1);
     }
 

@@ -17,7 +17,8 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param password Password of the user.
  * @param namespace Prefix that the client adds to all keys, also to those of spring.config.import.
  * @param deadline How long a call may take, with all attempts. By default 10s, and 20s before the first response.
- * @param responseTimeout How long one endpoint may take until its response starts. By default 2s.
+ * @param responseTimeout Hard limit on the time until the response of one endpoint starts. By default, most calls have
+ *     none: they wait until their deadline, unless another member or a new connection works better.
  * @param transport Name of the transport. By default the one that the application has added, or else "jdk".
  * @param keysInSpans Whether traces show the keys of calls, which can be personal data.
  */
