@@ -13,45 +13,53 @@ import dev.pinwheel.etcd.v3.kv.AsyncKv;
 import java.lang.reflect.Proxy;
 import java.net.URI;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** How long a timed try takes while etcd is not available, in virtual time. */
+/** When a timed try asks etcd after a failure, in virtual time. */
 class FailedTriesTest {
     private final AtomicLong now = new AtomicLong();
+    private final List<Duration> requests = new ArrayList<>();
+    private EtcdException failure = new ClusterException("no endpoint works", List.of(), Outcome.NOT_APPLIED);
+    private final TimedTries tries =
+            new TimedTries(failing(AsyncKv.class), "locks/", now::get, nanos -> now.addAndGet(Math.max(0, nanos)));
 
     @ParameterizedTest
-    @CsvSource({"500, 0, 500", "500, 200, 500", "500, 2000, 2000", "60000, 0, 1000", "60000, 3000, 3000"})
-    void connectionsFail_throwsAfterASecondOrAtTheTimeout(long timeout, long failsAfter, long throwsAfter) {
-        EtcdException failure = new ClusterException("no endpoint works", List.of(), Outcome.NOT_APPLIED);
+    @CsvSource({"50, 500, 550", "50, 60000, 1000", "800, 500, 1000", "3000, 500, 3000"})
+    void connectionsFail_nextTryPausesWithinItsTime(long startsAt, long timeout, long asksAt) {
+        assertTryFails(timeout);
+        now.set(MILLISECONDS.toNanos(startsAt));
 
-        assertThat(timeOfTry(timeout, failsAfter, failure)).hasMillis(throwsAfter);
+        assertTryFails(timeout);
+
+        assertThat(requests).containsExactly(Duration.ZERO, Duration.ofMillis(asksAt));
+        assertThat(Duration.ofNanos(now.get())).hasMillis(asksAt);
     }
 
     @Test
     void proxyAnswersInPlaceOfEtcd_pausesToo() {
-        EtcdException failure =
-                new InvalidResponseException("not found", URI.create("http://proxy"), 404, Outcome.NOT_APPLIED, null);
+        failure = new InvalidResponseException("not found", URI.create("http://proxy"), 404, Outcome.NOT_APPLIED, null);
 
-        assertThat(timeOfTry(Long.MAX_VALUE, 0, failure)).hasSeconds(1);
+        assertTryFails(Long.MAX_VALUE);
+        assertTryFails(Long.MAX_VALUE);
+
+        assertThat(requests).containsExactly(Duration.ZERO, Duration.ofSeconds(1));
     }
 
-    private Duration timeOfTry(long timeoutMillis, long failsAfterMillis, EtcdException failure) {
-        EtcdReentrantLock lock = failing(EtcdReentrantLock.class, failsAfterMillis, failure);
-        TimedTries tries = new TimedTries(
-                failing(AsyncKv.class, 0, failure), "locks/", now::get, nanos -> now.addAndGet(Math.max(0, nanos)));
+    private void assertTryFails(long timeoutMillis) {
+        EtcdReentrantLock lock = failing(EtcdReentrantLock.class);
 
         assertThatThrownBy(() -> tries.tryLock("locks/leader", lock, MILLISECONDS.toNanos(timeoutMillis)))
                 .isSameAs(failure);
-        return Duration.ofNanos(now.get());
     }
 
-    private <T> T failing(Class<T> type, long afterMillis, EtcdException failure) {
+    private <T> T failing(Class<T> type) {
         return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, (proxy, method, args) -> {
-            now.addAndGet(MILLISECONDS.toNanos(afterMillis));
+            requests.add(Duration.ofNanos(now.get()));
             throw failure;
         }));
     }

@@ -4,14 +4,19 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.MINUTES;
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import dev.pinwheel.etcd.ClusterException;
+import dev.pinwheel.etcd.Outcome;
 import dev.pinwheel.etcd.embedded.EmbeddedEtcd;
 import dev.pinwheel.etcd.recipes.EtcdReentrantLock;
 import dev.pinwheel.etcd.recipes.Recipes;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import dev.pinwheel.etcd.v3.kv.Get;
+import java.lang.reflect.Proxy;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
@@ -97,6 +102,23 @@ class TimedTriesTest {
         assertThat(tries.tryLock(NAME, follower, 1)).isFalse();
 
         awaitPollWithoutWrite();
+    }
+
+    @Test
+    void etcdFailsAfterAMinute_nextTryOpensNoWatch() {
+        pass(Duration.ofMinutes(1));
+        awaitPollWithoutWrite();
+        EtcdReentrantLock unavailable = (EtcdReentrantLock) Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {EtcdReentrantLock.class}, (proxy, method, args) -> {
+                    throw new ClusterException("no endpoint works", List.of(), Outcome.NOT_APPLIED);
+                });
+
+        // Only a try that ends before it has seen the holder asks the lock.
+        await().atMost(LIMIT)
+                .untilAsserted(() -> assertThatThrownBy(() -> tries.tryLock(NAME, unavailable, 1))
+                        .isInstanceOf(ClusterException.class));
+
+        assertJoinsTheQueue();
     }
 
     private void becomeIdleAndChangeTheHolder() {
