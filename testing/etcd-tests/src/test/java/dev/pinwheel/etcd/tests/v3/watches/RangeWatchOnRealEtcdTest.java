@@ -11,7 +11,7 @@ import dev.pinwheel.etcd.RefusedException;
 import dev.pinwheel.etcd.WatchGapException;
 import dev.pinwheel.etcd.WatchPosition;
 import dev.pinwheel.etcd.auth.PermissionType;
-import dev.pinwheel.etcd.examples.WatchesV3Example;
+import dev.pinwheel.etcd.examples.WatchesExample;
 import dev.pinwheel.etcd.spi.Capability;
 import dev.pinwheel.etcd.spi.TransportFactory;
 import dev.pinwheel.etcd.testing.RealEtcdCommand;
@@ -221,7 +221,7 @@ class RangeWatchOnRealEtcdTest {
         Thread thread = new Thread(
                 () -> {
                     try {
-                        WatchesV3Example.follow(client, stored);
+                        WatchesExample.follow(client, stored);
                     } catch (CallCancelledException interrupted) {
                         // The test interrupts the example to end it.
                     } catch (IOException e) {

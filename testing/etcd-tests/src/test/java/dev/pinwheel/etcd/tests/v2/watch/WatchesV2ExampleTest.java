@@ -6,7 +6,7 @@ import dev.pinwheel.etcd.CallCancelledException;
 import dev.pinwheel.etcd.WatchPosition;
 import dev.pinwheel.etcd.WatchPosition.ApiVersion;
 import dev.pinwheel.etcd.embedded.EmbeddedEtcd;
-import dev.pinwheel.etcd.examples.WatchesExample;
+import dev.pinwheel.etcd.examples.WatchesV2Example;
 import dev.pinwheel.etcd.tests.support.Transports;
 import dev.pinwheel.etcd.v2.EtcdV2Client;
 import dev.pinwheel.etcd.v2.keys.KeysResponse;
@@ -17,7 +17,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class WatchesExampleTest {
+class WatchesV2ExampleTest {
 
     @Test
     void example_resumesAtLastPosition(@TempDir Path dir) throws IOException, InterruptedException { // W11
@@ -37,7 +37,7 @@ class WatchesExampleTest {
         Thread thread = new Thread(
                 () -> {
                     try {
-                        WatchesExample.follow(etcd, stored);
+                        WatchesV2Example.follow(etcd, stored);
                     } catch (CallCancelledException interrupted) {
                         // The test interrupts the example to end it.
                     } catch (IOException e) {

@@ -1,0 +1,43 @@
+package dev.pinwheel.etcd.examples;
+
+import dev.pinwheel.etcd.WatchPosition;
+import dev.pinwheel.etcd.v2.EtcdV2Client;
+import dev.pinwheel.etcd.v2.keys.OnGap;
+import dev.pinwheel.etcd.v2.keys.WatchEvent;
+import dev.pinwheel.etcd.v2.keys.WatchOptions;
+import dev.pinwheel.etcd.v2.keys.Watcher;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/** The watch of docs/migration/v2.md, word for word; a test compares the two and runs this. */
+public final class WatchesV2Example {
+    private WatchesV2Example() {}
+
+    /**
+     * Follows a directory from where it was left, until its thread is interrupted.
+     *
+     * @param etcd a client
+     * @param stored where the position is kept
+     * @throws IOException if the position cannot be read or written
+     */
+    public static void follow(EtcdV2Client etcd, Path stored) throws IOException {
+        // watches.md begins
+        // WatchOptions, Watcher and WatchEvent are from the package dev.pinwheel.etcd.v2.keys.
+        WatchOptions options = WatchOptions.recursive().withOnGap(OnGap.RESYNC);
+        if (Files.exists(stored)) {
+            options = options.withFrom(WatchPosition.parse(Files.readString(stored)));
+        }
+        try (Watcher watcher = etcd.keys().watcher("/services", options)) {
+            for (WatchEvent event : watcher) {
+                if (event instanceof WatchEvent.Change change) {
+                    System.out.println(change.action() + " " + change.node().key());
+                } else if (event instanceof WatchEvent.Gap gap) {
+                    System.out.println("changes may be missing; now there is " + gap.snapshot());
+                }
+                Files.writeString(stored, event.position().toString());
+            }
+        }
+        // watches.md ends
+    }
+}
