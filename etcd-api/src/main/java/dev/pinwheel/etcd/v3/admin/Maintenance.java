@@ -79,7 +79,7 @@ public interface Maintenance {
 
     /**
      * Returns the free space of a member's database to the file system. The member does not respond meanwhile, so
-     * defragment one member at a time, and the leader last.
+     * defragment one member at a time, and the leader last. etcd refuses this for a learner.
      */
     void defragment(URI endpoint);
 

@@ -17,6 +17,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param password Password of the user.
  * @param namespace Prefix that the client adds to all keys, also to those of spring.config.import.
  * @param deadline How long a call may take, with all attempts. By default 10s, and 20s before the first response.
+ * @param waitForReady Whether calls and required imports wait for etcd until their deadline while it cannot be reached.
  * @param responseTimeout Hard limit on the time until the response of one endpoint starts. By default, most calls have
  *     none: they wait until their deadline, unless another member or a new connection works better.
  * @param transport Name of the transport. By default the one that the application has added, or else "jdk".
@@ -31,6 +32,7 @@ public record EtcdProperties(
         @Nullable String password,
         @Nullable String namespace,
         @Nullable Duration deadline,
+        boolean waitForReady,
         @Nullable Duration responseTimeout,
         @Nullable String transport,
         boolean keysInSpans,
