@@ -23,7 +23,9 @@ import java.util.concurrent.CompletableFuture;
  */
 public final class Readiness {
     /** Calls go on within half a second of etcd's return. */
-    private static final BackOff PAUSES = BackOff.RECONNECTS.upTo(Duration.ofMillis(500));
+    public static final Duration MAX_PAUSE = Duration.ofMillis(500);
+
+    private static final BackOff PAUSES = BackOff.RECONNECTS.upTo(MAX_PAUSE);
 
     private record Waiter(Deadline deadline, EndpointFailure failure, CompletableFuture<Boolean> mayTry) {
         /** An attempt that the deadline cuts off would leave a write in doubt, and hide the real failure. */

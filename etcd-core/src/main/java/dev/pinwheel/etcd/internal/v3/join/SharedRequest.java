@@ -80,6 +80,7 @@ final class SharedRequest {
         List<ObservedCall> observed = new ArrayList<>();
         calls.forEach(call -> call.options.observed().forEach(observed::add));
         CompletableFuture<Results> response = new Calls(calls.get(0).options, () -> deadline, false)
+                .withoutWaiting() // A caller could not take its put out of a transaction that waits for etcd.
                 .onEngine()
                 .observedAs(observed)
                 .start(transaction);

@@ -1,5 +1,6 @@
 package dev.pinwheel.etcd.internal.v3.once;
 
+import dev.pinwheel.etcd.internal.engine.Readiness;
 import dev.pinwheel.etcd.Bytes;
 import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.runtime.Futures;
@@ -46,12 +47,26 @@ final class GuardLease {
             }
             CompletableFuture<KeptLease> next = new CompletableFuture<>();
             if (current.compareAndSet(now, next)) {
-                Futures.guard(
-                        () -> Futures.forward(leases.grant(calls.within(time), TTL), next),
-                        next::completeExceptionally);
+                Futures.guard(() -> grant(time, next), next::completeExceptionally);
                 return next;
             }
         }
+    }
+
+    /** With {@code waitForReady}, the writes ask again as soon as a grant has failed. So they learn of it late. */
+    private void grant(Duration time, CompletableFuture<KeptLease> result) {
+        Futures.whenDone(
+                leases.grant(calls.within(time), TTL),
+                (granted, failure) -> {
+                    if (failure == null) {
+                        result.complete(granted);
+                    } else if (calls.waitsForReadyAfter(failure)) {
+                        leases.after(Readiness.MAX_PAUSE, () -> result.completeExceptionally(failure));
+                    } else {
+                        result.completeExceptionally(failure);
+                    }
+                },
+                result::completeExceptionally);
     }
 
     private static boolean isUsable(CompletableFuture<KeptLease> lease) {

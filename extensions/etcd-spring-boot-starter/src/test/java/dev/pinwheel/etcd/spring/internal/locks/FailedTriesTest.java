@@ -1,5 +1,6 @@
 package dev.pinwheel.etcd.spring.internal.locks;
 
+import java.util.concurrent.CompletableFuture;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -38,6 +39,15 @@ class FailedTriesTest {
 
         assertThat(requests).containsExactly(Duration.ZERO, Duration.ofMillis(asksAt));
         assertThat(Duration.ofNanos(now.get())).hasMillis(asksAt);
+    }
+
+    @Test
+    void otherThread_afterAFailure_doesNotPause() {
+        assertTryFails(500);
+
+        CompletableFuture.runAsync(() -> assertTryFails(500), task -> new Thread(task).start()).join();
+
+        assertThat(requests).containsExactly(Duration.ZERO, Duration.ZERO);
     }
 
     @Test

@@ -97,7 +97,7 @@ class LateTokenTest {
             expire(world);
             Duration start = world.now();
 
-            assertWrongPassword(() -> client.locks().tryAcquire("job", ofMinutes(1)));
+            assertWrongPassword(() -> world.keep(client.locks().tryAcquire("job", ofMinutes(1))));
             assertWrongPassword(() -> client.kv().get("key"));
 
             assertThat(world.now().minus(start)).isLessThan(ofSeconds(1));
@@ -109,7 +109,7 @@ class LateTokenTest {
         World.run(OPTIONS, world -> {
             EtcdClient client = world.client("client", builder -> builder.tokenFrom(token::get));
 
-            assertWrongPassword(() -> client.locks().acquire("job"));
+            assertWrongPassword(() -> world.keep(client.locks().acquire("job")));
         });
     }
 

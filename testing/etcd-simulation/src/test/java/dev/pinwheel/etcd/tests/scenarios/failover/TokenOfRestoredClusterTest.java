@@ -1,5 +1,6 @@
 package dev.pinwheel.etcd.tests.scenarios.failover;
 
+import java.time.Duration;
 import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -33,6 +34,37 @@ class TokenOfRestoredClusterTest {
             assertThat(IntStream.range(0, calls).anyMatch(i -> succeeds(() -> call(client, isWrite))))
                     .isTrue();
             assertThat(logins(world)).isEqualTo(2);
+        });
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 200, 250", "3, 200, 250", "3, 500, 250", "1, 10000, 0", "3, 10000, 0"})
+    void reads_withAShortDeadlineOrNoProbes_succeedAgain(int members, int deadline, int probeAfter) {
+        World.run(WorldOptions.of(1).withMembers(members).withLogin(true), world -> {
+            EtcdClient client = world.client("client", builder -> builder.deadline(ofMillis(deadline))
+                    .livenessProbeAfter(ofMillis(probeAfter)));
+            client.withDeadline(ofSeconds(5)).kv().put("key", "old");
+            restore(world);
+            Duration end = world.now().plusSeconds(8);
+
+            while (!succeeds(() -> call(client, false))) {
+                assertThat(world.now()).isLessThan(end);
+            }
+        });
+    }
+
+    @Test
+    void silentOutage_causesNoLogin() {
+        World.run(WorldOptions.of(1).withMembers(1).withLogin(true), world -> {
+            EtcdClient client = world.client("client", builder -> builder.deadline(ofSeconds(3)));
+            client.kv().get("key");
+            world.cluster().freeze(0);
+
+            assertThat(IntStream.range(0, 10).anyMatch(i -> succeeds(() -> call(client, false)))).isFalse();
+            world.cluster().thaw(0);
+            client.kv().get("key");
+
+            assertThat(logins(world)).isEqualTo(1);
         });
     }
 

@@ -1,5 +1,8 @@
 package dev.pinwheel.etcd.tests.scenarios.failover;
 
+import dev.pinwheel.etcd.EndpointEvent;
+import dev.pinwheel.etcd.ClientListener;
+import java.util.concurrent.atomic.AtomicInteger;
 import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
 import static java.util.Map.entry;
@@ -157,6 +160,61 @@ class WaitForReadyTest {
             assertThatThrownBy(() ->
                             client.withDeadline(ofSeconds(2)).kv().joined().put("key", "second"))
                     .hasMessageContaining("cannot connect");
+        });
+    }
+
+    @Test
+    void joinedPuts_thatAreCancelledWhileTheyWait_areNotApplied() {
+        World.run(ONE, world -> {
+            EtcdClient client = connect(world, Past.CALLS);
+            world.cluster().stop(0);
+            List<CompletableFuture<Put.Result>> puts = IntStream.range(0, 200)
+                    .mapToObj(i -> client.async().kv().joined().put("key" + i, "value"))
+                    .toList();
+            world.sleep(OUTAGE);
+
+            IntStream.range(0, 100).forEach(i -> puts.get(2 * i).cancel(true));
+            world.cluster().start(0);
+            world.sleep(ofSeconds(5));
+
+            assertThat(client.kv().get(Get.prefix("key")).count()).isEqualTo(100);
+        });
+    }
+
+    @Test
+    void firstExactlyOnceWrites_beforeEtcdStarts_pauseBetweenAttempts() {
+        AtomicInteger attempts = new AtomicInteger();
+        ClientListener counting = new ClientListener() {
+            @Override
+            public void attemptFailed(EndpointEvent event) {
+                attempts.incrementAndGet();
+            }
+        };
+        World.run(ONE, world -> {
+            EtcdClient client = world.client("client", builder -> builder.deadline(DEADLINE).listener(counting));
+            world.cluster().stop(0);
+
+            for (int i = 0; i < 100; i++) {
+                world.keep(client.async().kv().exactlyOnce().put("key" + i, "value"));
+                world.sleep(ofMillis(100));
+            }
+
+            assertThat(attempts.get()).isBetween(1, 25);
+        });
+    }
+
+    @Test
+    void tryAcquire_withAnIdleLease_knowsThatNothingWasSent() {
+        World.run(ONE, world -> {
+            EtcdClient client = connect(world, Past.CALLS);
+            client.locks().withTtl(TTL).acquire("lock").close();
+            world.cluster().stop(0);
+            world.sleep(ofSeconds(1));
+
+            assertThatThrownBy(() -> world.keep(client.locks().withTtl(TTL).tryAcquire("lock", ofSeconds(5))))
+                    .hasMessageContaining("cannot connect")
+                    .isInstanceOfSatisfying(
+                            ClusterException.class, failed -> assertThat(failed.outcome()).isEqualTo(Outcome.NOT_APPLIED));
         });
     }
 
