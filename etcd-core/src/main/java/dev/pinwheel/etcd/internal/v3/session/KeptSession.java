@@ -48,10 +48,10 @@ final class KeptSession {
     private volatile boolean isClosed;
 
     /** The latest key of each name; no earlier one is open. Guarded by this object's monitor. */
-    private final Map<Bytes, SessionKey> keys = new HashMap<>();
+    private final Map<Bytes, SessionKeyHost> keys = new HashMap<>();
 
     // Only the steps use the fields below.
-    private final Set<SessionKey> missing = new OrderedSet<>();
+    private final Set<SessionKeyHost> missing = new OrderedSet<>();
     private final List<Consumer<State>> listeners = new ArrayList<>();
 
     /** Takes over the first lease. */
@@ -87,13 +87,13 @@ final class KeptSession {
      *
      * @throws IllegalStateException if the session is closed
      */
-    Optional<SessionKey> add(SessionKey key) {
+    Optional<SessionKeyHost> add(SessionKeyHost key) {
         int count;
         synchronized (this) {
             if (isClosed) {
                 throw closed();
             }
-            SessionKey earlier = keys.get(key.name());
+            SessionKeyHost earlier = keys.get(key.name());
             if (earlier != null && earlier.kept().isOpen()) {
                 return Optional.of(earlier);
             } else if (earlier != null) {
@@ -116,11 +116,11 @@ final class KeptSession {
         }
     }
 
-    synchronized void remove(SessionKey key) {
+    synchronized void remove(SessionKeyHost key) {
         keys.remove(key.name(), key);
     }
 
-    private synchronized List<SessionKey> keys() {
+    private synchronized List<SessionKeyHost> keys() {
         return List.copyOf(keys.values());
     }
 
@@ -184,7 +184,7 @@ final class KeptSession {
     }
 
     /** A key has done on this lease what it can. */
-    void settled(SessionKey key, KeptLease on) {
+    void settled(SessionKeyHost key, KeptLease on) {
         if (state == State.LOST) {
             steps.execute(() -> {
                 if (lease.is(on) && missing.remove(key)) {
@@ -195,7 +195,7 @@ final class KeptSession {
     }
 
     /** A key has ended. */
-    void left(SessionKey key) {
+    void left(SessionKeyHost key) {
         steps.execute(() -> {
             missing.remove(key);
             checkRestored();

@@ -26,13 +26,13 @@ final class KeyClaim {
     private final KeptSession session;
     private final Put put;
     private final Mailbox steps = new Mailbox(this::onInternalError);
-    private final CompletableFuture<Optional<SessionKey>> result = new CompletableFuture<>();
-    private volatile @Nullable SessionKey trying;
+    private final CompletableFuture<Optional<SessionKeyHost>> result = new CompletableFuture<>();
+    private volatile @Nullable SessionKeyHost trying;
 
     // Only the steps use the fields below.
     private final KeyWatch watch;
     private final Retries retries;
-    private @Nullable SessionKey ownKey; // The key of this session that is in the way.
+    private @Nullable SessionKeyHost ownKey; // The key of this session that is in the way.
     private Timer.Task next = Timer.Task.NEVER;
     private boolean hasLimit;
     private boolean isTimeUp;
@@ -52,7 +52,7 @@ final class KeyClaim {
     }
 
     /** Returns the key, or nothing if the time is up. Cancelling the result ends the wait, and leaves no key. */
-    CompletableFuture<Optional<SessionKey>> start(Optional<Duration> atMost) {
+    CompletableFuture<Optional<SessionKeyHost>> start(Optional<Duration> atMost) {
         session.claims().add(this);
         Futures.whenDone(result, (won, failure) -> {
             giveUpTry(); // At once, because the caller may claim the key again.
@@ -98,8 +98,8 @@ final class KeyClaim {
             return;
         }
         next.cancel();
-        SessionKey attempt = new SessionKey(session, put, new KeyOwnership(put.keyBytes()));
-        Optional<SessionKey> own;
+        SessionKeyHost attempt = new SessionKeyHost(session, put, new ExclusiveKeyRules(put.keyBytes()));
+        Optional<SessionKeyHost> own;
         try {
             own = session.add(attempt);
         } catch (IllegalStateException closed) {
@@ -118,13 +118,13 @@ final class KeyClaim {
         }
     }
 
-    private void tried(SessionKey attempt, @Nullable Throwable failure) {
+    private void tried(SessionKeyHost attempt, @Nullable Throwable failure) {
         trying = null;
         if (result.isDone()) {
             attempt.kept().discard();
             return;
         }
-        Optional<KeyOwnership.Obstacle> obstacle = attempt.ownership().obstacle();
+        Optional<ExclusiveKeyRules.Obstacle> obstacle = attempt.exclusiveRules().obstacle();
         if (failure != null) {
             failed(failure);
         } else if (obstacle.isPresent()) {
@@ -135,7 +135,7 @@ final class KeyClaim {
         }
     }
 
-    private void waitFor(KeyOwnership.Obstacle obstacle) {
+    private void waitFor(ExclusiveKeyRules.Obstacle obstacle) {
         if (obstacle.entry().leaseId() == 0) {
             fail(new RefusedException(
                     Reason.ALREADY_EXISTS,
@@ -162,7 +162,7 @@ final class KeyClaim {
     }
 
     /** A key of the session is removed. */
-    void keyLeft(SessionKey key) {
+    void keyLeft(SessionKeyHost key) {
         if (key.name().equals(put.keyBytes())) {
             steps.execute(() -> {
                 if (key.equals(ownKey)) {
@@ -195,7 +195,7 @@ final class KeyClaim {
     }
 
     private void giveUpTry() {
-        SessionKey attempt = trying;
+        SessionKeyHost attempt = trying;
         if (attempt != null) {
             attempt.kept().discard();
         }

@@ -9,8 +9,8 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives a {@link KeptKey} its leases, and sends its requests: {@link SingleKey} with leases of its own, and
- * {@link SessionKey} with those of a session.
+ * Gives a {@link KeptKey} its leases, and sends its requests: {@link StandaloneKeyHost} with leases of its own, and
+ * {@link SessionKeyHost} with those of a session.
  */
 interface KeyHost {
 

@@ -5,8 +5,8 @@ import dev.pinwheel.etcd.internal.v3.lease.KeptLease;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a {@link KeptKey} does when others change its key. A {@link RegisteredKey} goes on, and a {@link KeyOwnership}
- * ends. Messages call the key by {@code toString}.
+ * What a {@link KeptKey} does when others change its key. A {@link RegistrationRules} goes on, and
+ * {@link ExclusiveKeyRules} ends. Messages call the key by {@code toString}.
  */
 interface KeyRules {
     /**

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The rules of a registration: it goes on after a loss, and reports once what happens to its key (O4). Not thread-safe.
  */
-final class RegisteredKey implements KeyRules {
+final class RegistrationRules implements KeyRules {
     private static final System.Logger LOG = System.getLogger("dev.pinwheel.etcd");
     private static final String AGAIN = "; it is written again as soon as possible";
 
@@ -21,7 +21,7 @@ final class RegisteredKey implements KeyRules {
     private boolean hasWarned;
 
     /** {@code isLogged} tells whether the next report goes to the log, too. */
-    RegisteredKey(Bytes key, ClientEvents events, BooleanSupplier isLogged) {
+    RegistrationRules(Bytes key, ClientEvents events, BooleanSupplier isLogged) {
         this.key = key;
         this.events = events;
         this.isLogged = isLogged;

@@ -11,7 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** The host of a registration that has its leases to itself. Thread-safe. */
-record SingleKey(KeptLeases leases, Calls calls, KeyWrites writes, Duration ttl) implements KeyHost {
+record StandaloneKeyHost(KeptLeases leases, Calls calls, KeyWrites writes, Duration ttl) implements KeyHost {
 
     @Override
     public boolean isShared() {

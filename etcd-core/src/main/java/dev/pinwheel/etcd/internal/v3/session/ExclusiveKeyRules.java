@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * The rules of an exclusive key: this process holds it from its creation until the first sign that someone else has
  * changed it. Thread-safe.
  */
-final class KeyOwnership implements KeyRules {
+final class ExclusiveKeyRules implements KeyRules {
     /** The key that was in the way, as a response has shown it. */
     record Obstacle(KeyValue entry, WatchPosition position) {}
 
@@ -23,7 +23,7 @@ final class KeyOwnership implements KeyRules {
     private volatile @Nullable Hold hold;
     private volatile @Nullable Obstacle obstacle;
 
-    KeyOwnership(Bytes name) {
+    ExclusiveKeyRules(Bytes name) {
         this.name = name;
     }
 

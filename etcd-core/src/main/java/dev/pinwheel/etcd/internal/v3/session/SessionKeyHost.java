@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The lease outlives the key, so a late copy of a write could create the key again after it was closed. Each write
  * therefore requires that another key, the <i>fence</i>, is absent. {@link KeyRemoval} creates the fence if needed.
  */
-final class SessionKey implements KeyHost {
+final class SessionKeyHost implements KeyHost {
     private final KeptSession session;
     private final Bytes name;
     private final KeyWrites writes;
@@ -39,7 +39,7 @@ final class SessionKey implements KeyHost {
     private volatile boolean hasWarned;
 
     /** Writes nothing yet. */
-    SessionKey(KeptSession session, Put put, KeyRules rules) {
+    SessionKeyHost(KeptSession session, Put put, KeyRules rules) {
         this.session = session;
         this.name = put.keyBytes();
         this.writes = session.writesOf(name);
@@ -58,19 +58,19 @@ final class SessionKey implements KeyHost {
     }
 
     /** Returns the rules of an exclusive key. */
-    KeyOwnership ownership() {
-        return (KeyOwnership) rules;
+    ExclusiveKeyRules exclusiveRules() {
+        return (ExclusiveKeyRules) rules;
     }
 
     /** Returns whether this is the try of a claim, which has not got the key so far. */
     boolean isBeingClaimed() {
-        return rules instanceof KeyOwnership ownership && ownership.hold().isEmpty();
+        return rules instanceof ExclusiveKeyRules exclusive && exclusive.hold().isEmpty();
     }
 
     /**
      * Lets the first write wait until an earlier key of this name is removed: the removal would delete this one, too.
      */
-    void comeAfter(SessionKey other) {
+    void comeAfter(SessionKeyHost other) {
         earlier = other.gone;
     }
 
