@@ -43,7 +43,10 @@ final class TlsConnectionFactory extends SslClientConnectionFactory {
         this.serverName = serverName;
     }
 
-    /** Jetty takes the name for TLS from the socket's address, which has none if the route has chosen it. */
+    /**
+     * Tells Jetty which server name TLS has to use. Jetty takes that name from the socket's address, but an IP address
+     * that the client has chosen for the route has no host name.
+     */
     @Override
     public Connection newConnection(EndPoint endPoint, Map<String, Object> context) throws IOException {
         if (context.get(Destination.CONTEXT_KEY) instanceof Destination destination
@@ -55,7 +58,10 @@ final class TlsConnectionFactory extends SslClientConnectionFactory {
         return super.newConnection(endPoint, context);
     }
 
-    /** Not earlier: loading the JDK's trusted certificates takes longer than everything else at the start. */
+    /**
+     * Starts Jetty's TLS at the first connection that needs it, and not with the transport. Loading the JDK's trusted
+     * certificates takes longer than all the rest of the start.
+     */
     private void startTls() throws SSLException {
         try {
             getSslContextFactory().start();

@@ -38,7 +38,7 @@ final class AuthArguments {
         }
     }
 
-    /** Refuses an empty pattern. etcd would crash on the requests of users who have it. */
+    /** Refuses an empty pattern. etcd would crash on the requests of users who have it (seen on 3.4.23). */
     static void requirePattern(String pattern) {
         if (Utf8.length("pattern", pattern) == 0) {
             throw new IllegalArgumentException("a permission's pattern is empty, and etcd would crash on it;"

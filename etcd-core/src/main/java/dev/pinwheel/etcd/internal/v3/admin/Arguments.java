@@ -60,7 +60,10 @@ final class Arguments {
         return Long.parseUnsignedLong(id, 16);
     }
 
-    /** Members crash, and crash again at each start, when another member gets a peer URL that they cannot read. */
+    /**
+     * Members crash, and crash again at each start, when another member gets a peer URL that they cannot read (etcd
+     * issue 9173; seen on 3.4.23, 3.5.36, 3.6.17 and 3.7.4).
+     */
     static List<String> peerUrls(String... urls) {
         if (urls.length == 0) {
             throw new IllegalArgumentException("no peer URLs; give at least one, such as \"http://10.0.0.4:2380\"");

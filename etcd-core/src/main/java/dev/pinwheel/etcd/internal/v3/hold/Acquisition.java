@@ -46,7 +46,11 @@ import org.jspecify.annotations.Nullable;
  * member has ever answered the client: then the endpoints may be wrong.
  */
 final class Acquisition {
-    /** Some versions of etcd lose an event after a compaction, so a contender also looks by itself. */
+    /**
+     * A contender reads the queue again after this time, because its watch can lose the deletion that it waits for. A
+     * compaction can drop any event before 3.4.31 and 3.5.13 (etcd issue 17529), and a deletion before 3.4.36 and
+     * 3.5.18 (etcd issues 18089 and 19179).
+     */
     private static final Duration MAX_WAIT = Duration.ofSeconds(30);
 
     private final Queues queues;
@@ -137,7 +141,8 @@ final class Acquisition {
     }
 
     /**
-     * Gives up the place, if there is one. What has ended its lease may have ended all idle ones, so takes a new one.
+     * Leaves the queue, if the contender is in it, and enters with a new lease. It takes no idle lease, because the
+     * fault that has ended its last one may have ended those, too.
      */
     private void grant() {
         leave();
@@ -210,7 +215,10 @@ final class Acquisition {
         }
     }
 
-    /** A response can be outdated: the process was paused, or the watch was faster. */
+    /**
+     * Returns whether a response that makes the contender a holder is outdated. The lease may have been lost during a
+     * pause of the process, or the watch may have seen the loss of the key since.
+     */
     private boolean isKnownToBeLost(OwnKey own) {
         return !lease().lease().isAlive()
                 || (watch != null && watch.own().equals(own) && watch.loss().isDone());
@@ -261,7 +269,10 @@ final class Acquisition {
                 }));
     }
 
-    /** The lease has ended, or the key was deleted or overwritten. An idle lease that had ended costs no try. */
+    /**
+     * Enters again after the lease has ended, or the key was deleted or overwritten. If the time is up, the contender
+     * fails instead, unless it has only tried an idle lease, which may have ended before.
+     */
     private void lostPlace() {
         if (watch != null) {
             var unused = queues.deleteIfOverwritten(watch.own(), lease());
@@ -297,7 +308,10 @@ final class Acquisition {
         }
     }
 
-    /** A caller who has given a time limit learns of a refused token at once. */
+    /**
+     * Returns whether the contender tries again after a failure. With a time limit it does not wait for a new token, so
+     * that its caller learns of the refusal at once.
+     */
     private boolean outlasts(Throwable failure) {
         return queues.isRetryable(failure) && (limit.isEmpty() || !Refusals.is(failure, Reason.WRONG_PASSWORD));
     }
@@ -383,7 +397,7 @@ final class Acquisition {
         }
     }
 
-    /** Others have held the lock all the time. */
+    /** Leaves the queue with an empty result, because others still hold the lock when the time is up. */
     private void giveUp() {
         end(isGone -> result.complete(Optional.empty()));
     }

@@ -16,7 +16,11 @@ import org.jspecify.annotations.Nullable;
 
 /** Tells a holder, a registration or a claim when it has to read its key. Only their steps call it. */
 public final class KeyWatch {
-    /** A watch can miss a restore, and some versions of etcd lose a deletion after a compaction. */
+    /**
+     * The key is read after this time, even without an event. A compaction can drop any event before 3.4.31 and 3.5.13
+     * (etcd issue 17529), and a deletion before 3.4.36 and 3.5.18 (etcd issues 18089 and 19179). Later releases need
+     * the read, too, because a watch can miss a restore.
+     */
     private static final Duration MAX_WAIT = Duration.ofSeconds(30);
 
     private final LeaseServices services;
@@ -81,7 +85,8 @@ public final class KeyWatch {
     }
 
     /**
-     * Stops the watch after etcd has denied a read, and leaves only the regular read. Further calls do not put it off.
+     * Stops the watch after etcd has denied a read, and leaves only the regular read. Further calls of this method do
+     * not postpone that read.
      */
     public void refused() {
         if (isRefused) {

@@ -84,7 +84,7 @@ public final class LeasePool {
         return entry != null;
     }
 
-    /** Lends a lease no more. Revokes it now if it is idle. */
+    /** Stops lending a lease. Revokes it now if it is idle. */
     void retire(long id) {
         Entry entry;
         boolean isIdle;

@@ -43,7 +43,10 @@ final class LeaseUse {
         return loss;
     }
 
-    /** The contender has created a key at a revision. Keys from before its first one are left over. */
+    /**
+     * Notes that the contender has created a key at a revision. On a reused lease, plans the deletion of the keys that
+     * are older than the contender's first one.
+     */
     void entered(long revision) {
         if (isReused && leftovers.equals(Timer.Task.NEVER)) {
             leftovers = pool.checkLater(lease, revision);

@@ -19,10 +19,13 @@ import java.util.concurrent.CompletableFuture;
 
 /** Follows the key of a contender until it is deleted or leaves its lease. Thread-safe. */
 final class OwnKeyWatch {
-    /** Most holds end sooner, and need no watch: their release shows whether the key was still there. */
+    /**
+     * A holder's watch begins after this time. Most holds end sooner, and their release shows whether the key was still
+     * there.
+     */
     private static final Duration SHORT_HOLD = Duration.ofMillis(50);
 
-    /** Neither does a short wait: the next look shows it. */
+    /** A waiter's watch begins after this time. If it waits less, its next read of the queue checks the key. */
     private static final Duration SHORT_WAIT = Duration.ofMillis(500);
 
     private final Queues queues;

@@ -16,7 +16,10 @@ import java.util.function.Supplier;
  * late. So the watch starts at the present, and a read covers the time between. Thread-safe.
  */
 final class PredecessorWatch implements Source.Listener<WatchEvent> {
-    /** A watch that etcd refuses must not make its contender look all the time. */
+    /**
+     * The pause before an ended watch wakes the contender. Without it, a contender whose watches etcd refuses would
+     * read the queue in a tight loop.
+     */
     private static final Duration AFTER_ENDED_WATCH = Duration.ofMillis(500);
 
     private final Queues queues;
@@ -44,7 +47,10 @@ final class PredecessorWatch implements Source.Listener<WatchEvent> {
         return listener.woken;
     }
 
-    /** The next hold with the same lease has the same key, so only keys that are old enough count. */
+    /**
+     * Wakes the contender if a key was deleted before the watch began. Counts only keys that were created up to the
+     * contender's last read, because a reused lease creates the same key again.
+     */
     private void compare() {
         Get keys = Get.range(range).keysOnly();
         CompletableFuture<Txn.Result> read = queues.calls()

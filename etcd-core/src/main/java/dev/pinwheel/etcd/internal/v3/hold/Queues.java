@@ -47,7 +47,10 @@ public record Queues(LockServices services, Calls calls, String namespace, KvOpe
                 callOf(rules), rules, on -> on.await(with(on).enter(rules, ttl, atMost, handle, held -> held)));
     }
 
-    /** Does the same without blocking. A later stage could not discard the lock, so {@code result} converts it. */
+    /**
+     * Does the same without blocking. {@code result} converts the lock here, because a later stage of the future could
+     * not release it after a cancellation.
+     */
     public <H extends HeldLock, T> CompletableFuture<T> start(
             QueueRules rules,
             Duration ttl,

@@ -228,7 +228,10 @@ public final class KeptLease {
         return chosen;
     }
 
-    /** Whether etcd has refused the last renewal, which also ends the renewals that are sent together with it. */
+    /**
+     * Returns whether etcd has refused the last renewal. A refusal ends the whole stream, so such a lease needs a
+     * stream of its own.
+     */
     synchronized boolean isRefused() {
         return !refusal.isEmpty();
     }

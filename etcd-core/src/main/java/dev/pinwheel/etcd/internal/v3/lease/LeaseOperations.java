@@ -19,7 +19,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** The calls of etcd's service {@code Lease}. Each is a value. */
+/** Builds the calls of etcd's service {@code Lease}. It starts none of them. */
 public final class LeaseOperations {
     /** What messages call a grant. */
     static final String GRANT = "the grant of a lease";

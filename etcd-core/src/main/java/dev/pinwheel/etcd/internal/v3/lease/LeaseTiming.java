@@ -11,8 +11,8 @@ import java.time.Duration;
  * <p>etcd cannot end the lease before {@code renewedAt} plus its time to live, because it received that renewal later
  * than it was sent. The lease counts as lost some time before that, so that its holders can stop.
  *
- * <p>A proxy can answer a renewal with the response to an earlier one. So an answer proves only that one of the
- * renewals since the last answer has reached etcd, and counts from the first of them.
+ * <p>{@code etcd grpc-proxy} can answer a renewal with the response to an earlier one (seen on 3.6.17). So an answer
+ * proves only that one of the renewals since the last answer has reached etcd, and counts from the first of them.
  *
  * @param granted the time to live that etcd has granted
  * @param renewedAt the moment from which the time to live counts
@@ -76,7 +76,9 @@ public record LeaseTiming(
         return new LeaseTiming(granted, renewedAt, answeredAt, firstSentAt, sentAt, nextAt, failures, true);
     }
 
-    /** A renewal is due after a third of the time to live, so this means that it is late. */
+    /**
+     * Returns whether half of the time to live has passed. The renewal is then late, because it was due after a third.
+     */
     boolean isHalfOver(long now) {
         return now - renewedAt >= ttl() / 2;
     }
@@ -100,12 +102,18 @@ public record LeaseTiming(
         return Math.min(ttl() / ANSWERS_PER_TTL, MAX_WAIT);
     }
 
-    /** The renewal of this time was answered. Says nothing new if another answer has come since it was sent. */
+    /**
+     * Returns the state after the response to the renewal that was sent at {@code whenSent}. That response does not
+     * count if another one has arrived since then.
+     */
     LeaseTiming renewed(long whenSent, Duration ttl, long now) {
         return isLost || whenSent - answeredAt <= 0 ? this : answered(firstSentAt, now, ttl);
     }
 
-    /** The renewal of this time has failed. If it is the last one, another one follows soon. */
+    /**
+     * Returns the state after the failure of the renewal that was sent at {@code whenSent}. Unless a later one was sent
+     * already, the next one is due soon.
+     */
     LeaseTiming failed(long whenSent, long now) {
         if (whenSent != sentAt) {
             return this;

@@ -38,7 +38,7 @@ public final class LossNotices implements AutoCloseable {
     /** Runs a notice now, on another thread. */
     public void run(Runnable notice) {
         if (isClosed) {
-            return; // Nothing is lost by the closing of the client.
+            return; // The application has closed the client itself, and needs no notice of that.
         }
         try {
             threads.execute(() -> Futures.guard(notice, events::callbackFailed));

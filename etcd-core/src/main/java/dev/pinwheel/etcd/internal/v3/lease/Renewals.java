@@ -150,7 +150,10 @@ final class Renewals {
             fail();
         }
 
-        /** The member has refused the lease whose turn it was. The others have nothing to do with it. */
+        /**
+         * Attributes a refusal to the first unanswered lease, because a member handles the renewals in order. The other
+         * leases only have to try again.
+         */
         private void refuseFirst(GrpcStream.End end) {
             Iterator<Due> rest = unanswered.values().iterator();
             if (rest.hasNext()) {

@@ -16,7 +16,8 @@ import java.util.Optional;
  * A page of the search for the candidates of an election, among any amount of data. Immutable, without I/O.
  *
  * <p>The search reads in key order, because etcd loads all keys of a range to sort or filter them. It reads values,
- * too, because etcd 3.7 leaves out the leases otherwise. It skips keys that do not end in a hexadecimal lease id.
+ * too, because etcd leaves out the leases otherwise from 3.7.0 on (etcd commit 7624a8a2e). It skips keys that do not
+ * end in a hexadecimal lease id.
  *
  * @param nameLength how many bytes of each key come before that id
  * @param rest the keys that are still to be searched

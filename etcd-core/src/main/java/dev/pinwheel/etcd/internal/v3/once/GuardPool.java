@@ -20,7 +20,8 @@ final class GuardPool {
     /** A write whose time is up releases its guard at once. With thousands of them, direct calls overflow the stack. */
     private final Mailbox handovers = new Mailbox(Futures::log);
 
-    // The monitor guards the fields below. Nothing else is called while it is held.
+    // The monitor guards the fields below. Writes get their guards outside of it. But pollAlive calls
+    // KeptLease.isAlive under it, which reports the loss of the lease on this thread if it is the first to find it.
     private final Deque<GuardKey> free = new ArrayDeque<>();
     private final Set<Consumer<Optional<GuardKey>>> waiting = new LinkedHashSet<>();
     private int used;

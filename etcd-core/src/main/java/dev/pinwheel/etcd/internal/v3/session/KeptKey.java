@@ -100,7 +100,10 @@ final class KeptKey {
         return change.done();
     }
 
-    /** In an outage, the request before a change waits without a limit: for the session's lease, or for a batch. */
+    /**
+     * Fails a change that has not begun at its deadline. The request before it has no deadline in an outage, because it
+     * waits for the session's lease or for a batch.
+     */
     private void limitWait(KeyChange change, Deadline until) {
         Runnable giveUp = () -> {
             if (!change.hasBegun() && changes.remove(change)) {
@@ -187,7 +190,10 @@ final class KeptKey {
         stopFollowing = granted.onLoss(reason -> steps.execute(() -> lost(granted, reason)));
     }
 
-    /** Goes on even if the loss is known: when it was noticed, a write may have been under way. */
+    /**
+     * Forgets a lost lease. Advances even if the loss was known before, because a write that was under way then has
+     * kept the key from asking for a new lease.
+     */
     private void lost(KeptLease which, String reason) {
         if (lease == which) {
             lease = null;

@@ -183,7 +183,7 @@ final class KeptSession {
         become(State.LOST);
     }
 
-    /** A key has done on this lease what it can. */
+    /** Stops waiting for a key after a loss: with the new lease, it needs no write, or etcd denies the write. */
     void settled(SessionKeyHost key, KeptLease on) {
         if (state == State.LOST) {
             steps.execute(() -> {
@@ -194,7 +194,7 @@ final class KeptSession {
         }
     }
 
-    /** A key has ended. */
+    /** Stops waiting for a key that has ended. */
     void left(SessionKeyHost key) {
         steps.execute(() -> {
             missing.remove(key);
@@ -202,7 +202,7 @@ final class KeptSession {
         });
     }
 
-    /** Runs as a step. */
+    /** Makes a lost session alive if it has a lease and waits for no key. Runs as a step. */
     void checkRestored() {
         if (state == State.LOST && missing.isEmpty() && lease.isAlive() && !isClosed()) {
             LOG.log(Level.INFO, "a session is alive again, with a new lease");

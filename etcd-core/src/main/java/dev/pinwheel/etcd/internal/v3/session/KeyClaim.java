@@ -18,8 +18,8 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Waits for an exclusive key. Each try is a key of the session that ends if another one is in its way. The next try
- * begins when that one is deleted or has lost its lease. Thread-safe.
+ * Waits for an exclusive key. Each try is a new {@link KeptKey}, which ends if the key exists already. The next try
+ * begins when the existing key is deleted or has lost its lease. Thread-safe.
  */
 final class KeyClaim {
 
@@ -82,7 +82,7 @@ final class KeyClaim {
         tryNow();
     }
 
-    /** An update of the holder changes nothing for a claim, and each try is a write. */
+    /** Returns whether an event calls for another try. The holder's updates do not, because each try costs a write. */
     private static boolean endsWait(WatchEvent event) {
         return !(event instanceof WatchEvent.Put put) || put.entry().leaseId() == 0;
     }
@@ -172,7 +172,10 @@ final class KeyClaim {
         }
     }
 
-    /** A try that is under way ends with the session, and tells its own outcome. */
+    /**
+     * Fails a waiting claim, through a try that the closed session refuses. A try that is under way ends with the
+     * session, and reports its own outcome.
+     */
     void sessionClosed() {
         steps.execute(this::tryNow);
     }

@@ -35,16 +35,19 @@ interface KeyHost {
     /** Reads the key. */
     CompletableFuture<Answer> read();
 
-    /** The key needs no write on this lease. */
+    /**
+     * Tells the host that the client need not write the key with this lease: the key is current, or another process has
+     * taken it. A lost session waits for this from each of its keys.
+     */
     default void settled(KeptLease lease) {}
 
-    /** etcd has refused to write the key again. */
+    /** Tells the host that etcd has refused a write for which no caller waits. The key tries again by itself. */
     default void refused(KeptLease lease, Throwable refusal) {}
 
-    /** The lease came after the key was closed. */
+    /** Gives back a lease that has arrived only after the key was closed. */
     default void discard(KeptLease lease) {}
 
-    /** The first write has failed, but may have replaced a value. */
+    /** Asks the host not to revoke the lease, because the first write has failed but may have replaced a value. */
     default void letExpire(KeptLease lease) {}
 
     /**

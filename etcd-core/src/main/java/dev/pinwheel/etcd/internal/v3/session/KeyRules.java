@@ -5,12 +5,13 @@ import dev.pinwheel.etcd.internal.v3.lease.KeptLease;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a {@link KeptKey} does when others change its key. A {@link RegistrationRules} goes on, and
- * {@link ExclusiveKeyRules} ends. Messages call the key by {@code toString}.
+ * Decides what a {@link KeptKey} does when others change its key. With {@link RegistrationRules} it goes on, and with
+ * {@link ExclusiveKeyRules} it ends. Messages call the key by {@code toString}.
  */
 interface KeyRules {
     /**
-     * etcd has answered the first write, and has the key. Returns false to give up, because it is another one.
+     * Decides whether to go on after etcd has answered the first write. Returns false if the key that etcd has is not
+     * that of this claim, or if the lease is lost.
      *
      * @param whenLost runs if the key is later lost for good
      */
@@ -31,7 +32,7 @@ interface KeyRules {
     /** The user may not read the key. */
     default void cannotRead() {}
 
-    /** The key is given up. */
+    /** Notes that the client no longer keeps the key. */
     default void close() {}
 
     /** The client can no longer keep the key, although it was not closed. */

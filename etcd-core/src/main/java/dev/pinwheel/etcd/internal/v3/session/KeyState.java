@@ -30,7 +30,10 @@ record KeyState(
         long lease,
         Optional<KeyValue> seen,
         long writtenAt) {
-    /** A key on an older lease counts as that of another process, until the lease expires. */
+    /**
+     * How many leases and values in doubt the state remembers. A key on a forgotten lease counts as that of another
+     * process, until the lease expires.
+     */
     private static final int MAX_REMEMBERED = 16;
 
     /** How the key differs from what the registration wants. */
@@ -60,11 +63,15 @@ record KeyState(
         if (entry.valueBytes().equals(value)) {
             return Finding.CURRENT;
         }
-        // A backup has an earlier revision. A late write can only be applied if it creates the key.
+        // An earlier revision comes from a restored backup. Version 1 can come from a late write of this
+        // registration, which etcd applies only if it creates the key.
         return entry.modRevision() < writtenAt || entry.version() == 1 ? Finding.OUTDATED : Finding.TAKEN;
     }
 
-    /** Whether to write the value again. Two processes that did this with a key of the other would never stop. */
+    /**
+     * Returns whether to write the value again. A taken key is left alone, or else two processes would overwrite each
+     * other for ever.
+     */
     boolean needsWrite() {
         return finding() == Finding.MISSING || finding() == Finding.OUTDATED;
     }

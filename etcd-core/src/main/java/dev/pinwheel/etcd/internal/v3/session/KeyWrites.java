@@ -13,7 +13,7 @@ import dev.pinwheel.etcd.v3.kv.Put;
 import dev.pinwheel.etcd.v3.kv.Txn;
 import java.util.Optional;
 
-/** Sends the requests for the key of a registration. Each is a value. */
+/** Builds the calls that read and write one kept key. It starts none of them. */
 record KeyWrites(KvOperations operations, Bytes key) {
 
     /**

@@ -113,7 +113,10 @@ final class SessionKeyHost implements KeyHost {
                 : session.batches().write(txn, alone, lease);
     }
 
-    /** Shows whether only the fence is denied. */
+    /**
+     * Repeats a denied write without the condition on the fence. If that succeeds, the user lacks only the right to the
+     * fence, and the session stops using fences.
+     */
     private Steps<Answer> withoutFence(Txn write) {
         isFenced = false;
         return writes.commit(write).map(answer -> {

@@ -31,7 +31,10 @@ final class SessionLease {
     private final List<CompletableFuture<KeptLease>> callers = new ArrayList<>();
     private final List<CompletableFuture<KeptLease>> others = new ArrayList<>();
 
-    /** Stands for the application among the holders. Nothing waits for it, because the state reports a loss. */
+    /**
+     * Makes the application a holder of the lease, so that a revocation waits for the margin. Nothing depends on this
+     * future, because the session's state tells the application of a loss.
+     */
     private final CompletableFuture<String> application = new CompletableFuture<>();
 
     private volatile @Nullable KeptLease lease;

@@ -38,7 +38,9 @@ record StandaloneKeyHost(KeptLeases leases, Calls calls, KeyWrites writes, Durat
         leases.discard(lease);
     }
 
-    /** A revocation would leave neither the old nor the new value. */
+    /**
+     * Keeps the key until the lease expires. A revocation would delete it, and leave neither the old nor the new value.
+     */
     @Override
     public void letExpire(KeptLease lease) {
         leases.letExpire(lease);

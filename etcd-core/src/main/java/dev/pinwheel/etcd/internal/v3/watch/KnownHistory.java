@@ -20,7 +20,10 @@ final class KnownHistory {
     private final Runnable whenLost;
     private @Nullable Sample newest;
 
-    /** The newest entry from before the last stream. It is next, if an earlier one is still in doubt. */
+    /**
+     * The newest entry from before the last stream. If an earlier entry is still in doubt, this one is checked after
+     * it.
+     */
     private @Nullable Sample beforeLastStream;
 
     private @Nullable Sample doubted;

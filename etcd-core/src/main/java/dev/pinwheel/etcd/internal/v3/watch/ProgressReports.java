@@ -125,8 +125,9 @@ final class ProgressReports<W> {
     /**
      * A report has arrived. Returns the watches that have received all changes up to its revision, if that is news.
      *
-     * <p>Old versions of etcd report progress before changes that came earlier. They also do so while there is no
-     * watch, and others do not. So each stream begins with a request that is not counted, and a response is a warning.
+     * <p>Before 3.4.25 and 3.5.8, a report can overtake earlier changes (etcd issue 15220). Only those releases also
+     * answer a request while the stream has no watch. So each stream begins with such a request, which is not counted.
+     * If a report arrives before the first {@code created}, no report of this stream counts.
      */
     synchronized List<W> received(long revision, MemberVersion version) {
         isTrusted &= hasCreated;

@@ -18,8 +18,8 @@ import java.util.function.Consumer;
 
 /**
  * Finds out whether a client's watches go through {@code etcd grpc-proxy}, and keeps compacted revisions away from it
- * (V1.3). The proxy would merge other clients' watches with one that starts at such a revision, and end them all.
- * Thread-safe.
+ * (V1.3). The proxy would merge other clients' watches with one that starts at such a revision, and end them all or
+ * leave them silent (seen on 3.6.17; etcd issue 10650 reports the silence). Thread-safe.
  */
 final class ProxyCheck {
     /** The client chooses higher ids for its watches than this. A proxy ignores them, and counts from 0. */

@@ -36,7 +36,10 @@ final class WatchGroups {
     record Remainder(
             Namespace namespace, KeyRange keys, boolean hasPuts, boolean hasDeletes, boolean hasPrevious, long next) {
 
-        /** Never goes back: members can repeat changes, and report progress before the start of a watch. */
+        /**
+         * Never goes back. Members can repeat changes before 3.4.25 and 3.5.8 (etcd issue 15271), and report progress
+         * before the start of a watch before 3.4.38, 3.5.22 and 3.6.2 (etcd issue 20221).
+         */
         Remainder after(long revision) {
             return new Remainder(namespace, keys, hasPuts, hasDeletes, hasPrevious, Math.max(next, revision + 1));
         }

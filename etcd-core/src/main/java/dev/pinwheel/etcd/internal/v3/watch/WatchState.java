@@ -23,7 +23,10 @@ import java.util.random.RandomGenerator;
  * @param failures how many attempts have failed in a row
  */
 record WatchState(WatchOptions options, String clusterId, long next, int delivered, WatchTask task, int failures) {
-    /** Some versions of etcd can answer one read with an old revision, after a pause or a change of the leader. */
+    /**
+     * A restore needs two reads that find a lower revision. Before 3.4.42, 3.5.28 and 3.6.9, a quorum read can be stale
+     * after a pause of the process (etcd issue 20418) or a change of the leader (etcd pull request 21378).
+     */
     private static final int DENIALS_OF_A_RESTORED_CLUSTER = 2;
 
     private static final Duration PAUSE_AFTER_DENIAL = Duration.ofSeconds(1);
@@ -93,6 +96,10 @@ record WatchState(WatchOptions options, String clusterId, long next, int deliver
 
     /**
      * Changes have arrived. Those before {@link #next} are dropped. The last visible change completes a revision.
+     *
+     * <p>A watch that starts early gets such changes. A member that has caught up from a snapshot can also send them:
+     * it repeats changes before 3.4.25 and 3.5.8 (etcd issue 15271), and sends old changes to a watch that is ahead of
+     * it before 3.4.38, 3.5.22 and 3.6.2 (etcd issue 20221).
      *
      * @param isFragment whether more changes of the same response follow
      */
@@ -196,7 +203,8 @@ record WatchState(WatchOptions options, String clusterId, long next, int deliver
     }
 
     private WatchState lost(GapReason reason) {
-        // Counts as a failure, so that a client of two clusters does not read all the time.
+        // A gap counts as a failure, so the next read waits. Otherwise a client whose endpoints lead to two
+        // clusters would read in a tight loop.
         return new WatchState(
                 options,
                 clusterId,

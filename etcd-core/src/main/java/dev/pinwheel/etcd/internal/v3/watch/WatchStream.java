@@ -96,7 +96,10 @@ final class WatchStream {
         after(CHECK_INTERVAL, this::check);
     }
 
-    /** The response timeout of the stream runs meanwhile, because a member responds only to a watch. */
+    /**
+     * Returns how long the first watch waits for the member's version. That has to be less than the stream's response
+     * timeout, which runs meanwhile: a member responds only when it is asked for a watch.
+     */
     private Duration timeForVersion() {
         Duration half = streams.options().responseTimeout().dividedBy(2);
         return half.isZero() ? TIME_FOR_VERSION : half;
@@ -181,8 +184,8 @@ final class WatchStream {
     }
 
     /**
-     * Asks whether a watch has reached a revision. Returns false if the member cannot report that. Others may not
-     * respond.
+     * Asks whether a watch has reached a revision. Returns false if the reports of this stream cannot be trusted. Even
+     * after true, the member may drop the request.
      */
     boolean requestProgress(MemberWatch one, long revision) {
         addStep(() -> {
@@ -215,7 +218,7 @@ final class WatchStream {
         after(CHECK_INTERVAL, this::check);
     }
 
-    /** Most members respond, and so also show that the connection works. */
+    /** Asks for a progress report for all watches. Most members respond, and so also show that the connection works. */
     private void checkProgress() {
         if (reports.request() || (!reports.isTrusted() && !members.isProxy())) {
             ifOpen(open -> open.send(WatchRequests.progress()));

@@ -16,7 +16,7 @@ public final class WatchRequests {
      * @param id what the responses call the watch
      * @param from the first revision whose changes to report
      * @param isCut whether the member should send long responses in parts. It then needs a time that grows with the
-     *     square of the number of changes, in which it serves no other watch of the stream
+     *     square of the number of changes, in which it serves no other watch of the stream (seen on 3.6.17)
      */
     public static byte[] create(
             long id, Namespace namespace, KeyRange range, WatchOptions options, long from, boolean isCut) {

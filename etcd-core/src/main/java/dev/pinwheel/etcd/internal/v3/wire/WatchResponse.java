@@ -111,7 +111,7 @@ public record WatchResponse(
             }
         }
         if (header == null && isCreated && isCanceled) {
-            header = Header.of(0, 0, 0, 0); // etcd grpc-proxy refuses a range without keys in this way.
+            header = Header.of(0, 0, 0, 0); // etcd grpc-proxy 3.6.17 refuses a range without keys in this way.
         }
         return new WatchResponse(
                 HeaderMessages.require(header),

@@ -16,13 +16,18 @@ import java.util.stream.IntStream;
 
 /**
  * One side of a read-write lock, with the keys {@code NAME/read/LEASE} and {@code NAME/write/LEASE}. A contender holds
- * the lock when no blocker is older than its key. Go compares the revisions of modifications, so no key is written
- * twice.
+ * the lock when no blocker is older than its key. The {@code RWMutex} of etcd's Go client uses the same prefixes, but
+ * orders the keys by their mod revision. So this class never writes a key twice, which would move it to the end of the
+ * queue for a Go client.
  *
  * @param prefix of the keys of this side
  */
 record ReadWriteRules(String name, String prefix, List<KeyRange> blockers) implements QueueRules {
-    /** Go names its keys after the time. The holder of a plain lock counts as a writer. */
+    /**
+     * Matches the keys of contenders, after the lock's name. Ours end in a hexadecimal lease id, and those of Go's
+     * client in a decimal time. A key without {@code read/} or {@code write/} belongs to a plain lock of the same name,
+     * and counts as a writer.
+     */
     private static final Pattern CONTENDER = Pattern.compile("(read/|write/)?[0-9a-f]+");
 
     static ReadWriteRules readers(String name) {
