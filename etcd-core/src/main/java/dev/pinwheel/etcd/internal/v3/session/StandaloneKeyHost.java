@@ -11,7 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** The host of a registration that has its leases to itself. Thread-safe. */
-record SingleKey(KeptLeases leases, Calls calls, KeyWrites writes, Duration ttl) implements KeyHost {
+record StandaloneKeyHost(KeptLeases leases, Calls calls, KeyWrites writes, Duration ttl) implements KeyHost {
 
     @Override
     public boolean isShared() {
@@ -38,7 +38,9 @@ record SingleKey(KeptLeases leases, Calls calls, KeyWrites writes, Duration ttl)
         leases.discard(lease);
     }
 
-    /** A revocation would leave neither the old nor the new value. */
+    /**
+     * Keeps the key until the lease expires. A revocation would delete it, and leave neither the old nor the new value.
+     */
     @Override
     public void letExpire(KeptLease lease) {
         leases.letExpire(lease);
