@@ -35,7 +35,7 @@ import net.jqwik.api.Tag;
  *   <li>Each call ended.
  *   <li>The closed client has no open threads or sockets. (Sockets are checked on Linux.)
  *   <li>v3: Reads saw the latest successful put, each watch delivered every change once and in order, and no lease
- *       ended early.
+ *       ended early. The client recovered after the faults.
  *   <li>v2: No member received a write twice, and each call ended in time. So this test has the tag {@code real-time}.
  *   <li>v2: The next call starts at the endpoint that answered last. Probes can change that, so the test checks it only
  *       for the half of its clients that send none.

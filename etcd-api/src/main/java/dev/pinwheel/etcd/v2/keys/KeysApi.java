@@ -11,6 +11,9 @@ import java.time.Duration;
  * <p>Every method can throw an {@link dev.pinwheel.etcd.EtcdException}: a {@link KeysException} if etcd refuses, and
  * others if no endpoint can serve the call in time. Unusable arguments, such as a key with a segment {@code ..}, are an
  * {@link IllegalArgumentException}, thrown before anything is sent. Thread-safe.
+ *
+ * <p>By default, the client repeats a write only if the write has certainly not been applied. If a member may have
+ * received it, and no response comes, the call fails with the outcome {@code UNKNOWN}.
  */
 public interface KeysApi {
 
