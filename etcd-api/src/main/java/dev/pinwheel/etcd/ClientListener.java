@@ -46,11 +46,20 @@ public interface ClientListener {
     /** Called when the client has written a key again after {@link #registrationLost}. */
     default void registrationRestored(String key) {}
 
-    /** Called when a lock or a leadership has ended without being closed. Another process may hold it now. */
+    /**
+     * Called when a lock, a leadership or an exclusive key has ended without being closed. Another process may hold it
+     * now.
+     *
+     * <p>The client calls this for every loss. The log can show fewer, because a session logs at most ten lines a
+     * minute about its keys, and further ones only at DEBUG.
+     */
     default void lockLost(String name, String reason) {}
 
     /**
      * Called when a watch or a mirror may have missed changes, whether it goes on or not.
+     *
+     * <p>A mirror also reports {@link GapReason#HISTORY_CLEARED} if it has loaded its range again because its watch was
+     * silent. The log says which of the two causes it was.
      *
      * @param range the watched keys, in words for people
      */

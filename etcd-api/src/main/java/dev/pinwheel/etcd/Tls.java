@@ -17,8 +17,16 @@ import javax.net.ssl.X509TrustManager;
  * EtcdClient etcd = EtcdClient.builder().endpoints("https://10.0.0.1:2379").tls(tls).build();
  * }</pre>
  *
- * <p>Files are read again when they have changed. New connections then use the new content, and open ones go on. If it
- * cannot be used, the client logs a warning and goes on with what it had.
+ * <p>The files may be in the formats PEM or DER, as OpenSSL, Windows and Kubernetes write them. The client reads them
+ * again before it opens a connection, and logs at INFO if they have changed, which can be long after the change. New
+ * connections then use the new content, and do not resume earlier TLS sessions. Open connections go on. If the new
+ * content cannot be used, the client logs one warning and goes on with what it had.
+ *
+ * <p>A client without these settings uses {@link SSLContext#getDefault()}, which obeys the system properties
+ * {@code javax.net.ssl.trustStore} and {@code javax.net.ssl.keyStore}.
+ *
+ * <p>Java cannot read a certificate whose issuer is empty, although etcd can. With the self-signed issuer of
+ * cert-manager, give the certificate a subject.
  */
 public final class Tls {
     private final SSLContext context;
@@ -53,7 +61,8 @@ public final class Tls {
 
     /**
      * Uses an existing context, for example from a key store. Its key managers provide the client certificate, if the
-     * cluster asks for one.
+     * cluster asks for one. The client does not renew the certificates of a context, because it does not know their
+     * files.
      */
     public static Tls of(SSLContext context) {
         return new Tls(context, PemContexts.trustingPlatform(), false, true, Optional.empty());
@@ -71,6 +80,8 @@ public final class Tls {
     /**
      * Authenticates the client with this certificate, as {@code etcdctl --cert} and {@code --key} do. By default, the
      * client has no certificate, unless its {@link SSLContext} has one.
+     *
+     * <p>If the certificate lists extended key usages, they must include {@code clientAuth}.
      *
      * @param certificate a file with the certificate and, in any order, those of intermediate authorities
      * @param privateKey a file with the key, without a password, in any format of OpenSSL for RSA, EC or EdDSA
@@ -91,6 +102,9 @@ public final class Tls {
      * that are reached by address, or through a tunnel. The client also sends it as the server name indication (SNI).
      * It does not look the name up, and the {@code Host} header keeps the endpoint's host.
      *
+     * <p>The name also applies to the endpoints that a sync finds. Without it, the client sends the endpoint's host as
+     * the SNI, or nothing if the host is an IP address or has an underscore.
+     *
      * @param name a host name such as {@code etcd.example.com}, or an IP address
      * @throws IllegalArgumentException if it is neither
      */
@@ -101,7 +115,8 @@ public final class Tls {
 
     /**
      * Accepts certificates that were issued for another host. Only for tests: anyone with such a certificate can then
-     * pose as the server. By default, the client refuses such certificates.
+     * pose as the server. By default, the client refuses such certificates. A certificate must still come from a
+     * trusted authority.
      */
     public Tls withoutHostnameVerification() {
         return new Tls(context, trustManager, isTrustKnown, false, serverName);

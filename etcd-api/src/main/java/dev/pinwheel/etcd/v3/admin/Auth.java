@@ -20,9 +20,12 @@ import java.util.List;
  * <p>While authentication is on, most methods need a client with the credentials of a user who has the role "root".
  *
  * <p>Every method can throw an {@link dev.pinwheel.etcd.EtcdException}: a {@link dev.pinwheel.etcd.RefusedException} if
- * etcd refuses, for example because a user does not exist, and others if no endpoint can serve the call in time. After
- * the outcome {@link dev.pinwheel.etcd.Outcome#UNKNOWN}, a change can still be applied, also after a read that does not
- * show it. A name that is empty is an {@link IllegalArgumentException}. Thread-safe.
+ * etcd refuses, for example because a user does not exist, and others if no endpoint can serve the call in time. A name
+ * that is empty is an {@link IllegalArgumentException}. Thread-safe.
+ *
+ * <p>After an attempt without a response, the client does not repeat a change of users or roles, and the call fails
+ * with the outcome {@link dev.pinwheel.etcd.Outcome#UNKNOWN}. etcd can still apply the change later, even after a read
+ * that does not show it, or after a second change that was meant to undo it.
  */
 public interface Auth {
 

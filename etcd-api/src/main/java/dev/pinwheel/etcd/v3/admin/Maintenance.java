@@ -23,6 +23,9 @@ import java.util.function.Consumer;
  * default deadline of the client does not limit them, but {@link dev.pinwheel.etcd.v3.EtcdClient#withDeadline} does. An
  * interrupt ends the wait for them.
  *
+ * <p>After an attempt without a response, the client repeats {@link #compact} and {@link #disarm}. It does not repeat
+ * {@link #defragment}, which then fails with the outcome {@link dev.pinwheel.etcd.Outcome#UNKNOWN}.
+ *
  * <p>An {@code endpoint} is the URL of one member for clients, such as one of {@link Members.Member#clientUrls()}. The
  * client sends its credentials there only if the endpoint belongs to the cluster. Thread-safe.
  */
@@ -80,14 +83,20 @@ public interface Maintenance {
     /**
      * Returns the free space of a member's database to the file system. The member does not respond meanwhile, so
      * defragment one member at a time, and the leader last. etcd refuses this for a learner.
+     *
+     * <p>Move the leadership away before you defragment the leader, with {@link Members#moveLeader}. Only the leader
+     * renews leases, so all clients lose theirs if it does not respond for longer than their time to live.
      */
     void defragment(URI endpoint);
 
     /**
      * Saves the store to a file for {@code etcdutl snapshot restore}.
      *
-     * <p>The file appears only when it is complete and its checksum is correct, and replaces an existing one. If a
-     * member fails meanwhile, the client starts again with the next one. Needs no leader.
+     * <p>The file appears only when it is complete and its checksum is correct, and replaces an existing one. Only its
+     * owner can read it, because it holds all values and the hashes of all passwords. A large store needs no more
+     * memory in the client than a small one.
+     *
+     * <p>If a member fails meanwhile, the client starts again with the next one. Needs no leader.
      *
      * @throws IllegalArgumentException if the file's directory does not exist
      * @throws java.io.UncheckedIOException if the file cannot be written

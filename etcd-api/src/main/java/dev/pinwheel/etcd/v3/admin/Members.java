@@ -20,8 +20,9 @@ import java.util.Objects;
  * etcd refuses, and others if no endpoint can serve the call in time. etcd refuses changes while members are down, and
  * for five seconds after a member has started.
  *
- * <p>Changes need a quorum. After the outcome {@link dev.pinwheel.etcd.Outcome#UNKNOWN}, list the members before you
- * repeat a change.
+ * <p>Changes need a quorum. After an attempt without a response, the client repeats only {@link #moveLeader}. Other
+ * changes then fail with the outcome {@link dev.pinwheel.etcd.Outcome#UNKNOWN}, so list the members before you repeat
+ * one. etcd can still apply such a change later, even after a second change that was meant to undo it.
  *
  * <p>An id is up to 16 hexadecimal digits, as in {@link Member#id}. A peer URL has a scheme, a host and a port, and no
  * path: {@code "http://10.0.0.4:2380"}. Anything else is an {@link IllegalArgumentException}, because some versions of

@@ -56,6 +56,9 @@ public final class ApacheTransportFactory implements TransportFactory {
      * customizer changes. The builder's settings for HTTP/1.1 messages, such as limits and the reuse strategy, have no
      * effect. Several customizers run in the order in which they were added.
      *
+     * <p>With a customizer's own proxy or resolver, the client can no longer choose among the addresses of a name. With
+     * a customizer's connection manager, HttpClient does not close the connections that the client has replaced.
+     *
      * @param customizer changes the builder; called once for each transport, on the thread that calls {@link #create}
      */
     public ApacheTransportFactory customize(Consumer<HttpAsyncClientBuilder> customizer) {

@@ -24,6 +24,10 @@ import org.eclipse.jetty.client.HttpClient;
  * <p>Runs on Jetty 12.1, and needs 12.1.14 for HTTP/2. To choose the version, import {@code jetty-bom} in the
  * application's build, so that all of Jetty's artifacts have the same.
  *
+ * <p>Over HTTP/2, versions before 12.1.14 can lose responses that a stopping server still completes, or that end before
+ * their request. A call's response has a window of 1 MiB. It gets a larger one while a request of 16 KiB or more is
+ * open on the same connection, so that large ranges and puts do not block each other in a proxy.
+ *
  * <p>Immutable, and safe for use by many threads.
  */
 public final class JettyTransportFactory implements TransportFactory {

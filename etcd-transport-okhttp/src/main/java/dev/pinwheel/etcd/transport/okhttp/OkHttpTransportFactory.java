@@ -34,7 +34,8 @@ import okhttp3.OkHttpClient;
  * closed.
  *
  * <p>Runs on OkHttp 4.12 and 5. To choose version 5, manage that of {@code okhttp-jvm} in the application's build. To
- * use OkHttp 4.12 with Maven, exclude {@code okhttp-jvm} from this artifact, and declare {@code okhttp}.
+ * use OkHttp 4.12 with Maven, exclude {@code okhttp-jvm} from this artifact, and declare {@code okhttp}. With 4.12, a
+ * request tries only one address of a name, and the next request tries the next one.
  *
  * <p>Immutable, and safe for use by many threads.
  */

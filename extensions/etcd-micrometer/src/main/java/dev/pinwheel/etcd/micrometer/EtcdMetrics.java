@@ -45,6 +45,9 @@ public final class EtcdMetrics {
     /**
      * Returns a copy that makes each call an observation, instead of timing it. The registry's handlers then create the
      * spans and the timers. For percentiles, those timers need {@link #histogramBuckets()}.
+     *
+     * <p>A span has the tags of the call's timer. It also has {@code server.address} and {@code server.port} for the
+     * endpoint that answered last, and {@code etcd.attempts.failed} with the first 16 failed attempts.
      */
     @CheckReturnValue
     public EtcdMetrics withObservations(ObservationRegistry registry) {
