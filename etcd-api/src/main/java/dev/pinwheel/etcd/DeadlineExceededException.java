@@ -6,6 +6,8 @@ import java.util.concurrent.CompletableFuture;
 /**
  * The call took longer than its deadline. Attempts that had failed before are attached as a suppressed exception. If
  * the cluster has served nothing for the last 2 s, a v3 call usually throws a {@link ClusterException} instead.
+ *
+ * <p>The message names the option that changes the time, and says if the call was waiting for a login.
  */
 public final class DeadlineExceededException extends ContextException {
     @Serial

@@ -43,7 +43,14 @@ public abstract sealed class EtcdException extends RuntimeException
         this.wasApplied = requireNonNull(wasApplied, "wasApplied");
     }
 
-    /** Returns whether a write may have been applied anyway. For a read this is always {@link Outcome#NOT_APPLIED}. */
+    /**
+     * Returns whether a write may have been applied anyway. For a read this is always {@link Outcome#NOT_APPLIED}.
+     *
+     * <p>The outcome covers the whole call, with all its attempts. As a rule, it is {@link Outcome#UNKNOWN} if etcd may
+     * have received an attempt of the write but did not respond, or if etcd was out of space. Some methods first read a
+     * key or ask for a lease. If that step fails, the write was never sent, and the outcome is
+     * {@link Outcome#NOT_APPLIED}.
+     */
     public Outcome outcome() {
         return outcome;
     }
@@ -56,8 +63,9 @@ public abstract sealed class EtcdException extends RuntimeException
      * For all others, and if the cluster no longer has the history that would tell, or the client is closed before, the
      * future fails with an {@link IllegalStateException}.
      *
-     * <p>A transaction counts as applied if the branch that etcd took has a write. If {@code putAll} has written only a
-     * part, the future fails.
+     * <p>A transaction counts as applied if the branch that etcd took has a write. So this gives {@code false} if
+     * {@code putIfAbsent} has found the key. A nested transaction counts as a write if either of its own branches has
+     * one. If {@code putAll} has written only a part, the future fails.
      */
     public CompletableFuture<Boolean> wasApplied() {
         if (wasApplied != null) {

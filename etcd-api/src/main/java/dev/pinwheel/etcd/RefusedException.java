@@ -9,7 +9,12 @@ import java.io.Serial;
  *
  * <p>Almost always, nothing was changed. But if the database reaches its quota, etcd may apply a write and refuse it
  * afterwards. Then {@link #outcome()} is {@link Outcome#UNKNOWN}. The same is true if an earlier attempt of the call
- * was not answered.
+ * was not answered, or if the reason is {@link Reason#TOO_LARGE} and the message says that a proxy has probably refused
+ * etcd's response.
+ *
+ * <p>An error that etcd itself never sends, such as a proxy's status 502, is no refusal. After such an error, a read
+ * tries the next endpoint, and a plain write throws a {@link ClusterException} with the outcome
+ * {@link Outcome#UNKNOWN}.
  */
 public non-sealed class RefusedException extends EtcdException {
     @Serial

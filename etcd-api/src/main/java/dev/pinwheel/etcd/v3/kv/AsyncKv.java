@@ -97,7 +97,8 @@ public interface AsyncKv {
      *
      * <p>A slow consumer delays only its own watch, as long as {@link dev.pinwheel.etcd.ClientBuilder#callbackExecutor}
      * has threads for the others. If it throws, the exception goes to
-     * {@link dev.pinwheel.etcd.ClientListener#callbackFailed}, and the watch continues.
+     * {@link dev.pinwheel.etcd.ClientListener#callbackFailed}, and the watch continues. It also continues if the
+     * application keeps no reference to the future.
      *
      * @return a future that fails when the watch ends, as {@link dev.pinwheel.etcd.v3.watch.Watcher#next} does. Cancel
      *     it to stop the watch

@@ -134,6 +134,10 @@ public final class Put implements Operation {
      * passed. If a key is written far more often than it expires, attach it to a lease of
      * {@link dev.pinwheel.etcd.v3.lease.Leases#grant} instead.
      *
+     * <p>The time begins when etcd grants the lease, just before the write is sent. If the write has to wait for longer
+     * than that time, for example behind thousands of other calls of the client, etcd refuses it with
+     * {@code LEASE_NOT_FOUND}.
+     *
      * @param ttl rounded up to whole seconds. etcd raises it to its minimum, which is 2 s by default
      * @throws IllegalArgumentException if the time is not positive, or the key has a lease already
      */

@@ -7,8 +7,9 @@ import java.util.stream.Stream;
  * The entries of a range at one revision, in key order. The client reads them page by page while they are consumed, so
  * a range can be larger than the memory. Need not be closed.
  *
- * <p>A page usually has about a megabyte, and never more than 3 MiB unless it has a single entry. Nothing stays open
- * between two pages. etcd's work grows about as the number of keys does.
+ * <p>A page usually has about a megabyte, and never more than 3 MiB unless it has a single entry. A scan keeps its
+ * first and its current page in memory. Nothing stays open between two pages. etcd's work grows about as the number of
+ * keys does.
  *
  * <p>If a page of a serializable scan reaches a member that lags behind the scan's revision, the client reads that page
  * again with a quorum.

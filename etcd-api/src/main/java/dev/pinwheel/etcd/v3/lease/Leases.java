@@ -18,6 +18,11 @@ import java.util.List;
  * <p>Every method can throw an {@link dev.pinwheel.etcd.EtcdException}. If no member answers, {@code register},
  * {@code openSession}, {@code grant} and {@code grantOnce} try again until the deadline for calls, unless no member has
  * ever answered this client. Thread-safe.
+ *
+ * <p>If a grant gets no response, {@code grant} and {@code grantOnce} ask for another lease, with a new id, and fail
+ * with the outcome {@code UNKNOWN} if they get none. So any call that needs a new lease can leave behind a lease
+ * without keys, which expires by itself. {@code revoke} is repeated, too. If an attempt of {@code renew} or
+ * {@code keepAlive} may have reached etcd, the call fails with {@code NOT_APPLIED} only if etcd refuses it.
  */
 public interface Leases {
 
@@ -34,6 +39,7 @@ public interface Leases {
      *
      * <p>If this fails with the outcome {@code UNKNOWN} and may have replaced a value, the key stays until {@code ttl}
      * has passed. An interrupt or a cancellation deletes the key if it was written, as closing the registration does.
+     * Its outcome is {@code UNKNOWN}, too.
      *
      * <pre>{@code
      * Put address = Put.of("services/web/7", "10.0.0.7:8080");
@@ -41,6 +47,10 @@ public interface Leases {
      *     serve();
      * }
      * }</pre>
+     *
+     * <p>If someone deletes the key while a write of it is delayed, the key can come back with an older value, until
+     * the client notices that and writes the current value. If the user loses its right to the key twice within a few
+     * requests, the registration can overwrite what another process has written.
      *
      * @param put the key and its first value, without a lease
      * @param ttl how long the key remains after the process has died
@@ -66,6 +76,11 @@ public interface Leases {
     /**
      * Keeps an existing lease alive, for example after a restart.
      *
+     * <p>Use this only for a lease from {@link #grant} or {@link #grantOnce}. For the lease of {@link Put#withTtl}, or
+     * of another etcd client, the grant may have been sent twice with the same id. If someone revokes such a lease and
+     * the delayed copy then arrives, etcd creates the lease again without its keys, so renewals succeed and report no
+     * loss.
+     *
      * @throws dev.pinwheel.etcd.RefusedException if the lease does not exist
      */
     @CheckReturnValue
@@ -77,6 +92,8 @@ public interface Leases {
 
     /**
      * Renews a lease once: its time to live begins again.
+     *
+     * <p>As with {@link #keepAlive}, the lease should come from {@link #grant} or {@link #grantOnce}.
      *
      * @throws dev.pinwheel.etcd.RefusedException if the lease does not exist
      */

@@ -26,11 +26,19 @@ import java.util.function.Consumer;
  * the range was revoked, every method throws the reason. So a copy that is no longer updated is never mistaken for a
  * current one. The client also tells {@link dev.pinwheel.etcd.ClientListener#mirrorEnded}.
  *
+ * <p>A mirror sends a small read every five seconds, to confirm that the copy is current. If the member does not report
+ * the watch's progress in time, the mirror also asks etcd to compare the range with the copy, for which etcd reads all
+ * entries of the range.
+ *
+ * <p>A large range is loaded in pages of one revision. If etcd compacts that revision meanwhile, the load begins again,
+ * and {@link #await} can miss its deadline. So let etcd keep its history for longer than a load takes.
+ *
  * <p>If reads show later changes for 30 s while the copy does not move, the mirror loads the range again, and reports a
  * gap.
  *
  * <p>Once a mirror has a listener, it runs until it or its client is closed, even if the application keeps no reference
- * to it. Thread-safe.
+ * to it. If the application drops a mirror that has never had a listener, the client closes the mirror, and logs where
+ * it was opened. Thread-safe.
  */
 public interface Mirror extends AutoCloseable {
 

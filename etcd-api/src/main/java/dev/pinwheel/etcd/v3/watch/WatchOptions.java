@@ -44,6 +44,10 @@ public final class WatchOptions {
      * after that read. Those of {@code async()} return before it, and the client's writes wait for it. So the watch
      * delivers every write that its client begins after {@code watch}, or a publisher's {@code subscribe}, has
      * returned.
+     *
+     * <p>A watch of {@code async()} can miss what another client writes right after the method has returned. If you
+     * need those writes, or if you open thousands of watches and want to save their reads, read once, and start
+     * {@link #from from} the position of that read.
      */
     public static WatchOptions fromNow() {
         return new WatchOptions(Optional.empty(), Set.of());
@@ -56,6 +60,9 @@ public final class WatchOptions {
 
     /**
      * Continues after a read, an event, or a stored position. In another cluster, the watch starts with a gap.
+     *
+     * <p>A watch that starts in the past waits up to 100 ms for its first events, because etcd reads its history at
+     * that interval.
      *
      * @throws IllegalArgumentException if the position is one of the v2 API
      */

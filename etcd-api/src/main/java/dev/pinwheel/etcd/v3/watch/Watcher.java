@@ -32,8 +32,18 @@ import java.util.Optional;
  *   <li>{@link #close()}.
  * </ul>
  *
- * <p>A slow consumer delays only its own watch, and only a limited number of events wait for it. If it is so slow that
- * the cluster compacts changes that it has not seen, there is a gap.
+ * <p>A slow consumer delays only its own watch, or other watches that have been slow. Unread events take up to about
+ * 16 MiB for each watch, and 64 MiB for all watches together. Beyond that, the client pauses the watch until its
+ * consumer catches up. If the consumer is so slow that the cluster compacts changes that it has not seen, there is a
+ * gap.
+ *
+ * <p>If the application drops its last reference to a watcher, the client closes the watcher, and logs where it was
+ * opened.
+ *
+ * <p>A change must fit the client's {@link dev.pinwheel.etcd.ClientBuilder#bodyLimit}. With
+ * {@link WatchOptions#withPrevious}, the previous value counts, too. A longer change ends the watch with an
+ * {@link InvalidResponseException} that names the limit, and watches that do not include that key continue. If a proxy
+ * has a lower limit for gRPC messages, the watch ends with the proxy's refusal, and the other watches reconnect.
  *
  * <p>Not thread-safe, except for {@link #close()}.
  */

@@ -7,6 +7,9 @@ import java.util.Optional;
 /**
  * A fixed number of permits that processes share. No contender takes a permit that an earlier one needs. The methods
  * wait and fail as those of {@link dev.pinwheel.etcd.v3.lock.Locks} do. Thread-safe.
+ *
+ * <p>If a waiter crashes, the waiters behind it may have to wait until its key expires, even if there are enough
+ * permits for them.
  */
 public interface EtcdSemaphore {
 

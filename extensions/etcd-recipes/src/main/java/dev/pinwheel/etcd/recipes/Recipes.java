@@ -19,6 +19,13 @@ import java.time.Duration;
  * names, and keep your data elsewhere. An empty name is an {@link IllegalArgumentException}. A foreign key that would
  * block a recipe is a {@link dev.pinwheel.etcd.RefusedException} that names the key.
  *
+ * <p>The recipes have only blocking methods. To get a future, call them inside
+ * {@link dev.pinwheel.etcd.v3.AsyncEtcdClient#call}.
+ *
+ * <p>Waiting outlasts an outage of the cluster, and an acquisition that fails leaves no key behind. If the response to
+ * the first write of a read-write lock or a semaphore is lost, the contender begins again. If a method with a time
+ * limit has no time left for that, it throws a {@link dev.pinwheel.etcd.ClusterException}.
+ *
  * <p>Only {@link #shards} sends requests. Thread-safe, and needs no closing.
  */
 public interface Recipes {
@@ -66,6 +73,12 @@ public interface Recipes {
      * Returns when it has joined, and waits for that during an outage.
      *
      * <p>Shares differ by at most one. When a worker joins or leaves, only its share moves.
+     *
+     * <p>Use at most 100 workers, because each worker watches every move of a shard. {@code clientStats()} does not
+     * count shards, and a {@code CallObserver} sees their work as separate calls.
+     *
+     * <p>Never write the key of a shard, because a plain put takes the key off its lease. The shard then has no owner,
+     * and new workers are refused, until you delete the key.
      *
      * @param count 1 to 1,024. Each shard of this worker has a thread
      * @throws dev.pinwheel.etcd.RefusedException if other workers have another count

@@ -26,6 +26,9 @@ public interface Shard extends Lock {
          * cleared the interrupt. A job that ends by itself starts again after a second; what it throws goes to
          * {@link dev.pinwheel.etcd.ClientListener#callbackFailed}.
          *
+         * <p>A job that ignores the interrupt keeps its shard from moving. If its worker is closing, that job holds up
+         * all shards of the worker.
+         *
          * <p>Each start gets the same shard, which keeps the {@link Shard#onLost} actions of earlier starts. So a job
          * that often ends by itself should clean up in a {@code finally} block instead. After a loss, the actions run
          * even if the job has returned before they begin.

@@ -2,7 +2,7 @@ package dev.pinwheel.etcd.recipes;
 
 /**
  * This process as one of several that share shards. After it has lost its lease, it interrupts its jobs, and joins
- * again when they have ended. Thread-safe.
+ * again when they have ended. Other workers do not wait for those jobs, so their writes need fencing. Thread-safe.
  *
  * <p>Close it before its client, so that the jobs keep their shards until they have ended. A closing client interrupts
  * them, too, but gives them only as much time to stop as after a loss.
