@@ -138,6 +138,7 @@ public final class TransportConfig {
 
         /**
          * Sets the largest number of connections to one origin, for each {@link Route}. There is no limit by default.
+         * The limit counts for each address of a name, without the connections that are being replaced.
          *
          * @throws IllegalArgumentException if the number is below 1
          */
