@@ -26,7 +26,8 @@ import javax.inject.Singleton;
  * <p>Other modules add {@link EtcdCustomizer}s, {@link ClientListener}s and {@link CallObserver}s with
  * {@code @IntoSet}. One customizer sets the endpoints. A binding of {@link TransportFactory} chooses the transport.
  *
- * <p>Dagger closes nothing, so close the client when the application ends.
+ * <p>Dagger closes nothing, so close the client when the application ends. It treats {@code jakarta.inject.Singleton}
+ * as another scope than that of this module.
  */
 @Module
 public abstract class EtcdModule {

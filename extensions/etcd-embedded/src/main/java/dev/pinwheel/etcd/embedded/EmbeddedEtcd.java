@@ -224,7 +224,8 @@ public final class EmbeddedEtcd implements AutoCloseable {
          *
          * <p>Clients connect to 127.0.0.1 or localhost, so the certificate must include these names.
          * {@link dev.pinwheel.etcd.embedded.tls.CertificateAuthority#serverTls()} creates one; {@code mutualTls()} also
-         * requires client certificates.
+         * requires client certificates. To test bad certificates, let the authority issue a
+         * {@link dev.pinwheel.etcd.embedded.tls.CertificateSpec} that has expired, or that is for another host.
          */
         public Builder tls(ServerTls how) {
             tls = Optional.of(how);

@@ -45,7 +45,8 @@ public final class Faults {
     }
 
     /**
-     * Starts a fault for the next matching requests. It spares the probes that Pinwheel's client sends by itself.
+     * Starts a fault for the next matching requests. It spares the probes that Pinwheel's client sends by itself,
+     * unless the fault is {@link Fault#resetOnConnect()}.
      *
      * @param count at least 1
      * @throws IllegalArgumentException if {@code count} is less than 1
@@ -57,7 +58,10 @@ public final class Faults {
         return new Plan(new FaultTarget(OptionalInt.of(count), Optional.empty(), Requests.any()));
     }
 
-    /** Starts a fault for all matching requests, until it is cancelled. */
+    /**
+     * Starts a fault for all matching requests, until it is cancelled. It also hits the probes with which Pinwheel's
+     * client checks a member.
+     */
     public Plan always() {
         return new Plan(new FaultTarget(OptionalInt.empty(), Optional.empty(), Requests.any()));
     }

@@ -1,4 +1,26 @@
-/** An etcd cluster in memory for tests, with real gRPC and HTTP, faults on demand, and a journal of all requests. */
+/**
+ * An etcd cluster in memory for tests, with real gRPC and HTTP, faults on demand, and a journal of all requests. Start
+ * with {@link dev.pinwheel.etcd.embedded.EmbeddedEtcd}.
+ *
+ * <p>These differences from a real cluster are known:
+ *
+ * <ul>
+ *   <li>Snapshots have the keys and leases, but no users and roles. A real etcd can start from such a snapshot.
+ *   <li>The database has another size and other hashes, and defragmentation has no effect.
+ *   <li>A compaction does not end a {@code RangeStream} call that is running.
+ *   <li>Authentication has no JSON Web Tokens (JWT).
+ *   <li>Members have no network connections to each other. You can remove a member in its first five seconds, which a
+ *       real cluster refuses.
+ *   <li>In the v2 API, the messages about malformed requests are simpler. Some details of HTTP differ, too: the order
+ *       of headers, the CORS headers, {@code 100 Continue}, the status 417, and which connections stay open after a
+ *       body that was not read.
+ *   <li>{@code /metrics} has only {@code etcd_server_has_leader} and three metrics of the v2 store. {@code /debug/vars}
+ *       never changes, and a request to {@code /config/local/log} has no effect.
+ *   <li>A killed member keeps its port bound, but does not listen on it. Linux refuses connections to such a port.
+ *       macOS is reported to let those connections time out, so a killed member would look like a silent member there.
+ *       This is untested on macOS.
+ * </ul>
+ */
 @NullMarked
 package dev.pinwheel.etcd.embedded;
 

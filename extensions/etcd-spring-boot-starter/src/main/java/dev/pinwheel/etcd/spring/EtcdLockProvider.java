@@ -29,7 +29,9 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A lock is one key, which names its owner and its end. As with ShedLock's other providers, the clocks of the
  * processes decide when it ends. A lease only removes the key a minute later, because it is too coarse for more: it
- * lasts 2 s or longer, and begins again when etcd elects a leader.
+ * lasts 2 s or longer, and begins again when etcd elects a leader. Each run of a job leaves such a lease, so a job that
+ * runs every second with a {@code lockAtMostFor} of one day keeps about 86,000 of them. A job can extend its lock with
+ * ShedLock's {@code LockExtender}.
  *
  * <p>The writes are {@linkplain Kv#exactlyOnce exactly-once}, so a late request cannot take a lock again. If etcd is
  * not available, the methods throw a {@link LockException}. If a lock then stays behind, this provider takes it again

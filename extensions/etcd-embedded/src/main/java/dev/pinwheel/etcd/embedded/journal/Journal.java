@@ -13,7 +13,8 @@ import java.util.List;
  *
  * <p>A complete request has an entry before the member handles it. The entry has the effect before the client gets the
  * response. Malformed v2 requests and requests waiting at a paused member have no entry. In v3, each message of a
- * client has an entry. The journal keeps the last 100,000 requests, or fewer if they need more than about 64 MiB.
+ * client has an entry, except the probes with which Pinwheel's client checks a member. The journal keeps the last
+ * 100,000 requests, or fewer if they need more than about 64 MiB.
  *
  * <p>Thread-safe. You can still read it after the cluster is closed. Not for implementation by users.
  */
