@@ -44,7 +44,8 @@ class PagesTest {
     void everyLink_leadsToItsFileAndHeading(Path page) throws IOException {
         for (Link link : links(page)) {
             assertThat(link.file()).as("a link in %s", page).exists();
-            if (!link.anchor().isEmpty()) {
+            // An anchor in a source file is one of its Javadoc, which bin/site checks.
+            if (!link.anchor().isEmpty() && !link.file().toString().endsWith(".java")) {
                 assertThat(anchors(link.file())).as("%s in %s", link, page).contains(link.anchor());
             }
         }
@@ -60,7 +61,7 @@ class PagesTest {
 
     /** The site has no sources, so its readers could not follow such a link. */
     @ParameterizedTest
-    @ValueSource(strings = {"docs/start", "docs/programming", "docs/production", "docs/migration"})
+    @ValueSource(strings = {"docs/start", "docs/programming", "docs/spring", "docs/production", "docs/migration"})
     void guides_doNotLinkToTests(String folder) throws IOException {
         for (Path page : pages()) {
             if (page.startsWith(ROOT.resolve(folder))) {
