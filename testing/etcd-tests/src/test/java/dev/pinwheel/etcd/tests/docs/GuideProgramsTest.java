@@ -71,7 +71,7 @@ class GuideProgramsTest {
     @Test
     @Tag("slow")
     void kotlinProgram_writesAndWatches_andItsHelpersCancel() throws Exception {
-        String source = save("docs/start/kotlin.md", "Colors.kt");
+        String source = save("docs/start/reactive.md", 1, "Colors.kt");
         java(
                 "org.jetbrains.kotlin.cli.jvm.K2JVMCompiler",
                 "-no-stdlib",
@@ -80,7 +80,7 @@ class GuideProgramsTest {
                 "-d",
                 dir.toString(),
                 source,
-                save("docs/start/kotlin.md", 1, "Helpers.kt"),
+                save("docs/start/reactive.md", 2, "Helpers.kt"),
                 "src/test/resources/Cancellations.kt");
         assertSeesChange("ColorsKt");
         try (EmbeddedEtcd cluster = EmbeddedEtcd.start(1)) {

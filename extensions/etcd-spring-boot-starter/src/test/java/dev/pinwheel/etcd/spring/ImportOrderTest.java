@@ -1,0 +1,29 @@
+package dev.pinwheel.etcd.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.springframework.core.env.Environment;
+
+/** Which of etcd and the local file of a profile wins, as the guide to the configuration says. */
+class ImportOrderTest extends ApplicationFixture {
+    private static final String PROFILE = "spring.profiles.active=prod";
+
+    @Test
+    void localFileOfProfile_winsUnlessImportIsAnArgument(@TempDir Path dir) throws IOException {
+        etcd.kv().put("app,prod/color", "from etcd");
+        Files.writeString(dir.resolve("application.properties"), OPTIONAL_IMPORT);
+        Files.writeString(dir.resolve("application-prod.properties"), "color=from the file");
+        String location = "spring.config.location=" + dir.toUri();
+
+        Environment usual = start(location, PROFILE).getEnvironment();
+        Environment withArgument = start(location, PROFILE, IMPORT).getEnvironment();
+
+        assertThat(usual.getProperty("color")).isEqualTo("from the file");
+        assertThat(withArgument.getProperty("color")).isEqualTo("from etcd");
+    }
+}
