@@ -153,7 +153,7 @@
 
   <profiles>
     <profile>
-      <!-- For the program of docs/start/kotlin.md. Kotlin has the version that OkHttp brings. -->
+      <!-- For the Kotlin programs of docs/start/reactive.md. Kotlin has the version that OkHttp brings. -->
       <id>kotlin</id>
       <activation>
         <activeByDefault>true</activeByDefault>

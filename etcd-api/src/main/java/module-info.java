@@ -16,7 +16,8 @@ module dev.pinwheel.etcd.api {
             dev.pinwheel.etcd.core;
     exports dev.pinwheel.etcd.provider to
             dev.pinwheel.etcd.core,
-            dev.pinwheel.etcd.recipes;
+            dev.pinwheel.etcd.recipes,
+            dev.pinwheel.etcd.spring;
     exports dev.pinwheel.etcd.spi;
     exports dev.pinwheel.etcd.spi.support;
     exports dev.pinwheel.etcd.v2;

@@ -1,4 +1,4 @@
-/** How the API and the recipes find the engine. Applications do not use it. */
+/** How the API, the recipes and the starter find the engine. Applications do not use it. */
 @NullMarked
 package dev.pinwheel.etcd.provider;
 

@@ -32,10 +32,9 @@ import java.util.Optional;
  *   <li>{@link #close()}.
  * </ul>
  *
- * <p>A slow consumer delays only its own watch, or other watches that have been slow. Unread events take up to about
- * 16 MiB for each watch, and 64 MiB for all watches together. Beyond that, the client pauses the watch until its
- * consumer catches up. If the consumer is so slow that the cluster compacts changes that it has not seen, there is a
- * gap.
+ * <p>A slow consumer delays only its own watch, or other watches that have been slow. Unread events take up to about 16
+ * MiB for each watch, and 64 MiB for all watches together. Beyond that, the client pauses the watch until its consumer
+ * catches up. If the consumer is so slow that the cluster compacts changes that it has not seen, there is a gap.
  *
  * <p>If the application drops its last reference to a watcher, the client closes the watcher, and logs where it was
  * opened.

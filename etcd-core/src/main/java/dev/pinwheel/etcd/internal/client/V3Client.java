@@ -16,6 +16,7 @@ import dev.pinwheel.etcd.internal.v3.lease.Ttl;
 import dev.pinwheel.etcd.internal.v3.lock.BlockingElections;
 import dev.pinwheel.etcd.internal.v3.lock.BlockingLocks;
 import dev.pinwheel.etcd.internal.v3.session.BlockingLeases;
+import dev.pinwheel.etcd.provider.BackgroundView;
 import dev.pinwheel.etcd.v3.AsyncEtcdClient;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import dev.pinwheel.etcd.v3.admin.Auth;
@@ -28,7 +29,7 @@ import dev.pinwheel.etcd.v3.lock.Locks;
 import java.time.Duration;
 
 /** The blocking client for the v3 API, or a view of it. Thread-safe. */
-final class V3Client extends SharedClient implements EtcdClient {
+final class V3Client extends SharedClient implements EtcdClient, BackgroundView {
     private final V3Parts parts;
     private final String namespace;
 
@@ -87,12 +88,17 @@ final class V3Client extends SharedClient implements EtcdClient {
         Durations.requirePositive(
                 "deadline", deadline, "or use the client itself, which has the deadline of its builder");
         // Connections and threads belong to the client that was built, so closing a view does nothing.
-        return new V3Client(parts, within(parts.calls(), deadline), namespace, () -> {});
+        return new V3Client(parts, within(calls(), deadline), namespace, () -> {});
     }
 
     @Override
     public EtcdClient withNamespace(String prefix) {
         return new V3Client(parts, calls(), namespace + requireNonNull(prefix, "prefix"), () -> {});
+    }
+
+    @Override
+    public EtcdClient withoutWaiting() {
+        return new V3Client(parts, calls().withoutWaiting(), namespace, () -> {});
     }
 
     @Override

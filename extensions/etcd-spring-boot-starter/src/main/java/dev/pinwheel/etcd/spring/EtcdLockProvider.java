@@ -3,6 +3,7 @@ package dev.pinwheel.etcd.spring;
 import static java.util.Objects.requireNonNull;
 
 import dev.pinwheel.etcd.EtcdException;
+import dev.pinwheel.etcd.provider.BackgroundView;
 import dev.pinwheel.etcd.spi.ServerText;
 import dev.pinwheel.etcd.spring.internal.locks.JobRun;
 import dev.pinwheel.etcd.spring.internal.locks.RunningJobs;
@@ -69,7 +70,7 @@ public final class EtcdLockProvider implements ExtensibleLockProvider, AutoClose
      * @param closeTimeout how long {@link #close} waits for running jobs; zero for not at all
      */
     public EtcdLockProvider(EtcdClient etcd, String prefix, Duration closeTimeout) {
-        this.kv = requireNonNull(etcd, "etcd").kv().exactlyOnce();
+        this.kv = BackgroundView.of(requireNonNull(etcd, "etcd")).kv().exactlyOnce();
         this.prefix = requireNonNull(prefix, "prefix");
         this.closeTimeout = requireNonNull(closeTimeout, "closeTimeout");
     }

@@ -15,7 +15,7 @@
  * read etcd.
  *
  * <p>With {@code pinwheel.etcd.wait-for-ready}, the start waits until the deadline for an etcd that cannot be reached,
- * unless all imports are optional.
+ * unless all imports are optional. Reloads, discovery and ShedLock never wait in that way.
  *
  * <ul>
  *   <li>If no profile is active, Boot's default profiles apply. If the user may not read the prefix of a default

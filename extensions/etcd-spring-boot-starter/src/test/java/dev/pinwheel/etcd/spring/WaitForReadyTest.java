@@ -7,6 +7,9 @@ import dev.pinwheel.etcd.ClusterException;
 import dev.pinwheel.etcd.embedded.fault.Fault;
 import dev.pinwheel.etcd.embedded.request.Requests;
 import dev.pinwheel.etcd.v3.EtcdClient;
+import java.time.Duration;
+import java.time.Instant;
+import net.javacrumbs.shedlock.core.LockConfiguration;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.core.env.Environment;
@@ -43,6 +46,18 @@ class WaitForReadyTest extends ApplicationFixture {
 
         assertThatThrownBy(() -> usual.kv().get("app/color")).isInstanceOf(ClusterException.class);
         assertThat(waiting.kv().get("app/color")).isEmpty();
+    }
+
+    @Test
+    void ownWorkOfTheStarter_doesNotWait() {
+        EtcdClient waiting = start(WAIT).getBean(EtcdClient.class);
+        failThreeReads();
+
+        try (EtcdLockProvider provider = new EtcdLockProvider(waiting, "jobs/")) {
+            LockConfiguration job = new LockConfiguration(Instant.now(), "job", LIMIT, Duration.ZERO);
+
+            assertThatThrownBy(() -> provider.lock(job)).hasMessageContaining("unavailable");
+        }
     }
 
     private void failThreeReads() {

@@ -130,7 +130,7 @@ final class Acquisition {
             }
         };
         ApiCall<Txn.Result> read = queues.operations().commit(peek.txn());
-        request(queues.calls().startForCaller(read, Optional.empty()), next, this::fail, this::latePeek);
+        request(withoutWaiting().startForCaller(read, Optional.empty()), next, this::fail, this::latePeek);
     }
 
     private void begin() {
@@ -193,7 +193,12 @@ final class Acquisition {
             }
             return found;
         });
-        return queues.calls().startForCaller(call, isEntry ? caller : Optional.empty());
+        return withoutWaiting().startForCaller(call, isEntry ? caller : Optional.empty());
+    }
+
+    /** The contender waits for etcd between its requests, so that it knows what was sent when its time is up. */
+    private Calls withoutWaiting() {
+        return queues.calls().withoutWaiting();
     }
 
     /** The rules have read a response, and named the next step. */

@@ -71,6 +71,11 @@ public final class KeptLease {
         return Duration.ofNanos(timing.margin());
     }
 
+    /** Returns the time until the lease counts as lost, unless it is renewed. It runs on after the lease's end. */
+    public synchronized Duration timeUntilLoss() {
+        return Duration.ofNanos(Math.max(0, timing.lostAt() - timer.runtime().nanoTime()));
+    }
+
     /**
      * Adds a holder: code of the application that relies on the lease.
      *

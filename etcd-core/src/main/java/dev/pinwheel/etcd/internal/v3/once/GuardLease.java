@@ -1,8 +1,8 @@
 package dev.pinwheel.etcd.internal.v3.once;
 
-import dev.pinwheel.etcd.internal.engine.Readiness;
 import dev.pinwheel.etcd.Bytes;
 import dev.pinwheel.etcd.internal.engine.Calls;
+import dev.pinwheel.etcd.internal.engine.Readiness;
 import dev.pinwheel.etcd.internal.runtime.Futures;
 import dev.pinwheel.etcd.internal.v3.lease.KeptLease;
 import dev.pinwheel.etcd.internal.v3.lease.KeptLeases;

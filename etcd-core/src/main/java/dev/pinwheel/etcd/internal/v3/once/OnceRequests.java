@@ -95,7 +95,7 @@ record OnceRequests(KvOperations view, Txn txn, LockConditions locks, Object sub
 
     /**
      * Deletes the guard for the same purpose, whatever has changed it. Without free space, etcd before 3.4.20 and 3.5.7
-     * refuses all transactions, even if they only delete.
+     * refuses all transactions, even if they only delete (etcd pull requests 14254 and 14884).
      */
     ApiCall<RequestResult> delete(String guard, long revision, long version) {
         ApiCall<Delete.Result> call = GrpcCalls.of(

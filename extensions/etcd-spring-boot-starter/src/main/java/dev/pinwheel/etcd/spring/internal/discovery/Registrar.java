@@ -1,6 +1,7 @@
 package dev.pinwheel.etcd.spring.internal.discovery;
 
 import dev.pinwheel.etcd.EtcdException;
+import dev.pinwheel.etcd.provider.BackgroundView;
 import dev.pinwheel.etcd.spi.ServerText;
 import dev.pinwheel.etcd.spring.internal.client.DaemonThreads;
 import dev.pinwheel.etcd.v3.EtcdClient;
@@ -45,7 +46,7 @@ final class Registrar implements SmartLifecycle, ApplicationListener<Availabilit
 
     Registrar(
             EtcdClient etcd, DiscoveryProperties properties, LocalInstance local, ApplicationEventPublisher publisher) {
-        this.etcd = etcd.withDeadline(DEADLINE);
+        this.etcd = BackgroundView.of(etcd).withDeadline(DEADLINE);
         this.properties = properties;
         this.format = new EndpointFormat(properties.prefix(), JsonParserFactory.getJsonParser());
         this.local = local;

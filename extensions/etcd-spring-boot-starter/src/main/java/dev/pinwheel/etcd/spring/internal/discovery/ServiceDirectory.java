@@ -1,6 +1,7 @@
 package dev.pinwheel.etcd.spring.internal.discovery;
 
 import dev.pinwheel.etcd.RefusedException;
+import dev.pinwheel.etcd.provider.BackgroundView;
 import dev.pinwheel.etcd.spring.internal.client.DaemonThreads;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import dev.pinwheel.etcd.v3.kv.KeyRange;
@@ -52,7 +53,7 @@ final class ServiceDirectory implements AutoCloseable {
     private boolean hasRead;
 
     ServiceDirectory(EtcdClient etcd, DiscoveryProperties properties, ConfigurableApplicationContext context) {
-        this.etcd = etcd;
+        this.etcd = BackgroundView.of(etcd);
         this.prefix = properties.prefix();
         this.context = context;
         this.events = new EventThread(context);

@@ -1,5 +1,6 @@
 package dev.pinwheel.etcd.spring.internal.reload;
 
+import dev.pinwheel.etcd.provider.BackgroundView;
 import dev.pinwheel.etcd.spring.internal.client.DaemonThreads;
 import dev.pinwheel.etcd.spring.internal.config.ConfigStatus;
 import dev.pinwheel.etcd.spring.internal.config.Imports;
@@ -46,7 +47,7 @@ final class ConfigWatch {
     ConfigWatch(Imports imports, @Nullable Snapshot last, EtcdClient etcd, Reload reload, ConfigStatus status) {
         this.imports = imports;
         this.last = last;
-        this.etcd = etcd;
+        this.etcd = BackgroundView.of(etcd);
         this.reload = reload;
         this.status = status;
         thread = DaemonThreads.newThread("etcd-config-watch", this::run);

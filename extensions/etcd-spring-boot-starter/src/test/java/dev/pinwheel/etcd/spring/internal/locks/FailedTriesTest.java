@@ -1,6 +1,5 @@
 package dev.pinwheel.etcd.spring.internal.locks;
 
-import java.util.concurrent.CompletableFuture;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -16,6 +15,7 @@ import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -45,7 +45,8 @@ class FailedTriesTest {
     void otherThread_afterAFailure_doesNotPause() {
         assertTryFails(500);
 
-        CompletableFuture.runAsync(() -> assertTryFails(500), task -> new Thread(task).start()).join();
+        CompletableFuture.runAsync(() -> assertTryFails(500), task -> new Thread(task).start())
+                .join();
 
         assertThat(requests).containsExactly(Duration.ZERO, Duration.ZERO);
     }

@@ -1,6 +1,5 @@
 package dev.pinwheel.etcd.tests.scenarios.failover;
 
-import java.time.Duration;
 import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -12,6 +11,7 @@ import dev.pinwheel.etcd.v3.EtcdClient;
 import dev.pinwheel.etcd.v3.kv.KeyRange;
 import dev.pinwheel.etcd.v3.watch.Mirror;
 import dev.pinwheel.etcd.v3.watch.WatchOptions;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -41,8 +41,8 @@ class TokenOfRestoredClusterTest {
     @CsvSource({"1, 200, 250", "3, 200, 250", "3, 500, 250", "1, 10000, 0", "3, 10000, 0"})
     void reads_withAShortDeadlineOrNoProbes_succeedAgain(int members, int deadline, int probeAfter) {
         World.run(WorldOptions.of(1).withMembers(members).withLogin(true), world -> {
-            EtcdClient client = world.client("client", builder -> builder.deadline(ofMillis(deadline))
-                    .livenessProbeAfter(ofMillis(probeAfter)));
+            EtcdClient client = world.client(
+                    "client", builder -> builder.deadline(ofMillis(deadline)).livenessProbeAfter(ofMillis(probeAfter)));
             client.withDeadline(ofSeconds(5)).kv().put("key", "old");
             restore(world);
             Duration end = world.now().plusSeconds(8);
@@ -60,7 +60,8 @@ class TokenOfRestoredClusterTest {
             client.kv().get("key");
             world.cluster().freeze(0);
 
-            assertThat(IntStream.range(0, 10).anyMatch(i -> succeeds(() -> call(client, false)))).isFalse();
+            assertThat(IntStream.range(0, 10).anyMatch(i -> succeeds(() -> call(client, false))))
+                    .isFalse();
             world.cluster().thaw(0);
             client.kv().get("key");
 

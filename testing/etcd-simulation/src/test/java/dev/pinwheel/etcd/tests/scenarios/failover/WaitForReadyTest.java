@@ -1,8 +1,5 @@
 package dev.pinwheel.etcd.tests.scenarios.failover;
 
-import dev.pinwheel.etcd.EndpointEvent;
-import dev.pinwheel.etcd.ClientListener;
-import java.util.concurrent.atomic.AtomicInteger;
 import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
 import static java.util.Map.entry;
@@ -10,7 +7,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pinwheel.etcd.CallCancelledException;
+import dev.pinwheel.etcd.ClientListener;
 import dev.pinwheel.etcd.ClusterException;
+import dev.pinwheel.etcd.EndpointEvent;
 import dev.pinwheel.etcd.Outcome;
 import dev.pinwheel.etcd.RefusedException;
 import dev.pinwheel.etcd.tests.simulation.world.Day;
@@ -29,6 +28,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -191,7 +191,8 @@ class WaitForReadyTest {
             }
         };
         World.run(ONE, world -> {
-            EtcdClient client = world.client("client", builder -> builder.deadline(DEADLINE).listener(counting));
+            EtcdClient client =
+                    world.client("client", builder -> builder.deadline(DEADLINE).listener(counting));
             world.cluster().stop(0);
 
             for (int i = 0; i < 100; i++) {
@@ -214,7 +215,8 @@ class WaitForReadyTest {
             assertThatThrownBy(() -> world.keep(client.locks().withTtl(TTL).tryAcquire("lock", ofSeconds(5))))
                     .hasMessageContaining("cannot connect")
                     .isInstanceOfSatisfying(
-                            ClusterException.class, failed -> assertThat(failed.outcome()).isEqualTo(Outcome.NOT_APPLIED));
+                            ClusterException.class,
+                            failed -> assertThat(failed.outcome()).isEqualTo(Outcome.NOT_APPLIED));
         });
     }
 

@@ -139,6 +139,20 @@ class ClosingInOutageTest {
         });
     }
 
+    @Test
+    void close_whoseDeletionFailsBeforeTheLoss_returnsAtTheLoss() {
+        World.run(ONE_MEMBER, world -> {
+            EtcdClient client = world.client("a", builder -> builder.responseTimeout(ofMillis(500)));
+            Duration start = world.now();
+            Lock lock = client.locks().withTtl(ofSeconds(2)).acquire("lock");
+            world.cluster().freeze(0);
+
+            lock.close();
+
+            assertThat(world.now().minus(start)).isBetween(ofMillis(1_500), ofMillis(1_600));
+        });
+    }
+
     @ParameterizedTest
     @ValueSource(ints = {1, 20}) // After 20 s the worker has lost its lease, and waits for etcd to join again.
     void closeWorker_inAnOutage_waitsForTheJobAndThreeSeconds(int outageSeconds) {

@@ -156,7 +156,7 @@ class FromJetcdOnRealEtcdTest {
     }
 
     @Test
-    void loopOfTheGuide_dropsTheCacheAtAGap_andGoesOn() {
+    void watchLoop_dropsTheCacheAtAGap_andGoesOn() {
         Map<String, String> cache = new ConcurrentHashMap<>(Map.of("a/unchanged", "1"));
         WatchPosition start = etcd.kv().get(Get.key("a/1")).position();
         etcd.kv().put("a/1", "1");
@@ -173,7 +173,6 @@ class FromJetcdOnRealEtcdTest {
     }
 
     private boolean invalidate(Map<String, String> cache, WatchPosition start) {
-        // gap begins
         WatchOptions options = WatchOptions.from(start);
         while (true) {
             try (Watcher changes = etcd.kv().watch(KeyRange.prefix("a/"), options)) {
@@ -189,7 +188,6 @@ class FromJetcdOnRealEtcdTest {
                 options = WatchOptions.from(gap.position());
             }
         }
-        // gap ends
     }
 
     @Test // F2

@@ -1,0 +1,15 @@
+package dev.pinwheel.etcd.provider;
+
+import dev.pinwheel.etcd.v3.EtcdClient;
+
+/** Gives the Spring starter calls for its own work, which must not wait for etcd as those of the application may. */
+public interface BackgroundView {
+
+    /** Returns a view that ignores {@code waitForReady}. A client of another class stays as it is. */
+    static EtcdClient of(EtcdClient etcd) {
+        return etcd instanceof BackgroundView own ? own.withoutWaiting() : etcd;
+    }
+
+    /** Returns a view of this client that ignores {@code waitForReady}. */
+    EtcdClient withoutWaiting();
+}
