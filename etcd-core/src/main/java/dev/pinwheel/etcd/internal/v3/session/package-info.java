@@ -6,7 +6,7 @@
  * shares that of a <i>session</i>, which replaces its lease after each loss. An <i>exclusive key</i> of a session is
  * created only if it is absent, and its first loss is final, as for a lock.
  *
- * <p>One {@link KeptKey} runs each key, with one request at a time. Its host gives it leases and sends its requests:
+ * <p>One {@link KeptKey} runs each key. It awaits one request at a time, but a failed one may still arrive. Its host gives it leases and sends its requests:
  * {@link StandaloneKeyHost} or {@link SessionKeyHost}. Its rules say whether it goes on after a loss:
  * {@link RegistrationRules} or {@link ExclusiveKeyRules}. For an exclusive key, {@link KeyClaim} starts a new
  * {@code KeptKey} for each try, and waits between tries until the other holder's key is gone.
@@ -14,23 +14,18 @@
  * <p><b>States.</b> The client reads a key when a watch shows a change, and every 30 s in case the watch misses one.
  * {@link KeyState} compares each response with what the client has written. The key is {@code CURRENT},
  * {@code MISSING}, {@code OUTDATED} (it has an earlier value or lease of this registration) or {@code TAKEN} (another
- * process has written it). An exclusive key is lost in all states but the first. A {@link KeptSession} is
+ * process has written it). An exclusive key is lost unless it is {@code CURRENT}. A {@link KeptSession} is
  * {@code ALIVE}, {@code LOST} or {@code CLOSED}.
  *
  * <p><b>Invariants.</b>
  *
  * <ul>
  *   <li><i>Two processes do not fight over a key.</i> By itself, the client writes only a key that is missing or
- *       outdated, and leaves a taken one alone until it is deleted. Only the application's {@code register} and
- *       {@code update} overwrite another process.
- *   <li><i>A late write overwrites no later one.</i> Each write is a transaction that requires the mod revision and the
- *       lease that the client saw last, and reads the key otherwise. A write that expects no key can still succeed
+ *       outdated, and leaves a taken one alone until it is deleted. Only {@code register} and a registration's {@code update} overwrite another process.
+ *   <li><i>A late write overwrites no later one.</i> Each write is a transaction. It puts the key if its mod revision and its lease are as last seen, and otherwise reads it. A write that expects no key can still succeed
  *       late, after a deletion. If it brings back an old value, the key counts as outdated, and is written again.
  *   <li><i>A closed key does not come back.</i> A standalone registration revokes its lease, so etcd refuses late
- *       writes. But a session's lease outlives its keys. So each write of a session also requires that a marker key,
- *       its <i>fence</i>, is absent. If a write that would attach the key to the lease may still arrive,
- *       {@link KeyRemoval} creates the fence in the transaction that deletes the key. It tries until etcd has answered
- *       or the lease has ended, and a new key of that name waits for it. If the user may not create the fence, the
+ *       writes. But a session's lease outlives its keys. So each {@code KeptKey} of a session has a marker key, its <i>fence</i>, and writes only if that is absent. Closing first awaits a write that would attach the key to the lease. If one may still arrive, {@link KeyRemoval} creates the fence, on that lease, in the transaction that deletes the key. It tries until etcd has answered or the lease has ended, and only then may the session use the name again. If the user may not create the fence, the
  *       session gives up its lease instead.
  * </ul>
  *
@@ -49,7 +44,7 @@
  *       keys first, and these keys end. It then revokes the lease in the background.
  *   <li>The session becomes {@code LOST}, and {@link SessionLease} asks for a new lease until it has one. The
  *       registrations wait for that. An {@code update} fails if its deadline passes first.
- *   <li>With the new lease, each registration writes its latest value. {@code KeyBatches} sends up to 100 of these
+ *   <li>With the new lease, each registration that is not taken writes its last confirmed value. {@code KeyBatches} sends up to 100 of these
  *       writes in a transaction, and one transaction at a time.
  *   <li>If the key is still on the old lease, the write moves it to the new one. Otherwise the condition fails, and the
  *       response shows why. A missing key is created by a second write, and a taken one is left alone.
