@@ -35,7 +35,7 @@ public interface Leases {
      * the write, the client logs a warning and goes on trying.
      *
      * <p>Watching needs the right to read the key. Without it, the client logs one warning, and writes the key again
-     * only after its lease was lost.
+     * only after its lease was lost. It then overwrites the key, even if another process has written it.
      *
      * <p>If this fails with the outcome {@code UNKNOWN} and may have replaced a value, the key stays until {@code ttl}
      * has passed. An interrupt or a cancellation deletes the key if it was written, as closing the registration does.
