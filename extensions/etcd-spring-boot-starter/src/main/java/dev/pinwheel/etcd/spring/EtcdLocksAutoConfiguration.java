@@ -30,8 +30,8 @@ import org.springframework.context.annotation.Import;
  *
  * <p>If etcd refuses a {@code tryLock} with a timeout, the log has one warning, and the next such call first waits for
  * the rest of 5 s. If its timeout ends earlier, it throws the same {@code RefusedException} again. So a refused
- * candidate tries every 5 s. After any other failure of etcd, the same thread's next call first waits for the rest of
- * 1 s, but not beyond its timeout, so that a candidate does not flood the members with connections.
+ * candidate tries every 5 s. After any other failure of etcd, the same thread's next call first waits for the rest of 1
+ * s, but not beyond its timeout, so that a candidate does not flood the members with connections.
  */
 @AutoConfiguration(after = EtcdAutoConfiguration.class)
 @ConditionalOnEtcdEnabled

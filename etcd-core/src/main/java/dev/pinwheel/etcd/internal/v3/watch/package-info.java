@@ -15,7 +15,8 @@
  * goes on, or ends with an exception ({@code ReportGap}), as its options say.
  *
  * <p><b>Why no change is lost.</b> A watch knows {@code next}, the first revision of which a change may not have been
- * delivered. It resumes there on each new stream, and drops earlier changes. If a stream ends within a revision, it also skips as many changes of that revision as it has delivered. Apart from a gap, these rules move {@code next}:
+ * delivered. It resumes there on each new stream, and drops earlier changes. If a stream ends within a revision, it
+ * also skips as many changes of that revision as it has delivered. Apart from a gap, these rules move {@code next}:
  *
  * <ul>
  *   <li>The changes of a complete response move it past the last of them. The header does not count: it has the newest
@@ -29,15 +30,19 @@
  *
  * <p><b>Gaps.</b> A watch has a gap if etcd has compacted the revision {@code next}, if another cluster responds, or if
  * the cluster was restored from a backup. A restored cluster can keep its id, so two signs show it. Either its revision
- * has gone back, which {@code Verify} finds. Or it lacks a recently received put, which {@link KnownHistory} remembers and {@link HistoryCheck} reads at its revision for each new stream. Events do not wait for that read, so some can precede the gap. Without either sign, or if that revision is compacted, a restore stays unnoticed. Old releases of etcd can also lose events without a sign; see
- * {@code docs/programming/guarantees.md}.
+ * has gone back, which {@code Verify} finds. Or it lacks a recently received put, which {@link KnownHistory} remembers
+ * and {@link HistoryCheck} reads at its revision for each new stream. Events do not wait for that read, so some can
+ * precede the gap. Without either sign, or if that revision is compacted, a restore stays unnoticed. Old releases of
+ * etcd can also lose events without a sign; see {@code docs/programming/guarantees.md}.
  *
  * <p><b>Slow listeners.</b> A shared stream never waits for a listener. A watch whose backlog is full leaves the
  * stream, and resumes at {@code next} when the backlog is empty. It then gets a stream of its own, which the client
- * reads only as fast as the listener. If eight watches have such a stream, further slow ones share a second stream that never waits.
+ * reads only as fast as the listener. If eight watches have such a stream, further slow ones share a second stream that
+ * never waits.
  *
  * <p><b>Threads.</b> The transport's threads read the responses. Each watch runs its steps in order on the thread that
- * delivers them. Its listener is part of the client, and never blocks: it requests events as the application takes them, on the application's thread or on the callback executor. The steps of all streams run on the timer
+ * delivers them. Its listener is part of the client, and never blocks: it requests events as the application takes
+ * them, on the application's thread or on the callback executor. The steps of all streams run on the timer
  * {@code etcd-watches}, so that many watches cannot delay the renewal of a lease.
  *
  * <p><b>Example: the member freezes, and the next one lags.</b>
@@ -46,10 +51,10 @@
  *   <li>The engine's probes find that another member answers, and end the stream; see {@code FailoverPolicy}. If only
  *       the stream is dead, {@code WatchStream} ends it after an unanswered ping; see {@link PingTimeout}.
  *   <li>Each watch keeps its backlog and its {@code next}, and is created again on a new stream to another member.
- *   <li>That member's {@code created} has a revision below the last that the watch has seen. Either the member lags, or the cluster was
- *       restored. So the watch leaves the member, and reads the revision with a quorum.
- *   <li>If the cluster has reached the one that was seen, the watch is created again, and waits until the member has caught
- *       up. If two reads, a second apart, find a lower revision, the watch has a gap.
+ *   <li>That member's {@code created} has a revision below the last that the watch has seen. Either the member lags, or
+ *       the cluster was restored. So the watch leaves the member, and reads the revision with a quorum.
+ *   <li>If the cluster has reached the one that was seen, the watch is created again, and waits until the member has
+ *       caught up. If two reads, a second apart, find a lower revision, the watch has a gap.
  * </ol>
  */
 @NullMarked
