@@ -142,14 +142,14 @@ class ClosingInOutageTest {
     @Test
     void close_whoseDeletionFailsBeforeTheLoss_returnsAtTheLoss() {
         World.run(ONE_MEMBER, world -> {
-            EtcdClient client = world.client("a", builder -> builder.responseTimeout(ofMillis(500)));
+            EtcdClient client = world.client("a", builder -> builder.responseTimeout(ofSeconds(1)));
             Duration start = world.now();
-            Lock lock = client.locks().withTtl(ofSeconds(2)).acquire("lock");
+            Lock lock = client.locks().withTtl(ofSeconds(3)).acquire("lock");
             world.cluster().freeze(0);
 
             lock.close();
 
-            assertThat(world.now().minus(start)).isBetween(ofMillis(1_500), ofMillis(1_600));
+            assertThat(world.now().minus(start)).isBetween(ofMillis(2_500), ofMillis(2_600));
         });
     }
 
