@@ -37,7 +37,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * (L14).
  */
 class ClosingInOutageTest {
-    private static final Duration LONG_TTL = ofSeconds(120);
+    private static final Duration LONG_TTL = Duration.ofMinutes(2);
     private static final Duration MAX_UNSERVED = ofSeconds(3);
 
     @ParameterizedTest
