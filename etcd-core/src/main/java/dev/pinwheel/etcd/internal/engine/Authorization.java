@@ -74,7 +74,10 @@ public final class Authorization {
         return hasAcceptedIssuedToken;
     }
 
-    /** etcd has checked the token of a request, and answered it. Most calls report here, so few reports write. */
+    /**
+     * etcd has checked the token of a request, and answered it. Most calls report here, so this writes only once a
+     * step.
+     */
     void answered(long now) {
         if (now - answeredAt > FailoverPolicy.MIN_STEP) {
             answeredAt = now;

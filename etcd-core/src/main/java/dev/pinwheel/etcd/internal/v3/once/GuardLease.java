@@ -53,7 +53,10 @@ final class GuardLease {
         }
     }
 
-    /** With {@code waitForReady}, the writes ask again as soon as a grant has failed. So they learn of it late. */
+    /**
+     * With {@code waitForReady}, the writes ask again as soon as a grant has failed. So its failure is passed on only
+     * after a pause, which all of them share.
+     */
     private void grant(Duration time, CompletableFuture<KeptLease> result) {
         Futures.whenDone(
                 leases.grant(calls.within(time), TTL),

@@ -235,7 +235,7 @@ final class OnceWrite implements PendingWrite {
         }
     }
 
-    /** Returns whether the write is finding out what has become of a copy. That goes on after it was stopped. */
+    /** Returns whether the write is finding out if a copy was applied. Stopping the write does not end that. */
     private boolean isSettling() {
         return state.isOpen() && state.task() != Request.WRITE;
     }

@@ -10,9 +10,9 @@
  * </pre>
  *
  * <p><b>States.</b> The state is a {@link WatchTask}. Unless the application gives a position, a watch reads where it
- * starts ({@code Begin}). It then receives changes ({@code Receive}). If its member is behind it, it reads the
- * cluster's revision ({@code Verify}). After a gap it reads again ({@code Resync}), and either delivers a snapshot and
- * goes on, or ends with an exception ({@code ReportGap}), as its options say.
+ * starts ({@code Begin}). It then receives changes ({@code Receive}). If its member has a lower revision than the watch
+ * has seen, it reads the cluster's revision ({@code Verify}). After a gap it reads again ({@code Resync}), and either
+ * delivers a snapshot and goes on, or ends with an exception ({@code ReportGap}), as its options say.
  *
  * <p><b>Why no change is lost.</b> A watch knows {@code next}, the first revision of which a change may not have been
  * delivered. It resumes there on each new stream, and drops earlier changes. If a stream ends within a revision, it
