@@ -23,6 +23,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -42,8 +43,37 @@ class LocksUnderFaultsTest {
         etcd = RealEtcd.startWithNetwork(V3Clients.VERSION, 3);
     }
 
+    /** A member that the last test has repaired may still be starting, or may cause an election. */
+    @BeforeEach
+    void awaitAllMembers() {
+        etcd.members().forEach(LocksUnderFaultsTest::awaitHealth);
+    }
+
+    private static void awaitHealth(RealEtcd.Member member) {
+        await().atMost(Duration.ofMinutes(1)).until(() -> V3Clients.isHealthy(member.endpoint()));
+    }
+
     private static EtcdClient client() {
         return V3Clients.withDefaultTimes().endpoints(etcd.endpoints()).build();
+    }
+
+    private static EtcdClient clientOf(RealEtcd.Member member) {
+        return V3Clients.withDefaultTimes()
+                .endpoints(member.endpoint().toString())
+                .build();
+    }
+
+    private static RealEtcd.Member leader() {
+        try (EtcdClient client = client()) {
+            return etcd.member(client.members().leader().clientUrls().get(0));
+        }
+    }
+
+    private static RealEtcd.Member otherThan(RealEtcd.Member member) {
+        return etcd.members().stream()
+                .filter(other -> other != member)
+                .findFirst()
+                .orElseThrow();
     }
 
     private static void pass(Duration time) {
@@ -83,25 +113,50 @@ class LocksUnderFaultsTest {
     @Test // L1: without a quorum, the client gives up before the server can.
     @Tag("real-time")
     void lossOfTheQuorum_isReportedInTime() {
+        // The leader must stop, too. Without a quorum, it would renew the lease until it steps down.
+        RealEtcd.Member leader = leader();
+        RealEtcd.Member follower = otherThan(leader);
         try (EtcdClient client = client();
                 EtcdClient other = client()) {
             Lock lock = client.locks().withTtl(TTL).acquire("quorum");
             CountDownLatch lost = new CountDownLatch(1);
             lock.onLost(lost::countDown);
-            long begin = System.nanoTime();
-            List<RealEtcd.Member> stopped = etcd.members().subList(0, 2);
-            stopped.forEach(RealEtcd.Member::pause);
             try {
+                follower.pause();
+                long begin = System.nanoTime();
+                leader.pause();
                 await().atMost(TTL).until(() -> !lock.isHeld());
                 assertThat(System.nanoTime() - begin).isLessThan(TTL.toNanos());
                 await().until(() -> lost.getCount() == 0);
             } finally {
-                stopped.forEach(RealEtcd.Member::resume);
+                follower.resume();
+                leader.resume();
             }
             // The client revokes the lost lease, so that no contender waits for its end.
             other.locks().acquire("quorum").close();
             assertThat(lock.isHeld()).isFalse();
             assertThatCode(lock::close).doesNotThrowAnyException();
+        }
+    }
+
+    @Test // L1: a leader that is cut off renews leases until it steps down, and the others do not learn of that.
+    @Tag("real-time")
+    void holderAtACutOffLeader_isToldBeforeItsSuccessorBegins() {
+        RealEtcd.Member leader = leader();
+        try (EtcdClient client = clientOf(leader);
+                EtcdClient successor = clientOf(otherThan(leader));
+                Lock lock = client.locks().withTtl(TTL).acquire("cut-off")) {
+            CountDownLatch lost = new CountDownLatch(1);
+            lock.onLost(lost::countDown);
+
+            leader.isolate();
+            try (Lock next = successor.locks().acquire("cut-off")) {
+                assertThat(lost.getCount()).isZero();
+                assertThat(lock.isHeld()).isFalse();
+                assertThat(next.isHeld()).isTrue();
+            } finally {
+                leader.heal();
+            }
         }
     }
 
@@ -123,7 +178,7 @@ class LocksUnderFaultsTest {
             for (RealEtcd.Member member : etcd.members()) {
                 member.kill();
                 member.restart();
-                await().until(() -> V3Clients.isHealthy(member.endpoint()));
+                awaitHealth(member);
             }
             CompletableFuture.allOf(contenders).join();
         }
