@@ -85,7 +85,8 @@ final class OkHttpExchange implements SerialExchange.Stack {
         try {
             openBody.send(data, isLast);
         } catch (RejectedExecutionException | OutOfMemoryError noThread) {
-            call.cancel(); // Then the response fails, too.
+            call.cancel(); // Then the response fails, too, and no write waits for the server.
+            openBody.writeAll(); // OkHttp releases the connection only when the last part has closed the body.
         }
     }
 

@@ -62,7 +62,8 @@ final class OpenRequestBody extends RequestBody {
         }
     }
 
-    private void writeAll() {
+    /** Writes the unsent parts on this thread. The caller of {@link #send} does so if the executor has refused. */
+    void writeAll() {
         BufferedSink to = requireNonNull(sink, "written before writeTo");
         int missed = 1;
         while (missed != 0) {

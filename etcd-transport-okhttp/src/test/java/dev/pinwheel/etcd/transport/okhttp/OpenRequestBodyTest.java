@@ -8,6 +8,11 @@ import dev.pinwheel.etcd.tck.fixture.RecordingListener;
 import dev.pinwheel.etcd.tck.server.Http2Peer;
 import dev.pinwheel.etcd.tck.server.RawServer;
 import java.time.Duration;
+import java.util.concurrent.Semaphore;
+import okhttp3.Call;
+import okhttp3.Connection;
+import okhttp3.EventListener;
+import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -38,6 +43,33 @@ class OpenRequestBodyTest {
             }
             listener.awaitEnd();
             fixture.timeouts().await(server.ended(), "the idle connection is closed");
+        }
+    }
+
+    /** Otherwise OkHttp warns of a leak later. The end of the exchange races with that of the transport's threads. */
+    @RepeatedTest(20)
+    void closedTransport_releasesTheConnection() throws Exception {
+        Semaphore released = new Semaphore(0);
+        EventListener releases = new EventListener() {
+            @Override
+            public void connectionReleased(Call call, Connection connection) {
+                released.release();
+            }
+        };
+        try (Fixture fixture = Given.fixture(builder -> builder.eventListener(releases))) {
+            RawServer server = fixture.plain(Http2Peer.speaking(peer -> {
+                peer.head(peer.awaitRequest(), 0);
+                peer.stall();
+            }));
+            Transport transport = fixture.transport(options -> options.http2(Http2.PRIOR_KNOWLEDGE));
+            RecordingListener listener = fixture.execute(
+                    transport,
+                    HttpRequest.builder("POST", server.uri("/")).openBody().build());
+            listener.awaitHead();
+
+            transport.close();
+
+            fixture.timeouts().await(released, "OkHttp has released the connection");
         }
     }
 }
