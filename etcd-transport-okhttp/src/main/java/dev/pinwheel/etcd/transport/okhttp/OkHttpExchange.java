@@ -85,8 +85,18 @@ final class OkHttpExchange implements SerialExchange.Stack {
         try {
             openBody.send(data, isLast);
         } catch (RejectedExecutionException | OutOfMemoryError noThread) {
-            call.cancel(); // Then the response fails, too, and no write waits for the server.
-            openBody.writeAll(); // OkHttp releases the connection only when the last part has closed the body.
+            call.cancel(); // Then the response fails, too.
+            writeCancelled(openBody);
+        }
+    }
+
+    /** Sends nothing, but OkHttp releases the connection only when the last part has closed the body. */
+    private static void writeCancelled(OpenRequestBody body) {
+        try {
+            body.writeAll();
+        } catch (Throwable thrown) {
+            System.getLogger(OkHttpExchange.class.getName())
+                    .log(System.Logger.Level.WARNING, "the body of a cancelled request could not be closed", thrown);
         }
     }
 

@@ -3,6 +3,7 @@ package dev.pinwheel.etcd.transport.okhttp;
 import dev.pinwheel.etcd.spi.Http2;
 import dev.pinwheel.etcd.spi.HttpRequest;
 import dev.pinwheel.etcd.spi.Transport;
+import dev.pinwheel.etcd.spi.TransportException.Kind;
 import dev.pinwheel.etcd.tck.fixture.Fixture;
 import dev.pinwheel.etcd.tck.fixture.RecordingListener;
 import dev.pinwheel.etcd.tck.server.Http2Peer;
@@ -57,19 +58,36 @@ class OpenRequestBodyTest {
             }
         };
         try (Fixture fixture = Given.fixture(builder -> builder.eventListener(releases))) {
-            RawServer server = fixture.plain(Http2Peer.speaking(peer -> {
-                peer.head(peer.awaitRequest(), 0);
-                peer.stall();
-            }));
-            Transport transport = fixture.transport(options -> options.http2(Http2.PRIOR_KNOWLEDGE));
-            RecordingListener listener = fixture.execute(
-                    transport,
-                    HttpRequest.builder("POST", server.uri("/")).openBody().build());
-            listener.awaitHead();
-
-            transport.close();
+            closeDuringExchange(fixture);
 
             fixture.timeouts().await(released, "OkHttp has released the connection");
         }
+    }
+
+    @RepeatedTest(20)
+    void closedTransport_endsTheExchangeIfAnEventListenerThrows() throws Exception {
+        EventListener throwing = new EventListener() {
+            @Override
+            public void requestBodyEnd(Call call, long bytes) {
+                throw new IllegalStateException("thrown by the test");
+            }
+        };
+        try (Fixture fixture = Given.fixture(builder -> builder.eventListener(throwing))) {
+            closeDuringExchange(fixture).awaitFailure(Kind.CLOSED);
+        }
+    }
+
+    private static RecordingListener closeDuringExchange(Fixture fixture) throws Exception {
+        RawServer server = fixture.plain(Http2Peer.speaking(peer -> {
+            peer.head(peer.awaitRequest(), 0);
+            peer.stall();
+        }));
+        Transport transport = fixture.transport(options -> options.http2(Http2.PRIOR_KNOWLEDGE));
+        HttpRequest request =
+                HttpRequest.builder("POST", server.uri("/")).openBody().build();
+        RecordingListener listener = fixture.execute(transport, request);
+        listener.awaitHead();
+        transport.close();
+        return listener;
     }
 }
