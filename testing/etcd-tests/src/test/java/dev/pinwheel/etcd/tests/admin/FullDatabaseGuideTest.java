@@ -12,6 +12,7 @@ import dev.pinwheel.etcd.testing.RealEtcd;
 import dev.pinwheel.etcd.tests.support.Timeouts;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import dev.pinwheel.etcd.v3.admin.Members.Member;
+import dev.pinwheel.etcd.v3.kv.Get;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
@@ -33,6 +34,7 @@ class FullDatabaseGuideTest {
         try (RealEtcd cluster = start(3);
                 EtcdClient etcd = connect(cluster)) {
             fill(etcd, VALUES_IN_QUOTA * 6 / 10);
+            cluster.members().forEach(FullDatabaseGuideTest::awaitCompaction);
             String leader = etcd.members().leader().id();
 
             AdministrationExample.freeSpace(etcd);
@@ -109,6 +111,17 @@ class FullDatabaseGuideTest {
                 .isInstanceOfSatisfying(
                         RefusedException.class,
                         full -> assertThat(full.reason()).isEqualTo(RefusedException.Reason.OUT_OF_SPACE));
+    }
+
+    /** A compaction waits only for the member that responds. One that is defragmented too early would shrink less. */
+    private static void awaitCompaction(RealEtcd.Member member) {
+        try (EtcdClient etcd =
+                AdministrationTest.client(member.endpoint().toString()).build()) {
+            etcd.maintenance().compact(etcd.kv().get(Get.key("none")).header().revision());
+        } catch (RefusedException refused) {
+            // The member has finished the earlier compaction before it refuses this one.
+            assertThat(refused.reason()).isEqualTo(RefusedException.Reason.COMPACTED);
+        }
     }
 
     private static void assertAcceptsWrites(EtcdClient etcd) {

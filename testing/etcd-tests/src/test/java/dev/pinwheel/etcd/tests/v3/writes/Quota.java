@@ -1,11 +1,15 @@
 package dev.pinwheel.etcd.tests.v3.writes;
 
+import static dev.pinwheel.etcd.tests.support.Timeouts.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pinwheel.etcd.ClusterException;
 import dev.pinwheel.etcd.RefusedException;
 import dev.pinwheel.etcd.RefusedException.Reason;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import dev.pinwheel.etcd.v3.kv.Delete;
+import java.time.Duration;
+import org.awaitility.core.ThrowingRunnable;
 
 /** Lets a real cluster reach the quota of its database. */
 final class Quota {
@@ -21,6 +25,10 @@ final class Quota {
 
     /** Writes until the cluster has no space left. */
     static void reach(EtcdClient client) {
+        repeatAfterElection(() -> fill(client));
+    }
+
+    private static void fill(EtcdClient client) {
         for (int i = 0; ; i++) {
             try {
                 client.kv().put(KEYS + i, VALUE);
@@ -37,9 +45,17 @@ final class Quota {
      * @param compact deletes the history
      */
     static void clear(EtcdClient client, Runnable compact) {
-        client.kv().delete(Delete.prefix(KEYS));
+        repeatAfterElection(() -> client.kv().delete(Delete.prefix(KEYS)));
         compact.run();
         client.endpoints().forEach(client.maintenance()::defragment);
         client.maintenance().alarms().forEach(client.maintenance()::disarm);
+    }
+
+    /** The large writes can delay the leader's heartbeats, and an election leaves a write in doubt. */
+    private static void repeatAfterElection(ThrowingRunnable writes) {
+        await().atMost(Duration.ofMinutes(5))
+                .pollInSameThread()
+                .ignoreExceptionsInstanceOf(ClusterException.class)
+                .untilAsserted(writes);
     }
 }
