@@ -82,20 +82,21 @@ public final class ExchangeThread implements Executor {
             Runnable task = tasks.poll();
             if (task != null) {
                 task.run();
+            } else if (cancelled) {
+                awaitDespiteInterrupt(exchange);
             } else if (!exchange.isEnded()) {
-                park(cancelled);
+                waiting.await();
             }
         }
         thread = null;
     }
 
-    private void park(boolean interrupted) {
-        if (interrupted) {
+    /** Sets the flag again only when there is something to do, because setting it also ends the next wait. */
+    private void awaitDespiteInterrupt(SerialExchange exchange) {
+        while (tasks.isEmpty() && !exchange.isEnded()) {
             Thread.interrupted(); // A thread whose flag is set cannot wait.
+            waiting.await();
         }
-        waiting.await();
-        if (interrupted) {
-            Thread.currentThread().interrupt();
-        }
+        Thread.currentThread().interrupt();
     }
 }
