@@ -1,5 +1,7 @@
 package dev.pinwheel.etcd.transport.okhttp;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.pinwheel.etcd.spi.ResponseHead;
 import dev.pinwheel.etcd.spi.support.Timeouts;
 import java.io.IOException;
@@ -32,6 +34,7 @@ final class ExchangeProgress extends EventListener {
     private volatile boolean sent;
     private volatile @Nullable ResponseHead head;
     private volatile @Nullable Http2Input http2;
+    private volatile @Nullable IOException finalFailure;
     private volatile boolean isCut;
     private boolean settled; // Guarded by this, like the next two. Once it is true, no timeout ends the exchange.
     private boolean timedOut;
@@ -40,6 +43,11 @@ final class ExchangeProgress extends EventListener {
     ExchangeProgress(Duration connectTimeout, ScheduledExecutorService timer) {
         this.connectTimeout = connectTimeout;
         this.timer = timer;
+    }
+
+    /** Returns the progress of a call that {@link NativeRequest} has made. */
+    static ExchangeProgress of(Call call) {
+        return requireNonNull(call.request().tag(ExchangeProgress.class), "a request that is not ours");
     }
 
     /** Whether this exchange has begun to make a connection of its own, instead of taking a pooled one. */
@@ -114,6 +122,28 @@ final class ExchangeProgress extends EventListener {
 
     void headArrived(ResponseHead arrived) {
         head = arrived;
+    }
+
+    /** Called before each attempt, because the head of an earlier one does not belong to the next body. */
+    void forgetHead() {
+        head = null;
+    }
+
+    /** Keeps the failure of a request that must not be repeated. Only the first one counts. */
+    void failedFinally(IOException failure) {
+        if (finalFailure == null) {
+            finalFailure = failure;
+        }
+    }
+
+    boolean hasFailedFinally() {
+        return finalFailure != null;
+    }
+
+    /** Returns what has happened to the request, whatever OkHttp or an interceptor has thrown afterwards. */
+    Throwable causeOf(Throwable thrown) {
+        IOException known = finalFailure;
+        return known == null ? thrown : known;
     }
 
     @Override

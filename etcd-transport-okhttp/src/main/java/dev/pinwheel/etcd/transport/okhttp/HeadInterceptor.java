@@ -33,8 +33,7 @@ final class HeadInterceptor implements Interceptor {
 
     @Override
     public Response intercept(Chain chain) throws IOException {
-        ExchangeProgress progress =
-                requireNonNull(chain.request().tag(ExchangeProgress.class), "a request that is not ours");
+        ExchangeProgress progress = ExchangeProgress.of(chain.call());
         Connection connection = requireNonNull(chain.connection(), "not a network interceptor");
         Response response = isHttp2(connection.protocol())
                 ? proceedOnHttp2(chain, connection.socket(), progress)
@@ -45,6 +44,11 @@ final class HeadInterceptor implements Interceptor {
         }
         checkFraming(response.headers());
         progress.headArrived(headOf(response));
+        if (chain.call().request().body() instanceof OpenRequestBody) {
+            // OkHttp's logger skips a body of an unknown encoding. Otherwise it would wait for the end of the stream.
+            response =
+                    response.newBuilder().header("Content-Encoding", "stream").build();
+        }
         return response.code() == NOT_ACTED_UPON
                 ? response
                 : response.newBuilder().code(NOT_ACTED_UPON).build();
@@ -52,11 +56,11 @@ final class HeadInterceptor implements Interceptor {
 
     /** Sends the request over HTTP/2, unless the connection has as many streams as the server allows. */
     private static Response proceedOnHttp2(Chain chain, Socket socket, ExchangeProgress progress) throws IOException {
-        progress.releaseStream(); // The interceptor of a customizer may repeat the request.
+        progress.releaseStream(); // The interceptor of a customizer may repeat a GET.
         // Ours return their input even after the end. Those of a customizer would throw.
         boolean isOurs = socket instanceof TcpSocket || socket instanceof TlsSocket;
         if (isOurs && socket.getInputStream() instanceof Http2Input input) {
-            if (!input.limit().acquire(chain.call())) {
+            if (!input.limit().acquire(chain.call(), socket)) {
                 throw new StaleConnectionException();
             }
             progress.tookStream(input, chain.call(), socket instanceof TlsSocket tls ? tls.tcp() : socket);

@@ -18,6 +18,9 @@ import java.io.InputStream;
  * seem complete. If it ends between two frames, OkHttp reports that the server has cancelled each stream. So this class
  * throws an exception, which OkHttp reports instead.
  *
+ * <p>A proxy's responses to CONNECT come before the first frame. This class changes no byte until it has passed them,
+ * and has seen the header of the SETTINGS frame with which each server begins.
+ *
  * <p>Only one thread may read.
  */
 final class Http2Input extends FilterInputStream {
@@ -37,6 +40,7 @@ final class Http2Input extends FilterInputStream {
     private static final int MAX_CONCURRENT_STREAMS = 3;
     private static final int HIGHEST_BIT = 0x80;
 
+    private final Http2Start start = new Http2Start();
     private int position; // In the current frame, whose header counts.
     private int payloadLength;
     private int type;
@@ -63,7 +67,7 @@ final class Http2Input extends FilterInputStream {
     public int read(byte[] bytes, int offset, int length) throws IOException {
         int count = receive(bytes, offset, length);
         int end = offset + count;
-        int at = offset;
+        int at = start.hasFrames() ? offset : passStart(bytes, offset, end);
         while (at < end) {
             if (position < HEADER_LENGTH) {
                 readHeader(bytes[at] & 0xff);
@@ -78,12 +82,21 @@ final class Http2Input extends FilterInputStream {
             }
             at++;
             position++;
-            if (position == HEADER_LENGTH + payloadLength) {
-                position = 0;
-                frameEnded();
-            }
+            endFrameIfComplete();
         }
         return count;
+    }
+
+    /** Returns the index of the first byte after the header of the first frame, or else {@code end}. */
+    private int passStart(byte[] bytes, int from, int end) {
+        int at = start.follow(bytes, from, end);
+        if (start.hasFrames()) {
+            type = SETTINGS;
+            payloadLength = start.settingsLength();
+            position = HEADER_LENGTH;
+            endFrameIfComplete();
+        }
+        return at;
     }
 
     private int receive(byte[] bytes, int offset, int length) throws IOException {
@@ -94,16 +107,20 @@ final class Http2Input extends FilterInputStream {
             }
             return count;
         } catch (IOException ended) {
-            limit.set(Integer.MAX_VALUE); // Lets the waiting exchanges fail.
+            limit.end(ended);
             throw ended;
         }
     }
 
-    private void frameEnded() {
+    private void endFrameIfComplete() {
+        if (position != HEADER_LENGTH + payloadLength) {
+            return;
+        }
+        position = 0;
         if (type == GOAWAY) {
             isGoingAway = true;
         }
-        limit.set(maxStreams); // The first frame has the settings. If not, OkHttp ends the connection.
+        limit.set(maxStreams);
     }
 
     private static byte replacedCode(byte code) {

@@ -10,7 +10,6 @@ import java.net.InetAddress;
 import java.net.Proxy;
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -83,6 +82,7 @@ final class NativeClient {
                 .cookieJar(CookieJar.NO_COOKIES)
                 .authenticator(Authenticator.NONE)
                 .proxyAuthenticator(Authenticator.NONE)
+                .addNetworkInterceptor(new SingleAttempt())
                 .addNetworkInterceptor(new HeadInterceptor(isHttp2Known));
         OkHttpVersion.disableFastFallback(builder);
         trust(builder, config.tls().orElse(null));
@@ -111,13 +111,8 @@ final class NativeClient {
         EventListener.Factory theirs = shared.eventListenerFactory();
         OkHttpClient.Builder own = shared.newBuilder()
                 .dns(new RouteDns(address, dns))
-                .eventListenerFactory(call -> new EventListeners(
-                        Objects.requireNonNull(
-                                call.request().tag(ExchangeProgress.class), "a request that is not ours"),
-                        connects,
-                        theirs.create(call),
-                        lookups,
-                        late));
+                .eventListenerFactory(call ->
+                        new EventListeners(ExchangeProgress.of(call), connects, theirs.create(call), lookups, late));
         if (shared.connectionPool().equals(ownPool)) {
             own.connectionPool(pool(config.connectionIdleTimeout()));
         }

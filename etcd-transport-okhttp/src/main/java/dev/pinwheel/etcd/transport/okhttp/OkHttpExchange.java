@@ -2,42 +2,52 @@ package dev.pinwheel.etcd.transport.okhttp;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.pinwheel.etcd.spi.ResponseHead;
 import dev.pinwheel.etcd.spi.TransportException;
 import dev.pinwheel.etcd.spi.support.ExchangeThread;
 import dev.pinwheel.etcd.spi.support.SerialExchange;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Consumer;
 import okhttp3.Call;
 import okhttp3.Response;
 import okio.BufferedSource;
 import org.jspecify.annotations.Nullable;
 
-/** One exchange on OkHttp: sends the request and reads the response on its {@link ExchangeThread}. */
+/**
+ * One exchange on OkHttp. The sender connects, writes the request and waits for the head. The {@link ExchangeThread}
+ * does everything else, and writes nothing to the connection.
+ */
 final class OkHttpExchange implements SerialExchange.Stack {
     private static final int NOT_MODIFIED = 304;
     private static final byte[] END = {};
 
     private final SerialExchange exchange;
     private final ExchangeThread thread;
+    private final Executor sender;
     private final ExchangeProgress progress;
     private final Failures failures;
     private final ConnectionPermits.Permit permit;
     private final @Nullable OpenRequestBody openBody;
     private volatile Call call;
     private volatile boolean aborted;
-    private @Nullable Response response; // Only touched by the exchange's thread, like the next one.
+    private @Nullable Response response; // Only touched by the exchange's thread, like the next two.
+    private boolean isSending;
     private boolean over;
 
     OkHttpExchange(
             SerialExchange exchange,
             ExchangeThread thread,
+            Executor sender,
             Call call,
             ExchangeProgress progress,
             Failures failures,
             ConnectionPermits permits) {
         this.exchange = exchange;
         this.thread = thread;
+        this.sender = sender;
         this.call = call;
         this.progress = progress;
         this.failures = failures;
@@ -54,13 +64,38 @@ final class OkHttpExchange implements SerialExchange.Stack {
         if (over) {
             return;
         }
+        isSending = true;
         try {
-            response = responseToCall();
-        } catch (Throwable failure) {
-            failed(failure);
-            return;
+            sender.execute(this::sendRequest);
+        } catch (RejectedExecutionException | OutOfMemoryError noThread) {
+            failed(noThread);
         }
-        exchange.headers(requireNonNull(progress.head(), "a response without a head"));
+    }
+
+    /** Runs on the sender's thread. */
+    private void sendRequest() {
+        Runnable next;
+        try {
+            Response arrived = responseToCall();
+            next = () -> responded(arrived);
+        } catch (Throwable failure) {
+            keepInterrupt(failure);
+            next = () -> failed(failure);
+        }
+        thread.execute(next);
+    }
+
+    private void responded(Response arrived) {
+        isSending = false;
+        response = arrived;
+        ResponseHead head = progress.head();
+        if (head == null || progress.hasFailedFinally()) {
+            failed(new IllegalStateException("an interceptor has responded instead of the server"));
+        } else if (aborted) {
+            giveUp();
+        } else {
+            exchange.headers(head);
+        }
     }
 
     /** Takes another connection if a pooled one cannot be used; nothing has been sent on that one. */
@@ -113,11 +148,12 @@ final class OkHttpExchange implements SerialExchange.Stack {
         try {
             chunk = hasNoBody() ? END : readAvailable();
         } catch (Throwable failure) {
+            keepInterrupt(failure);
             failed(failure);
             return;
         }
         if (chunk.length == 0) {
-            finish();
+            finish(Response::close);
             exchange.complete();
         } else {
             exchange.data(ByteBuffer.wrap(chunk));
@@ -155,33 +191,46 @@ final class OkHttpExchange implements SerialExchange.Stack {
         progress.aborted();
     }
 
+    /** Waits for the sender, because until then the request may still leave. */
     private void giveUp() {
-        if (!over) {
-            finish();
+        if (!over && !isSending) {
+            finish(this::discard);
             exchange.fail(failures.givenUp(progress));
         }
     }
 
-    private void failed(Throwable failure) {
+    private static void keepInterrupt(Throwable failure) {
         if (failure instanceof InterruptedException) {
             Thread.currentThread().interrupt(); // Kotlin code throws it without declaring it.
         }
+    }
+
+    private void failed(Throwable failure) {
         if (Thread.currentThread().isInterrupted()) {
             exchange.cancel();
         }
         if (!over) {
             call.cancel(); // Otherwise OkHttp might read the rest of the body to save the connection.
-            finish();
-            exchange.fail(failures.classify(failure, progress));
+            finish(this::discard);
+            exchange.fail(failures.classify(progress.causeOf(failure), progress));
+        }
+    }
+
+    /** Closing an unfinished response can write the reset of its stream, so the sender does that. */
+    private void discard(Response unfinished) {
+        try {
+            sender.execute(unfinished::close);
+        } catch (RejectedExecutionException | OutOfMemoryError noThread) {
+            unfinished.close();
         }
     }
 
     /** Releases connection and permit before the listener is told, so that it can start another exchange at once. */
-    private void finish() {
+    private void finish(Consumer<Response> closer) {
         over = true;
         progress.end();
         if (response != null) {
-            response.close();
+            closer.accept(response);
         }
         if (openBody != null) {
             call.cancel(); // The server may have responded before the end of the request.

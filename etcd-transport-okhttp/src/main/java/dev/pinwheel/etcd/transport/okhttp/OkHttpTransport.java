@@ -13,6 +13,7 @@ import dev.pinwheel.etcd.spi.support.RoutePools;
 import dev.pinwheel.etcd.spi.support.SerialExchange;
 import dev.pinwheel.etcd.spi.support.Timeouts;
 import dev.pinwheel.etcd.spi.support.VirtualThreads;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
@@ -46,7 +47,7 @@ final class OkHttpTransport implements Transport {
                 config.threads());
         timer = Timeouts.timer(config.threads());
         timer.setRejectedExecutionHandler(new ThreadPoolExecutor.DiscardPolicy()); // Tasks that come after close.
-        sockets = new TcpSocketFactory(config.http2() == Http2.PRIOR_KNOWLEDGE, threads);
+        sockets = new TcpSocketFactory(config.http2() == Http2.PRIOR_KNOWLEDGE);
         NativeClient client = new NativeClient(config, threads, sockets, customizer);
         routes = new RoutePools<>(config.connectionIdleTimeout(), threads, client::clientFor);
         urls = new NativeUrls(config.http2() != Http2.OFF);
@@ -68,25 +69,28 @@ final class OkHttpTransport implements Transport {
         requireNonNull(request, "request");
         ExchangeThread caller = new ExchangeThread();
         open.start(listener, caller).ifPresent(exchange -> {
-            if (needsOwnThread(request)) {
+            if (!mayUseHttp2(request)) {
+                begin(request, exchange, caller, Runnable::run);
+                caller.run(exchange);
+            } else if (!VirtualThreads.isCurrent()) {
+                // An interrupt can stop OkHttp's writing within a frame, which ruins the connection for all exchanges.
+                begin(request, exchange, caller, threads);
+                caller.run(exchange);
+            } else {
+                // OkHttp waits in a way in which a virtual thread keeps a thread of the system, until Java 24.
                 ExchangeThread network = new ExchangeThread();
                 beginOnOwnThread(request, exchange, network);
                 caller.run(exchange);
                 network.execute(() -> {}); // Wakes the thread, which then sees that the exchange has ended.
-            } else {
-                begin(request, exchange, caller);
-                caller.run(exchange);
             }
         });
     }
 
-    private boolean needsOwnThread(HttpRequest request) {
+    private boolean mayUseHttp2(HttpRequest request) {
         return switch (config.http2()) {
             case OFF -> false;
-            // An interrupt closes the channel that its thread uses, and other exchanges may share the connection.
             case NEGOTIATE -> "https".equalsIgnoreCase(request.uri().getScheme());
-            // OkHttp waits in a way in which a virtual thread keeps a thread of the system, until Java 24.
-            case PRIOR_KNOWLEDGE -> VirtualThreads.isCurrent();
+            case PRIOR_KNOWLEDGE -> true;
         };
     }
 
@@ -98,18 +102,18 @@ final class OkHttpTransport implements Transport {
             exchange.fail(new Failures(request.uri()).withoutThread(noThread));
             return false;
         }
-        begin(request, exchange, thread);
+        begin(request, exchange, thread, Runnable::run);
         return true;
     }
 
-    private void begin(HttpRequest request, SerialExchange exchange, ExchangeThread thread) {
+    private void begin(HttpRequest request, SerialExchange exchange, ExchangeThread thread, Executor sender) {
         Failures failures = new Failures(request.uri());
         ExchangeProgress progress = new ExchangeProgress(config.connectTimeout(), timer);
         try {
             Request wanted = NativeRequest.of(request, urls, progress, threads);
             RouteClient route = routes.use(request, exchange);
             OkHttpExchange sending = new OkHttpExchange(
-                    exchange, thread, route.client().newCall(wanted), progress, failures, route.permits());
+                    exchange, thread, sender, route.client().newCall(wanted), progress, failures, route.permits());
             exchange.attach(sending);
             sending.begin();
         } catch (RuntimeException | Error refused) {

@@ -55,10 +55,18 @@ public final class OkHttpTransportFactory implements TransportFactory {
      * Returns a factory that passes each transport's native builder to {@code customizer}, for settings that
      * {@link TransportConfig} does not have.
      *
-     * <p>The builder already has the settings of this library. The contract of transports does not cover what the
-     * customizer changes. Its event listener, {@code Dns} and TLS settings work together with ours. With its own
-     * {@code Dns} or proxy, the transport ignores the addresses that the client has chosen. Application interceptors
-     * see every status as 200. Several customizers run in the order in which they were added.
+     * <p>The builder already has the settings of this library. Several customizers run in the order in which they were
+     * added. A proxy with its authenticator, a connection pool, an event listener, a {@code Dns} and TLS settings are
+     * safe. With its own {@code Dns} or proxy, the transport ignores the addresses that the client has chosen.
+     *
+     * <p>Interceptors and {@code retryOnConnectionFailure} are safe, too: once a request other than a GET has begun to
+     * leave, the transport refuses to send it again. Application interceptors see every status as 200, so OkHttp
+     * follows no redirect. With HTTP/2, they do not run on the caller's thread.
+     *
+     * <p>An interceptor must not send the request with another client, because the outcome of a write could then be
+     * wrong. Timeouts for reads or calls end watches. A logger of bodies works with the v3 API as an application
+     * interceptor, but holds up the watches of the v2 API, and as a network interceptor all watches. It also prints
+     * passwords and tokens.
      *
      * @param customizer changes the builder; called once for each transport, on the thread that calls {@link #create}
      */

@@ -2,7 +2,6 @@ package dev.pinwheel.etcd.transport.okhttp;
 
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.InterruptedIOException;
 import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -10,10 +9,6 @@ import java.net.Socket;
 import java.net.SocketAddress;
 import java.net.SocketException;
 import java.nio.channels.SocketChannel;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Executor;
-import java.util.concurrent.FutureTask;
-import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
 
 /** A socket with an input for the protocol that it speaks without TLS. Forwards what OkHttp uses. */
@@ -21,47 +16,13 @@ import org.jspecify.annotations.Nullable;
 final class TcpSocket extends Socket {
     private final Socket socket;
     private final boolean isHttp2;
-    private final Executor threads;
     private final @Nullable InetAddress address; // Replaces the one that OkHttp asks for.
     private @Nullable InputStream input;
 
-    /** A step towards a connection, which may block. */
-    @FunctionalInterface
-    interface Step {
-        void run() throws IOException;
-    }
-
-    TcpSocket(Socket socket, boolean isHttp2, Executor threads, @Nullable InetAddress address) {
+    TcpSocket(Socket socket, boolean isHttp2, @Nullable InetAddress address) {
         this.address = address;
         this.socket = socket;
         this.isHttp2 = isHttp2;
-        this.threads = threads;
-    }
-
-    /** Takes a step. An interrupt ends the wait for it, and closes the socket, which no other exchange uses yet. */
-    void interruptibly(Step step) throws IOException {
-        if (!isHttp2) {
-            step.run(); // The socket of a channel does all this.
-            return;
-        }
-        FutureTask<Boolean> taken = new FutureTask<>(() -> {
-            step.run();
-            return true;
-        });
-        try {
-            threads.execute(taken);
-        } catch (RejectedExecutionException | OutOfMemoryError noThread) {
-            throw new IOException("there is no thread to connect with", noThread); // Then OkHttp closes the socket.
-        }
-        try {
-            taken.get();
-        } catch (InterruptedException interrupted) {
-            Thread.currentThread().interrupt();
-            socket.close();
-            throw new InterruptedIOException("interrupted before the connection was ready");
-        } catch (ExecutionException failed) {
-            throw failed.getCause() instanceof IOException known ? known : new IOException(failed.getCause());
-        }
     }
 
     /** Returns the wrapped socket, with the plain input. */
@@ -84,7 +45,7 @@ final class TcpSocket extends Socket {
         SocketAddress chosen = address != null && endpoint instanceof InetSocketAddress asked
                 ? new InetSocketAddress(address, asked.getPort())
                 : endpoint;
-        interruptibly(() -> socket.connect(chosen, millis));
+        socket.connect(chosen, millis);
     }
 
     @Override

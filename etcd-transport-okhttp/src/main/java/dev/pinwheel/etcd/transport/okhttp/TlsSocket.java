@@ -43,11 +43,7 @@ final class TlsSocket extends SSLSocket {
 
     @Override
     public void startHandshake() throws IOException {
-        if (tcp == null) {
-            socket.startHandshake();
-        } else {
-            tcp.interruptibly(socket::startHandshake);
-        }
+        socket.startHandshake();
     }
 
     @Override

@@ -22,6 +22,7 @@ import dev.pinwheel.etcd.tck.server.ServerConnection;
 import java.net.URI;
 import java.time.Duration;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
@@ -154,6 +155,45 @@ class CallerThreadTest {
         assertReturns(caller, listener);
         assertThat(other.awaitBody()).isEmpty();
         assertThat(server.accepted().availablePermits()).isOne();
+    }
+
+    /** OkHttp can write nothing on a thread whose flag is set. */
+    @Test
+    void interruptionWithinABody_resetsTheStream() throws Exception {
+        Semaphore isReset = new Semaphore(0);
+        RawServer server = fixture.plain(Http2Peer.speaking(peer -> {
+            peer.head(peer.awaitRequest(), 0);
+            peer.await(Http2Peer.RST_STREAM);
+            isReset.release();
+            peer.stall();
+        }));
+        RecordingListener listener = fixture.unlimited();
+        Thread caller = call(http2(), get(server.uri("/")), listener);
+        listener.awaitHead();
+        fixture.timeouts().await(() -> caller.getState() == Thread.State.WAITING, "the caller waits for the body");
+        caller.interrupt();
+        listener.awaitFailure(Kind.CANCELLED);
+        fixture.timeouts().await(isReset, "the server sees the reset");
+    }
+
+    /** An interrupt could stop the caller within a frame. */
+    @Test
+    void requestOnHttp2_isNotWrittenByTheCaller() throws Exception {
+        Set<Thread> writers = ConcurrentHashMap.newKeySet();
+        try (Fixture observed = Given.fixture(builder -> builder.addNetworkInterceptor(chain -> {
+            writers.add(Thread.currentThread());
+            return chain.proceed(chain.request());
+        }))) {
+            RawServer server = observed.plain(Http2Peer.speaking(peer -> {
+                peer.emptyResponse(peer.awaitRequest());
+                peer.stall();
+            }));
+            RecordingListener listener = observed.unlimited();
+            observed.transport(options -> options.http2(Http2.PRIOR_KNOWLEDGE))
+                    .executeOnCaller(get(server.uri("/")), listener);
+            listener.awaitBody("");
+            assertThat(writers).hasSize(1).doesNotContain(Thread.currentThread());
+        }
     }
 
     @Test

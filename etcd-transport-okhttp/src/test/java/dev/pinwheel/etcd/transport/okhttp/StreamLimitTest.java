@@ -1,22 +1,48 @@
 package dev.pinwheel.etcd.transport.okhttp;
 
+import static dev.pinwheel.etcd.tck.fixture.Requests.put;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.pinwheel.etcd.spi.Http2;
 import dev.pinwheel.etcd.spi.HttpRequest;
 import dev.pinwheel.etcd.spi.Transport;
 import dev.pinwheel.etcd.spi.TransportConfig;
+import dev.pinwheel.etcd.spi.TransportException;
 import dev.pinwheel.etcd.tck.fixture.Fixture;
 import dev.pinwheel.etcd.tck.server.Http2Peer;
 import dev.pinwheel.etcd.tck.server.RawServer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** Rule T8.13 with a customizer. */
+/** Rule T8.13 with a customizer, and connections that end before the server's settings. */
 class StreamLimitTest {
     private final Fixture fixture = Given.fixture();
 
     @AfterEach
     void close() {
         fixture.close();
+    }
+
+    /** A balancer without members, and a server that only speaks HTTP/1.1. */
+    @ParameterizedTest
+    @ValueSource(strings = {"", "HTTP/1.1 400 Bad Request\r\nContent-Length: 0\r\n\r\n"})
+    void connectionWithoutSettings_leavesTheRequestUnsent(String response) throws Exception {
+        // T5.3
+        RawServer server = fixture.plain(connection -> {
+            connection.readLine();
+            connection.write(response);
+            if (!response.isEmpty()) {
+                connection.stall();
+            }
+        });
+        Transport transport = fixture.transport(options -> options.http2(Http2.PRIOR_KNOWLEDGE));
+        for (int i = 0; i < 5; i++) {
+            TransportException failure =
+                    fixture.execute(transport, put(server.uri("/"), "value=1")).awaitFailure();
+            assertThat(failure.requestNotSent()).as(failure.toString()).isTrue();
+        }
     }
 
     @Test

@@ -10,8 +10,6 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketException;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -23,7 +21,7 @@ class TcpSocketFactoryTest {
     @ValueSource(booleans = {false, true})
     void close_closesEverySocket_andPreventsNewOnes(boolean isHttp2) throws Exception {
         // T4.6
-        TcpSocketFactory sockets = new TcpSocketFactory(isHttp2, Runnable::run);
+        TcpSocketFactory sockets = new TcpSocketFactory(isHttp2);
         try (Fixture fixture = Given.fixture()) {
             RawServer server = fixture.plain(ServerConnection::stall);
             Socket connected = sockets.createSocket();
@@ -42,9 +40,8 @@ class TcpSocketFactoryTest {
     @Test
     void interruptedWriteOnHttp2_leavesTheSharedSocketOpen() throws Exception {
         // T2.8
-        ExecutorService threads = Executors.newCachedThreadPool();
         try (Fixture fixture = Given.fixture();
-                TcpSocketFactory sockets = new TcpSocketFactory(true, threads)) {
+                TcpSocketFactory sockets = new TcpSocketFactory(true)) {
             RawServer server = fixture.plain(ServerConnection::stall);
             Socket shared = sockets.createSocket();
             shared.connect(new InetSocketAddress(
@@ -53,8 +50,6 @@ class TcpSocketFactoryTest {
             shared.getOutputStream().write(1);
             assertThat(Thread.interrupted()).isTrue();
             assertThat(shared.isClosed()).isFalse();
-        } finally {
-            threads.shutdownNow();
         }
     }
 }

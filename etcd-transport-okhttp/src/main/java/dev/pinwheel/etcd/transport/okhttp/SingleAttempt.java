@@ -1,0 +1,41 @@
+package dev.pinwheel.etcd.transport.okhttp;
+
+import java.io.IOException;
+import java.net.ProtocolException;
+import okhttp3.Call;
+import okhttp3.Interceptor;
+import okhttp3.Response;
+
+/**
+ * Keeps a customizer from sending a request twice, with {@code retryOnConnectionFailure} or with an interceptor. It may
+ * repeat a GET, and a request of which no byte was written.
+ */
+final class SingleAttempt implements Interceptor {
+
+    @Override
+    public Response intercept(Chain chain) throws IOException {
+        Call call = chain.call();
+        ExchangeProgress progress = ExchangeProgress.of(call);
+        if (isSpent(call, progress)) {
+            // OkHttp does not try again after an exception of this type.
+            throw giveUp(call, progress, new ProtocolException("an interceptor has tried to send the request twice"));
+        }
+        progress.forgetHead();
+        try {
+            return chain.proceed(chain.request());
+        } catch (IOException failure) {
+            throw isSpent(call, progress) ? giveUp(call, progress, failure) : failure;
+        }
+    }
+
+    private static boolean isSpent(Call call, ExchangeProgress progress) {
+        return progress.isSent() && !call.request().method().equals("GET");
+    }
+
+    /** Cancels the call, so that OkHttp does not even connect for a repetition. */
+    private static IOException giveUp(Call call, ExchangeProgress progress, IOException failure) {
+        progress.failedFinally(failure);
+        call.cancel();
+        return failure;
+    }
+}
