@@ -41,7 +41,8 @@ class ReleasedProgramsTest {
                 "programs-0.2.0.jar",
                 "programs-0.3.0.jar",
                 "programs-0.4.0.jar",
-                "programs-0.5.0.jar"
+                "programs-0.5.0.jar",
+                "programs-0.6.0.jar"
             })
     void sources_compile(String jar) throws IOException {
         assertCompiles(jar);
@@ -66,6 +67,11 @@ class ReleasedProgramsTest {
     @Test
     void classFilesOfDb922964_getTheResultsOfTheirVersion() throws Exception {
         run("programs-0.5.0.jar", "Ports");
+    }
+
+    @Test
+    void classFilesOf2acc54f1_getTheResultsOfTheirVersion() throws Exception {
+        run("programs-0.6.0.jar", "Waiting");
     }
 
     /** The class file is the same for 0.1.0-SNAPSHOT and 0.2.0-SNAPSHOT. Neither has {@code ContextException}. */
