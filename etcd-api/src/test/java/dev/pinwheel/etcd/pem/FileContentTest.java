@@ -3,6 +3,7 @@ package dev.pinwheel.etcd.pem;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import dev.pinwheel.etcd.testing.Programs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -86,11 +87,11 @@ class FileContentTest {
     @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     void pipe_isReadOnce() throws Exception {
         Path pipe = dir.resolve("pipe");
-        assertThat(new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor())
+        assertThat(new ProcessBuilder(Programs.require("mkfifo"), pipe.toString()).start().waitFor())
                 .isZero();
         Path source = dir.resolve("a.pem");
         write(source, "ONE");
-        Process writer = new ProcessBuilder("sh", "-c", "cat '" + source + "' > '" + pipe + "'").start();
+        Process writer = new ProcessBuilder(Programs.require("cp"), source.toString(), pipe.toString()).start();
 
         FileContent<String> content = new FileContent<>(List.of(pipe), FileContentTest::type);
         assertThat(writer.waitFor()).isZero();

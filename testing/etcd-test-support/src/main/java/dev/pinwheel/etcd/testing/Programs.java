@@ -29,9 +29,16 @@ public final class Programs {
     /** Returns the path of {@code etcd}, {@code etcdctl} or {@code etcdutl} of a version such as 3.6. */
     public static String require(String name, String version) {
         String command = Project.file("bin/real-etcd").toString();
-        return outputOf(command, "--no-install", "--no-build", "--tool", name, version)
+        return outputOf(require("bash"), command, "--no-install", "--no-build", "--tool", name, version)
                 .orElseThrow(() -> missing(name + " " + version + " (bin/real-etcd --tool " + name + " " + version
                         + " gets it, or says what to install)"));
+    }
+
+    /** Sends a signal such as {@code STOP} to a process. */
+    public static void signal(Process process, String name) {
+        if (outputOf(require("sh"), "-c", "kill -" + name + " " + process.pid()).isEmpty()) {
+            throw new IllegalStateException("the signal " + name + " did not reach the process " + process.pid());
+        }
     }
 
     /** Looks for a program on the PATH, and in {@code /usr/sbin}, which only root has on its PATH on Debian. */
@@ -66,6 +73,8 @@ public final class Programs {
     private static String packageOf(String name) {
         return switch (name) {
             case "dnsmasq" -> "dnsmasq-base";
+            case "cp", "mkfifo" -> "coreutils";
+            case "sh" -> "dash";
             case "go" -> "golang-go";
             default -> name;
         };

@@ -97,7 +97,7 @@ public final class RealEtcd implements AutoCloseable {
 
         /** Returns when the process does nothing any more: the signal reaches its threads one after the other. */
         public void pause() {
-            signal("-STOP");
+            Programs.signal(process, "STOP");
             Awaitility.await().ignoreExceptions().until(this::isStopped);
         }
 
@@ -117,7 +117,7 @@ public final class RealEtcd implements AutoCloseable {
         }
 
         public void resume() {
-            signal("-CONT");
+            Programs.signal(process, "CONT");
         }
 
         /** Cuts the member off from the others. Only for a cluster that {@link #startWithNetwork} has started. */
@@ -127,21 +127,6 @@ public final class RealEtcd implements AutoCloseable {
 
         public void heal() {
             network.heal();
-        }
-
-        private void signal(String signal) {
-            try {
-                int code = new ProcessBuilder("sh", "-c", "kill " + signal + " " + process.pid())
-                        .start()
-                        .waitFor();
-                if (code != 0) {
-                    throw new IllegalStateException("kill " + signal + " ended with " + code);
-                }
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            } catch (InterruptedException e) {
-                throw new IllegalStateException(e);
-            }
         }
     }
 

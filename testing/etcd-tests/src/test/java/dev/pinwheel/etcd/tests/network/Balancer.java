@@ -101,11 +101,7 @@ record Balancer(Kind kind, Process process, URI endpoint) implements AutoCloseab
     void reload() throws IOException, InterruptedException {
         List<ProcessHandle> workers = process.children().toList();
         assertThat(workers).isNotEmpty();
-        String signal = kind == Kind.NGINX ? "-HUP" : "-USR2";
-        assertThat(new ProcessBuilder("sh", "-c", "kill " + signal + " " + process.pid())
-                        .start()
-                        .waitFor())
-                .isZero();
+        Programs.signal(process, kind == Kind.NGINX ? "HUP" : "USR2");
         eventually().until(() -> workers.stream().noneMatch(ProcessHandle::isAlive));
     }
 

@@ -30,15 +30,6 @@ final class LockHolder {
                 .start();
     }
 
-    static void signal(Process process, String signal) throws IOException, InterruptedException {
-        int code = new ProcessBuilder("sh", "-c", "kill -" + signal + " " + process.pid())
-                .start()
-                .waitFor();
-        if (code != 0) {
-            throw new IllegalStateException("kill ended with " + code);
-        }
-    }
-
     /**
      * Runs until it has lost the lock.
      *

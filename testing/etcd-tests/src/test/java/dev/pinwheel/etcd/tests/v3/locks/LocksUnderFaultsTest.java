@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.awaitility.Awaitility.await;
 
+import dev.pinwheel.etcd.testing.Programs;
 import dev.pinwheel.etcd.testing.RealEtcd;
 import dev.pinwheel.etcd.tests.support.MemberFailure;
 import dev.pinwheel.etcd.tests.support.V3Clients;
@@ -191,12 +192,12 @@ class LocksUnderFaultsTest {
         try (EtcdClient client = client();
                 BufferedReader lines = holder.inputReader(UTF_8)) {
             assertThat(lines.readLine()).isEqualTo("held");
-            LockHolder.signal(holder, "STOP");
+            Programs.signal(holder, "STOP");
             client.locks().acquire("sleepy").close();
             while (lines.ready()) {
                 assertThat(lines.readLine()).isEqualTo("held"); // Before the stop.
             }
-            LockHolder.signal(holder, "CONT");
+            Programs.signal(holder, "CONT");
             String first = lines.readLine(); // It may have been stopped between its look at the lock and this line.
             assertThat(first.equals("held") ? lines.readLine() : first).isEqualTo("lost");
         } finally {
