@@ -9,6 +9,7 @@ import dev.pinwheel.etcd.v2.keys.Watcher;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 
 /** The watch of docs/migration/v2.md, word for word; a test compares the two and runs this. */
 public final class WatchesV2Example {
@@ -35,7 +36,10 @@ public final class WatchesV2Example {
                 } else if (event instanceof WatchEvent.Gap gap) {
                     System.out.println("changes may be missing; now there is " + gap.snapshot());
                 }
-                Files.writeString(stored, event.position().toString());
+                // Replaces the file in one step, so that a stop cannot leave it empty.
+                Path next = Path.of(stored + ".new");
+                Files.writeString(next, event.position().toString());
+                Files.move(next, stored, StandardCopyOption.ATOMIC_MOVE);
             }
         }
         // watches.md ends
