@@ -242,6 +242,11 @@ public final class RealEtcd implements AutoCloseable {
         return members;
     }
 
+    /** Returns the data directory of a member such as m1. */
+    public Path dataOf(String member) {
+        return dir.resolve(member);
+    }
+
     public String[] endpoints() {
         return members.stream().map(member -> member.endpoint().toString()).toArray(String[]::new);
     }
@@ -331,7 +336,8 @@ public final class RealEtcd implements AutoCloseable {
                         dir.resolve(name + ".log").toFile()));
     }
 
-    private void awaitReady() {
+    /** Waits until every member is healthy. */
+    public void awaitReady() {
         HttpClient http = HttpClient.newHttpClient();
         for (Member member : members) {
             Awaitility.await()
