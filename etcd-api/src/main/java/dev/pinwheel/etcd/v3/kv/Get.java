@@ -12,11 +12,28 @@ import java.util.function.Consumer;
 /**
  * Reads a key or a range. Immutable: each method returns a new object.
  *
+ * <p>This loop reads pages in the default order, which is ascending by key:
+ *
  * <pre>{@code
  * Get.Result page = etcd.kv().get(Get.prefix("users/").limit(50));
  * while (page.hasMore()) {
  *     KeyValue last = page.entries().get(page.entries().size() - 1);
  *     page = etcd.kv().get(Get.prefix("users/").limit(50).after(last.key()));
+ * }
+ * }</pre>
+ *
+ * <p>To page backwards, end each page's range before the last key that you have:
+ *
+ * <pre>{@code
+ * KeyRange range = KeyRange.prefix("log/");
+ * while (true) {
+ *     Get.Result page = etcd.kv().get(Get.range(range).sortBy(SortKey.KEY, SortOrder.DESCENDING).limit(50));
+ *     page.entries().forEach(entry -> log.add(entry.key()));
+ *     if (!page.hasMore()) {
+ *         break;
+ *     }
+ *     KeyValue last = page.entries().get(page.entries().size() - 1);
+ *     range = new KeyRange(range.start(), last.keyBytes());
  * }
  * }</pre>
  */
@@ -132,15 +149,18 @@ public final class Get implements Operation {
     }
 
     /**
-     * Reads only keys after this one, for example after the last of the previous page. By default, a read starts at the
-     * first key of its range.
+     * Reads only keys that are greater than this one, for example than the last of the previous page. By default, a
+     * read starts at the first key of its range.
+     *
+     * <p>That holds whatever {@link #sortBy} says. So in any order but the default, pages that continue with this
+     * method lose and repeat keys. {@linkplain Get The description of this class} shows how to page backwards.
      */
     @CheckReturnValue
     public Get after(String key) {
         return after(Bytes.utf8(requireNonNull(key, "key")));
     }
 
-    /** Reads only keys after this one. By default, a read starts at the first key of its range. */
+    /** Reads only keys that are greater than this one, as {@link #after(String)} does. */
     @CheckReturnValue
     public Get after(Bytes key) {
         KeyRange rest = options.range.after(requireNonNull(key, "key"));
@@ -207,7 +227,12 @@ public final class Get implements Operation {
         return with(changed -> changed.content = Content.COUNT);
     }
 
-    /** Sorts the entries. A limit applies after sorting. The default is by key, ascending. */
+    /**
+     * Sorts the entries. A limit applies after sorting. The default is by key, ascending.
+     *
+     * <p>Only pages in the default order can continue with {@link #after(String)}, which always means "a greater key".
+     * {@linkplain Get The description of this class} shows how to page backwards by key.
+     */
     @CheckReturnValue
     public Get sortBy(SortKey key, SortOrder order) {
         requireNonNull(key, "key");
