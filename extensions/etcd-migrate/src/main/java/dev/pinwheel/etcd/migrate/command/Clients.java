@@ -1,10 +1,15 @@
 package dev.pinwheel.etcd.migrate.command;
 
+import static java.nio.charset.StandardCharsets.UTF_16;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import dev.pinwheel.etcd.ClientBuilder;
 import dev.pinwheel.etcd.Tls;
 import dev.pinwheel.etcd.v2.EtcdV2Client;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -54,14 +59,22 @@ record Clients(Arguments arguments) {
                     !user.contains(":"),
                     side + "user has a colon; give only the name, and the password with " + option);
             try {
-                builder.credentials(
-                        user, Files.readString(file(option)).lines().findFirst().orElse(""));
+                builder.credentials(user, firstLineOf(file(option)));
             } catch (IOException e) {
                 throw new IllegalArgumentException(
                         "the file of " + option + " cannot be read; give a text file whose first line is the password",
                         e);
             }
         }
+    }
+
+    /** Reads UTF-8, and UTF-16 with a byte-order mark, as Windows writes it. The mark is not a part of the line. */
+    static String firstLineOf(Path file) throws IOException {
+        byte[] bytes = Files.readAllBytes(file);
+        int start = bytes.length < 2 ? 0 : ByteBuffer.wrap(bytes).getChar();
+        Charset charset = start == 0xFEFF || start == 0xFFFE ? UTF_16 : UTF_8;
+        String text = charset.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
+        return text.replaceFirst("^\uFEFF", "").lines().findFirst().orElse("");
     }
 
     private boolean hasTls(String side) {

@@ -114,7 +114,7 @@ class MigrationOnRealEtcdTest {
             assertThat(Program.migrateFewKeys(dir, options).expect(3))
                     .contains("--to-password-file")
                     .doesNotContain("secret");
-            Files.writeString(b.resolve("password"), "secret3");
+            Files.writeString(b.resolve("password"), "\uFEFFsecret3\r\n");
             assertThat(Program.migrateFewKeys(dir, options).stopWhenCaughtUp())
                     .containsPattern("stopped after .*: 1 keys copied")
                     .doesNotContain("secret");
