@@ -39,6 +39,10 @@ public final class KeySources {
 
     private static final Pattern ONLY_IN_DOCUMENTS = Pattern.compile("spring\\.(config\\.activate\\..*|profiles)");
 
+    private static final Pattern JSON_FILE = Pattern.compile("application(-[^.]+)?\\.json", Pattern.CASE_INSENSITIVE);
+    /** The start of a line that sets a property, in YAML, JSON or a properties file. */
+    private static final Pattern SETTING = Pattern.compile("^(\\{|[\\w.-]++(:\\s| *=))", Pattern.MULTILINE);
+
     private final ImportedKeys keys;
     private final Environment environment;
     private final Deque<PropertySource<?>> sources = new ArrayDeque<>();
@@ -137,7 +141,12 @@ public final class KeySources {
                 String name = BRACKETS_OR_SLASH
                         .matcher(key.substring(part.key().length()))
                         .replaceAll(match -> match.group().equals("/") ? "." : "$0");
-                properties.put(name, OriginTrackedValue.of(KeyText.withoutLineEnd(KeyText.of(origin, entry)), origin));
+                String text = KeyText.withoutLineEnd(KeyText.of(origin, entry));
+                properties.put(name, OriginTrackedValue.of(text, origin));
+                if (looksLikeFile(name, text)) {
+                    warnings.add(origin + " is read as one property. If it is a file, end its name with .yml, which"
+                            + " also reads JSON, or with .properties");
+                }
             }
         }
         // The first of these sources exists even without keys, and so holds the import's place in the environment.
@@ -149,6 +158,12 @@ public final class KeySources {
                     StoredProperty.in(sources.getFirst()),
                     "because only a file can have a condition. Use the prefix PREFIX,PROFILE/");
         }
+    }
+
+    /** Consul keeps an application's file under the key "data". A file can have a single line, such as "a: 1". */
+    private static boolean looksLikeFile(String name, String text) {
+        return JSON_FILE.matcher(name).matches()
+                || (name.equals("data") && SETTING.matcher(text).find());
     }
 
     private void warnAbout(Pattern names, Stream<StoredProperty> properties, String reason) {

@@ -140,6 +140,26 @@ class KeySourcesTest {
         assertThat(parse(entry(key, value)).warnings()).hasSize(count).allMatch(line -> line.contains("app/" + key));
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "application.json, '{\"shop\": {\"limit\": 25}}', 1",
+        "application-eu.json, '{}', 1",
+        "data, shop:|  limit: 25, 1",
+        "data, '# The shop|shop.limit = 25', 1",
+        "data, 'shop.limit: 25', 1",
+        "data, '{\"shop\": {\"limit\": 25}}', 1",
+        "data, /var/lib/shop, 0",
+        "data, https://files/shop?a=b, 0",
+        "shop/data, shop:|  limit: 25, 0",
+        "output.json, true, 0"
+    })
+    void fileThatIsNotRead_getsAWarning_andStaysAProperty(String key, String lines, int count) {
+        KeyValue entry = entry(key, lines.replace('|', '\n'));
+
+        assertThat(parse(entry).warnings()).hasSize(count).allMatch(line -> line.contains("app/" + key));
+        assertThat(read(entry)).containsOnlyKeys(key.replace('/', '.'));
+    }
+
     @Test
     void documentBeyondALimit_isRefusedWithThatLimit() {
         String doubling = IntStream.range(1, 40)
