@@ -87,7 +87,9 @@ class FileContentTest {
     @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     void pipe_isReadOnce() throws Exception {
         Path pipe = dir.resolve("pipe");
-        assertThat(new ProcessBuilder(Programs.require("mkfifo"), pipe.toString()).start().waitFor())
+        assertThat(new ProcessBuilder(Programs.require("mkfifo"), pipe.toString())
+                        .start()
+                        .waitFor())
                 .isZero();
         Path source = dir.resolve("a.pem");
         write(source, "ONE");
