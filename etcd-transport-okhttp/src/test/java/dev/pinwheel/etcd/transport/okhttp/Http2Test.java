@@ -59,6 +59,20 @@ class Http2Test {
     }
 
     @Test
+    void streamRefusedBelowAGoAway_provesNothing() throws Exception {
+        // T5.2.3
+        RawServer server = server(peer -> {
+            int stream = peer.awaitRequest();
+            peer.awaitBody(stream);
+            peer.goAway(stream);
+            peer.reset(stream, Http2Peer.REFUSED_STREAM);
+            peer.stall();
+        });
+        RecordingListener write = fixture.execute(transport(), put(server.uri("/"), "value=1"));
+        assertThat(write.awaitFailure(Kind.UNPROCESSED).provesUnprocessed()).isFalse();
+    }
+
+    @Test
     void streamRefusedAfterHead_failsWithConnectionLost() throws Exception {
         // T5.2
         RawServer server = server(peer -> {

@@ -43,6 +43,16 @@ class StaleConnectionTest {
         fixture.close();
     }
 
+    /** OkHttp reads both responses into its buffer, so the socket shows nothing. */
+    @Test
+    void surplusResponse_isNotTakenForTheNext() throws Exception {
+        RawServer server = fixture.plain(answering(ok("asked") + ok("surplus")));
+        Transport transport = transport();
+        for (int i = 0; i < 2; i++) {
+            fixture.execute(transport, get(server.uri("/"))).awaitBody("asked");
+        }
+    }
+
     /** How a server leaves a connection. */
     private enum Leaving {
         FIN,

@@ -11,18 +11,41 @@ import dev.pinwheel.etcd.spi.TransportException;
 import dev.pinwheel.etcd.tck.fixture.Fixture;
 import dev.pinwheel.etcd.tck.server.Http2Peer;
 import dev.pinwheel.etcd.tck.server.RawServer;
+import java.net.Socket;
+import java.time.Duration;
+import okhttp3.Call;
+import okhttp3.OkHttpClient;
+import okhttp3.Request;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Rule T8.13 with a customizer, and connections that end before the server's settings. */
+/** Rule T8.13, and connections that end before the server's settings. */
 class StreamLimitTest {
     private final Fixture fixture = Given.fixture();
 
     @AfterEach
     void close() {
         fixture.close();
+    }
+
+    /** The server counts the stream until OkHttp has written its reset. */
+    @Test
+    void cancelledStream_keepsItsPlaceForAWhile() throws Exception {
+        Call cancelled = new OkHttpClient()
+                .newCall(new Request.Builder().url("http://localhost/").build());
+        StreamLimit limit = new StreamLimit();
+        limit.set(1);
+        try (Socket socket = new Socket()) {
+            assertThat(limit.acquire(cancelled, socket)).isTrue();
+            cancelled.cancel();
+            long start = System.nanoTime();
+            limit.release(cancelled);
+
+            assertThat(limit.acquire(cancelled.clone(), socket)).isTrue();
+            assertThat(Duration.ofNanos(System.nanoTime() - start)).isGreaterThanOrEqualTo(Duration.ofMillis(200));
+        }
     }
 
     /** A balancer without members, and a server that only speaks HTTP/1.1. */

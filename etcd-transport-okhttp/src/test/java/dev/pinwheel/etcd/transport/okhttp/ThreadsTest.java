@@ -13,9 +13,14 @@ import dev.pinwheel.etcd.spi.TransportException.Kind;
 import dev.pinwheel.etcd.tck.fixture.Fixture;
 import dev.pinwheel.etcd.tck.fixture.RecordingListener;
 import dev.pinwheel.etcd.tck.server.RawServer;
+import java.net.InetSocketAddress;
+import java.net.Proxy;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ThreadFactory;
+import okhttp3.Call;
+import okhttp3.EventListener;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledForJreRange;
@@ -49,6 +54,22 @@ class ThreadsTest {
         transport.executeOnCaller(get(server.uri("/")), onCaller);
         assertThat(onCaller.awaitFailure().kind()).isEqualTo(Kind.CAPACITY);
         assertThat(server.requests()).isEmpty();
+    }
+
+    /** OkHttp 5 would connect on threads of its own, which outlive the transport. */
+    @Test
+    void connect_runsOnAThreadOfTheTransport() throws Exception {
+        // T7.5
+        List<String> threads = new CopyOnWriteArrayList<>();
+        try (Fixture observed = Given.fixture(builder -> builder.eventListener(new EventListener() {
+            @Override
+            public void connectStart(Call call, InetSocketAddress address, Proxy proxy) {
+                threads.add(Thread.currentThread().getName());
+            }
+        }))) {
+            observed.get(observed.plain(answering(ok("x")))).awaitBody("x");
+        }
+        assertThat(threads).singleElement().asString().startsWith("etcd-transport");
     }
 
     /** Uses reflection for the factory of virtual threads, because the build targets Java 17. */
