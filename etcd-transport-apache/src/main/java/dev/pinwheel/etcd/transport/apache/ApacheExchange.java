@@ -176,6 +176,7 @@ final class ApacheExchange implements SerialExchange.Stack, AsyncResponseConsume
     @Override
     public void abort(TransportException reason) {
         phase.compareAndSet(Phase.PREPARED, Phase.NEVER_SENT);
+        request.stop();
         steps.cancel();
         closeConnection();
         exchange.fail(new TransportException(reason.kind(), !maybeSent(), String.valueOf(reason.getMessage()), null));
@@ -232,7 +233,7 @@ final class ApacheExchange implements SerialExchange.Stack, AsyncResponseConsume
         complete = true;
         if (!request.isSent()) {
             // The server does not need the rest of the request, and HttpClient would wait until it is sent (T8.11).
-            request.end();
+            request.stop();
             closeConnection();
             releaseResources();
         }

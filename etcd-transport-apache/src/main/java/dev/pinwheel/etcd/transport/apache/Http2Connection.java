@@ -18,6 +18,7 @@ import org.apache.hc.core5.http2.H2Error;
 import org.apache.hc.core5.http2.config.H2Config;
 import org.apache.hc.core5.http2.frame.FrameConsts;
 import org.apache.hc.core5.http2.frame.FrameType;
+import org.apache.hc.core5.http2.frame.RawFrame;
 import org.apache.hc.core5.http2.impl.nio.ClientH2IOEventHandler;
 import org.apache.hc.core5.http2.impl.nio.ClientH2StreamMultiplexer;
 import org.apache.hc.core5.http2.ssl.ApplicationProtocol;
@@ -30,8 +31,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * An HTTP/2 connection that several exchanges share.
  *
- * <p>HttpCore resets a cancelled stream only when the server next sends something on it, and never ends the streams
- * that the server has refused with GOAWAY. So this class shows HttpCore a frame for them that the server has not sent.
+ * <p>HttpCore's own cancellation cannot be used. It resets a stream late or never, and then ends the whole connection
+ * if a frame still arrives for that stream. HttpCore also never ends the streams that the server has refused with
+ * GOAWAY. So this class sends the resets itself. When nothing more can arrive on a stream, it shows HttpCore a reset
+ * that the server has not sent, and HttpCore forgets the stream.
  */
 final class Http2Connection extends ClientH2IOEventHandler {
 
@@ -73,7 +76,11 @@ final class Http2Connection extends ClientH2IOEventHandler {
     private volatile boolean hasEnded;
 
     Http2Connection(ProtocolIOSession session, Opening opening) {
-        this(new Http2Session(session), opening, new Http2Frames(), new Http2FrameFactory());
+        this(session, opening, new Http2Frames());
+    }
+
+    private Http2Connection(ProtocolIOSession session, Opening opening, Http2Frames frames) {
+        this(new Http2Session(session, frames::isAtStreamLimit), opening, frames, new Http2FrameFactory());
     }
 
     private Http2Connection(Http2Session session, Opening opening, Http2Frames frames, Http2FrameFactory output) {
@@ -95,6 +102,11 @@ final class Http2Connection extends ClientH2IOEventHandler {
         return frames.maxStreams();
     }
 
+    /** Returns whether the connection has too few stream ids left for further exchanges. */
+    boolean isUsedUp() {
+        return frames.isUsedUp();
+    }
+
     /** Returns the last id of the server's GOAWAY, if it has sent one. */
     OptionalInt lastStream() {
         return frames.lastStream();
@@ -114,9 +126,8 @@ final class Http2Connection extends ClientH2IOEventHandler {
         session.enqueue(command, priority);
     }
 
-    /** Resets a stream, if its response has not ended. */
+    /** Resets a stream, if it is still open. */
     void cancel(Http2Stream stream) {
-        stream.abort();
         cancelled.add(stream);
         session.setEvent(SelectionKey.OP_WRITE); // HttpCore 5.3 would not wake the I/O thread up.
     }
@@ -178,35 +189,35 @@ final class Http2Connection extends ClientH2IOEventHandler {
             CommandSupport.failCommands(session, new RequestNotExecutedException());
         }
         while (frames.isBetweenFrames(getEndpointDetails().getReceivedBytesCount())) {
-            OptionalInt refused = frames.pollRefused();
-            Http2Stream unwanted = refused.isPresent() ? null : cancelled.poll();
-            if (refused.isPresent()) {
-                ByteBuffer reset = frame(FrameType.RST_STREAM, refused.getAsInt(), Integer.BYTES);
-                super.inputReady(ready, reset.putInt(FrameConsts.HEAD_LEN, H2Error.REFUSED_STREAM.getCode()));
-            } else if (unwanted == null) {
+            OptionalInt abandoned = frames.pollAbandoned();
+            if (abandoned.isPresent()) {
+                forget(abandoned.getAsInt(), ready);
+            } else if (!cancelled.isEmpty()) {
+                reset(cancelled.remove().id(), ready);
+            } else if (frames.beginConfirmation()) {
+                send(output.createSettings(), ready);
+            } else {
                 return;
-            } else if (frames.removeUnanswered(unwanted.id())) {
-                if (unwanted.isAborted()) {
-                    super.inputReady(ready, frame(FrameType.DATA, unwanted.id(), 0));
-                } else {
-                    reset(unwanted.id(), ready);
-                }
             }
         }
     }
 
-    /**
-     * Resets a stream whose request has ended, because HttpCore 5.3 does not. The server confirms the settings after it
-     * has read the reset. From then on it sends nothing on this stream, and HttpCore can forget it.
-     */
+    /** Lets HttpCore fail the exchange of a stream as refused, unless it has ended, and forget the stream. */
+    private void forget(int stream, IOSession ready) throws IOException {
+        ByteBuffer reset = frame(FrameType.RST_STREAM, stream, Integer.BYTES);
+        super.inputReady(ready, reset.putInt(FrameConsts.HEAD_LEN, H2Error.REFUSED_STREAM.getCode()));
+    }
+
     private void reset(int stream, IOSession ready) throws IOException {
-        output.prepareReset(stream);
-        frames.refuseWhenConfirmed(stream);
-        ByteBuffer pings = ByteBuffer.allocate(Http2FrameFactory.FRAMES_OF_RESET * (FrameConsts.HEAD_LEN + Long.BYTES));
-        while (pings.hasRemaining()) {
-            pings.put(frame(FrameType.PING, 0, Long.BYTES));
+        if (frames.beginReset(stream)) {
+            send(output.createResetStream(stream, H2Error.CANCEL), ready);
         }
-        super.inputReady(ready, pings.flip());
+    }
+
+    /** Sends a frame in order with HttpCore's own. HttpCore has no method for that, but it responds to pings. */
+    private void send(RawFrame frame, IOSession ready) throws IOException {
+        output.replaceNextPingAck(frame);
+        super.inputReady(ready, frame(FrameType.PING, 0, Long.BYTES));
     }
 
     private static ByteBuffer frame(FrameType type, int stream, int length) {

@@ -97,6 +97,10 @@ final class Http2Connections {
         Shared(Http2Connection connection) {
             this.connection = connection;
         }
+
+        boolean hasRoom() {
+            return !connection.isUsedUp() && streams < connection.maxStreams();
+        }
     }
 
     private final int maxConnections;
@@ -140,14 +144,14 @@ final class Http2Connections {
         synchronized (this) {
             open.removeIf(shared -> !shared.connection.isUsable());
             for (Shared shared : open) {
-                while (!waiting.isEmpty() && shared.streams < shared.connection.maxStreams()) {
+                while (!waiting.isEmpty() && shared.hasRoom()) {
                     Lease exchange = waiting.remove();
                     shared.streams++;
                     Http2Stream stream = new Http2Stream(shared.connection, () -> release(shared));
                     served.add(() -> exchange.take(stream));
                 }
             }
-            if (!waiting.isEmpty() && opening == null && open.size() < maxConnections) {
+            if (!waiting.isEmpty() && opening == null && countNotUsedUp() < maxConnections) {
                 next = new Opening();
                 opening = next;
             }
@@ -156,6 +160,11 @@ final class Http2Connections {
         if (next != null) {
             opener.accept(next);
         }
+    }
+
+    /** A connection without stream ids may carry a watch for ever, so it must not count toward the limit. */
+    private long countNotUsedUp() {
+        return open.stream().filter(shared -> !shared.connection.isUsedUp()).count();
     }
 
     private void release(Shared shared) {

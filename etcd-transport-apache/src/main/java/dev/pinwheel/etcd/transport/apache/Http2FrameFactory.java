@@ -3,7 +3,6 @@ package dev.pinwheel.etcd.transport.apache;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Queue;
-import org.apache.hc.core5.http2.H2Error;
 import org.apache.hc.core5.http2.frame.DefaultFrameFactory;
 import org.apache.hc.core5.http2.frame.RawFrame;
 
@@ -12,17 +11,11 @@ import org.apache.hc.core5.http2.frame.RawFrame;
  * by the connection's I/O thread, as far as it has state.
  */
 final class Http2FrameFactory extends DefaultFrameFactory {
-    /** How many pings must be shown to HttpCore so that it sends the frames of {@link #prepareReset}. */
-    static final int FRAMES_OF_RESET = 2;
-
     private final Queue<RawFrame> prepared = new ArrayDeque<>();
 
-    /**
-     * Resets a stream instead of responding to the next ping, and sends empty settings instead of the response after.
-     */
-    void prepareReset(int stream) {
-        prepared.add(createResetStream(stream, H2Error.CANCEL));
-        prepared.add(createSettings());
+    /** Lets HttpCore send this frame instead of its response to the next ping. */
+    void replaceNextPingAck(RawFrame frame) {
+        prepared.add(frame);
     }
 
     @Override

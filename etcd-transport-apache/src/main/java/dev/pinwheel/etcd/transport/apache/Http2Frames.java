@@ -2,11 +2,9 @@ package dev.pinwheel.etcd.transport.apache;
 
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
-import java.util.HashSet;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.Queue;
-import java.util.Set;
 import org.apache.hc.core5.http.Header;
 import org.apache.hc.core5.http.HttpConnection;
 import org.apache.hc.core5.http2.H2Error;
@@ -20,19 +18,23 @@ import org.apache.hc.core5.http2.impl.nio.H2StreamListener;
 /**
  * Reads the frames of one connection, and corrects those that HttpCore would misunderstand. HttpCore shows each frame
  * to its listener before it acts on it, and both share the bytes. Used only by the connection's I/O thread, except
- * {@link #maxStreams} and {@link #lastStream}.
+ * {@link #maxStreams}, {@link #lastStream} and {@link #isUsedUp}.
  */
 final class Http2Frames implements H2StreamListener {
     static final int MAX_FRAME = 16 * 1024;
     private static final int SETTING = 6; // Two bytes for the name and four for the value.
 
-    private final Set<Integer> unanswered = new HashSet<>();
-    private final Queue<Integer> refused = new ArrayDeque<>();
-    private final Queue<Integer> unconfirmed = new ArrayDeque<>(List.of(0)); // HttpCore's own settings end no stream.
+    /** The ids end at 2^31, where HttpCore fails all exchanges. The margin is for streams that are already reserved. */
+    private static final int MAX_STREAM_ID = 2_000_000_000;
+
+    private final OpenStreams open = new OpenStreams();
+    private final UnconfirmedResets resets = new UnconfirmedResets();
+    private final Queue<Integer> abandoned = new ArrayDeque<>();
     private long bytes;
     private boolean isWithinHeaders;
     private int opened;
     private volatile int maxStreams;
+    private volatile boolean isUsedUp;
     private volatile OptionalInt lastStream = OptionalInt.empty();
 
     /** Returns how many streams the server allows at a time, or 0 as long as that is unknown. */
@@ -52,19 +54,40 @@ final class Http2Frames implements H2StreamListener {
         return stream;
     }
 
-    /** Forgets a stream. Returns whether its response had not ended yet. */
-    boolean removeUnanswered(int stream) {
-        return unanswered.remove(stream);
+    /** Returns whether the connection has too few stream ids left for further exchanges. */
+    boolean isUsedUp() {
+        return isUsedUp;
     }
 
-    /** Takes a stream for refused as soon as the server confirms the settings that are now being sent. */
-    void refuseWhenConfirmed(int stream) {
-        unconfirmed.add(stream);
+    /**
+     * Returns whether the next request has to wait until a stream has ended. HttpCore forgets the server's limit when
+     * further settings arrive without it. After GOAWAY, no request waits, because all of them fail.
+     */
+    boolean isAtStreamLimit() {
+        return lastStream.isEmpty() && maxStreams > 0 && open.count() >= maxStreams;
     }
 
-    /** Removes and returns a stream that the server has refused. */
-    OptionalInt pollRefused() {
-        Integer stream = refused.poll();
+    /** Returns whether a cancelled stream is still open. If so, the caller must reset it now. */
+    boolean beginReset(int stream) {
+        boolean isOpen = open.remove(stream);
+        if (isOpen) {
+            resets.add(stream);
+        }
+        return isOpen;
+    }
+
+    /** Returns whether resets wait for their confirmation. If so, the caller must send settings now. */
+    boolean beginConfirmation() {
+        boolean isNeeded = resets.needsSettings();
+        if (isNeeded) {
+            resets.onSettingsSent();
+        }
+        return isNeeded;
+    }
+
+    /** Removes and returns a stream for which HttpCore still waits, although the server will send nothing on it. */
+    OptionalInt pollAbandoned() {
+        Integer stream = abandoned.poll();
         return stream == null ? OptionalInt.empty() : OptionalInt.of(stream);
     }
 
@@ -78,7 +101,7 @@ final class Http2Frames implements H2StreamListener {
         bytes += FrameConsts.HEAD_LEN + frame.getLength();
         ByteBuffer payload = frame.getPayload();
         if (frame.isType(FrameType.SETTINGS) && frame.isFlagSet(FrameFlag.ACK)) {
-            readConfirmation();
+            abandoned.addAll(resets.onSettingsAck());
         } else if (frame.isType(FrameType.SETTINGS)) {
             readSettings(payload == null ? ByteBuffer.allocate(0) : payload);
         } else if (frame.isType(FrameType.GOAWAY) && payload != null) {
@@ -86,16 +109,10 @@ final class Http2Frames implements H2StreamListener {
         } else if (frame.isType(FrameType.HEADERS) || frame.isType(FrameType.CONTINUATION)) {
             isWithinHeaders = !frame.isFlagSet(FrameFlag.END_HEADERS);
         }
-        boolean isLast = frame.isFlagSet(FrameFlag.END_STREAM) || frame.isType(FrameType.RST_STREAM);
-        if (isLast) {
-            unanswered.remove(stream);
-        }
-    }
-
-    private void readConfirmation() {
-        Integer stream = unconfirmed.poll();
-        if (stream != null && stream > 0) {
-            refused.add(stream);
+        if (frame.isType(FrameType.RST_STREAM)) {
+            open.remove(stream);
+        } else if (frame.isFlagSet(FrameFlag.END_STREAM)) {
+            open.onResponseEnded(stream);
         }
     }
 
@@ -121,18 +138,25 @@ final class Http2Frames implements H2StreamListener {
     private void readGoAway(ByteBuffer payload) {
         int lastProcessed = payload.getInt(payload.position()) & Integer.MAX_VALUE;
         lastStream = OptionalInt.of(lastProcessed);
-        unanswered.stream().filter(stream -> stream > lastProcessed).forEach(refused::add);
+        abandoned.addAll(open.after(lastProcessed));
         payload.putInt(payload.position() + 4, H2Error.NO_ERROR.getCode());
     }
 
     @Override
     public void onHeaderOutput(HttpConnection connection, int stream, List<? extends Header> headers) {
         opened = stream;
-        unanswered.add(stream);
+        open.add(stream);
+        if (stream > MAX_STREAM_ID) {
+            isUsedUp = true;
+        }
     }
 
     @Override
-    public void onFrameOutput(HttpConnection connection, int stream, RawFrame frame) {}
+    public void onFrameOutput(HttpConnection connection, int stream, RawFrame frame) {
+        if (frame.isFlagSet(FrameFlag.END_STREAM)) {
+            open.onRequestEnded(stream);
+        }
+    }
 
     @Override
     public void onHeaderInput(HttpConnection connection, int stream, List<? extends Header> headers) {}

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.SelectionKey;
 import java.util.concurrent.locks.Lock;
+import java.util.function.BooleanSupplier;
 import javax.net.ssl.SSLContext;
 import org.apache.hc.core5.io.CloseMode;
 import org.apache.hc.core5.net.NamedEndpoint;
@@ -26,6 +27,7 @@ final class Http2Session extends ForwardingSession implements ProtocolIOSession 
     private static final int CAPACITY = 16 * 1024;
 
     private final ProtocolIOSession session;
+    private final BooleanSupplier isAtStreamLimit;
     private final Lock lock;
 
     // Guarded by the lock.
@@ -34,8 +36,14 @@ final class Http2Session extends ForwardingSession implements ProtocolIOSession 
     private boolean needsOutput; // HttpCore wants to continue with its output.
     private boolean isAwaited; // Another thread has asked for output since the beginning of the event.
 
-    Http2Session(ProtocolIOSession session) {
+    /**
+     * Wraps HttpCore's session.
+     *
+     * @param isAtStreamLimit whether requests have to stay in the queue; only the I/O thread asks it
+     */
+    Http2Session(ProtocolIOSession session, BooleanSupplier isAtStreamLimit) {
         super(session);
+        this.isAtStreamLimit = isAtStreamLimit;
         this.session = session;
         this.lock = session.getLock();
     }
@@ -134,6 +142,21 @@ final class Http2Session extends ForwardingSession implements ProtocolIOSession 
             } else {
                 session.clearEvent(event);
             }
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /**
+     * Returns the next request, unless it would exceed the server's limit of streams (T8.13). Outside an event,
+     * HttpCore only asks in order to fail the requests of a connection that has ended.
+     */
+    @Override
+    public @Nullable Command poll() {
+        lock.lock();
+        try {
+            boolean mustWait = Thread.currentThread().equals(handler) && isAtStreamLimit.getAsBoolean();
+            return mustWait ? null : session.poll();
         } finally {
             lock.unlock();
         }

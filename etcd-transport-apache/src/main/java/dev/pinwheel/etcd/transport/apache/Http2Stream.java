@@ -29,8 +29,6 @@ final class Http2Stream implements ManagedAsyncClientConnection, CancellableDepe
     private final AtomicBoolean isClosed = new AtomicBoolean();
     private volatile boolean isUsed;
     private volatile int id;
-    private volatile boolean isAborted;
-    private volatile @Nullable Cancellable exchange;
 
     /** Reserves a stream; it is opened with the request. */
     Http2Stream(Http2Connection connection, Runnable whenClosed) {
@@ -62,27 +60,13 @@ final class Http2Stream implements ManagedAsyncClientConnection, CancellableDepe
                 new RequestExecutionCommand(request.getExchangeHandler(), null, this, request.getContext()), priority);
     }
 
-    /** Called when the request's headers have been sent. */
+    /** Called when the request's headers have been sent. {@link Http2Connection} says why the argument is of no use. */
     @Override
-    public void setDependency(Cancellable started) {
+    public void setDependency(Cancellable nativeReset) {
         id = connection.takeOpened();
-        exchange = started;
         if (isClosed.get()) {
             connection.cancel(this);
         }
-    }
-
-    /** Asks HttpCore to reset the stream. */
-    void abort() {
-        Cancellable started = exchange;
-        if (started != null && started.cancel()) {
-            isAborted = true;
-        }
-    }
-
-    /** Returns whether HttpCore resets the stream. */
-    boolean isAborted() {
-        return isAborted;
     }
 
     @Override
@@ -94,9 +78,8 @@ final class Http2Stream implements ManagedAsyncClientConnection, CancellableDepe
     public boolean cancel() {
         boolean isFirst = isClosed.compareAndSet(false, true);
         if (isFirst) {
-            // First, because HttpCore 5.3 reports the end within cancel(), and then the next exchange may start.
             whenClosed.run();
-            if (exchange != null) {
+            if (id != 0) {
                 connection.cancel(this);
             }
         }

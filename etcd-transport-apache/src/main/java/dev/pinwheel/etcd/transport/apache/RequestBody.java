@@ -16,6 +16,7 @@ final class RequestBody implements AsyncEntityProducer {
     private final long length;
     private volatile boolean hasLastPart;
     private volatile boolean isSent;
+    private volatile boolean isStopped;
     private volatile boolean isIncomplete = true;
     private volatile @Nullable DataStreamChannel channel;
 
@@ -47,10 +48,9 @@ final class RequestBody implements AsyncEntityProducer {
         }
     }
 
-    /** Drops the parts that have not been sent, and ends the body. Only for the I/O thread. */
-    void end() {
-        unsent.clear();
-        send(new byte[0], true);
+    /** Sends nothing more, not even the end, because the stream is about to be reset or the connection to be closed. */
+    void stop() {
+        isStopped = true;
     }
 
     boolean isSent() {
@@ -66,11 +66,15 @@ final class RequestBody implements AsyncEntityProducer {
 
     @Override
     public int available() {
-        return unsent.isEmpty() && !hasLastPart ? 0 : 1;
+        boolean hasOutput = hasLastPart || !unsent.isEmpty();
+        return hasOutput && !isStopped ? 1 : 0;
     }
 
     @Override
     public void produce(DataStreamChannel to) throws IOException {
+        if (isStopped) {
+            return;
+        }
         channel = to; // Before it takes parts, because send() adds its part before it reads this field.
         boolean isLast = hasLastPart;
         for (ByteBuffer part = unsent.peek(); part != null; part = unsent.peek()) {

@@ -3,7 +3,9 @@ package dev.pinwheel.etcd.transport.apache;
 import dev.pinwheel.etcd.spi.HttpRequest;
 import dev.pinwheel.etcd.spi.Transport;
 import dev.pinwheel.etcd.spi.TransportConfig;
+import dev.pinwheel.etcd.tck.fixture.Fixture;
 import dev.pinwheel.etcd.tck.fixture.RecordingListener;
+import dev.pinwheel.etcd.tck.fixture.Timeouts;
 import java.time.Duration;
 import java.util.function.UnaryOperator;
 
@@ -17,6 +19,11 @@ final class Given {
     /** The connect timeout is longer than any wait, so it cannot hide a cancellation that has no effect. */
     static TransportConfig.Builder config() {
         return TransportConfig.builder().connectTimeout(LONG_TIMEOUT.multipliedBy(2));
+    }
+
+    /** Returns a fixture whose timeouts only a hang reaches. */
+    static Fixture fixture(ApacheTransportFactory factory) {
+        return new Fixture(factory, new Timeouts(3));
     }
 
     static Transport transport() {

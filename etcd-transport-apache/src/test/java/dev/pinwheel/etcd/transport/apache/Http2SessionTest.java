@@ -21,10 +21,12 @@ class Http2SessionTest {
     private int free = Integer.MAX_VALUE; // The bytes that the socket still takes.
     private int events;
 
-    private final Http2Session session = new Http2Session((ProtocolIOSession) Proxy.newProxyInstance(
-            getClass().getClassLoader(),
-            new Class<?>[] {ProtocolIOSession.class},
-            (proxy, method, arguments) -> answer(method, arguments)));
+    private final Http2Session session = new Http2Session(
+            (ProtocolIOSession) Proxy.newProxyInstance(
+                    getClass().getClassLoader(),
+                    new Class<?>[] {ProtocolIOSession.class},
+                    (proxy, method, arguments) -> answer(method, arguments)),
+            () -> false);
 
     private @Nullable Object answer(Method method, Object[] arguments) {
         return switch (method.getName()) {
