@@ -65,9 +65,11 @@ final class SocketTrackingConnector extends ClientConnector {
         }
     }
 
+    /** Behind a SOCKS proxy, Jetty passes null for the client's own TLS settings. */
     @Override
     public ClientConnectionFactory newSslClientConnectionFactory(
-            SslContextFactory.Client tls, ClientConnectionFactory encrypted) {
+            SslContextFactory.@Nullable Client given, ClientConnectionFactory encrypted) {
+        SslContextFactory.Client tls = given == null ? getSslContextFactory() : given;
         return new TlsConnectionFactory(tls, getByteBufferPool(), getExecutor(), encrypted, serverName);
     }
 }
