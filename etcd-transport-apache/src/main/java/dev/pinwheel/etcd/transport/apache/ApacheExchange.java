@@ -45,7 +45,7 @@ final class ApacheExchange implements SerialExchange.Stack, AsyncResponseConsume
     private final AtomicReference<Phase> phase = new AtomicReference<>(Phase.PREPARED);
     private volatile @Nullable AsyncExecRuntime runtime;
     private volatile boolean hasConnected;
-    private volatile @Nullable Http2Stream stream; // Null for HTTP/1.1.
+    private volatile @Nullable Http2Stream stream; // Null for HTTP/1.1, and with a customizer's pool.
     private volatile boolean hasHead;
     private volatile boolean complete;
 
@@ -142,21 +142,38 @@ final class ApacheExchange implements SerialExchange.Stack, AsyncResponseConsume
         return phase.get() == Phase.PREPARED && !hasConnected && started != null && started.isEndpointAcquired();
     }
 
-    /** Called before the first byte can be sent; throws if the exchange of this context has ended (T5.3). */
+    /**
+     * Called before the first byte can be sent, also on the connections of a customizer's pool. Throws if the request
+     * of this context must not be sent.
+     */
     static void sending(HttpContext context) throws IOException {
         ApacheExchange exchange = of(context);
-        if (exchange != null && !exchange.phase.compareAndSet(Phase.PREPARED, Phase.MAYBE_SENT)) {
-            throw new IOException("the exchange was ended before its request was sent");
+        if (exchange != null && exchange.stream == null) { // Otherwise sendingOverHttp2() has decided.
+            exchange.markSent();
         }
     }
 
-    /** As {@link #sending}, for a request that may still wait in the queue of an HTTP/2 connection. */
+    /**
+     * As {@link #sending}, for a request that may still wait in the queue of one of our HTTP/2 connections. Once it has
+     * left that queue, an exception would end the shared connection.
+     */
     static void sendingOverHttp2(HttpContext context, Http2Stream stream) throws IOException {
         ApacheExchange exchange = of(context);
         if (exchange != null) {
-            exchange.stream = stream;
+            exchange.markSent();
+            exchange.stream = stream; // Only the first stream can prove that the request was not processed.
         }
-        sending(context);
+    }
+
+    /** Lets the request be sent once (T6.1), unless the exchange has ended (T5.3). */
+    private void markSent() throws IOException {
+        Phase before = phase.compareAndExchange(Phase.PREPARED, Phase.MAYBE_SENT);
+        if (before == Phase.NEVER_SENT) {
+            throw Failures.endedBeforeSending();
+        }
+        if (before == Phase.MAYBE_SENT) {
+            throw Failures.secondSending();
+        }
     }
 
     @Override

@@ -56,6 +56,11 @@ public final class ApacheTransportFactory implements TransportFactory {
      * customizer changes. The builder's settings for HTTP/1.1 messages, such as limits and the reuse strategy, have no
      * effect. Several customizers run in the order in which they were added.
      *
+     * <p>It is safe to set a connection manager, or for the v2 API an HTTP proxy, and to add interceptors that observe
+     * or add headers. The strategies for retries and redirects have no effect. An interceptor can retry only as long as
+     * nothing was sent; after that the transport refuses the repetition, and the outcome of a write is unknown. It is
+     * not safe to replace a request's context or its response, or to send the request with another client.
+     *
      * <p>With a customizer's own proxy or resolver, the client can no longer choose among the addresses of a name. With
      * a customizer's connection manager, HttpClient does not close the connections that the client has replaced.
      *
@@ -68,6 +73,9 @@ public final class ApacheTransportFactory implements TransportFactory {
     /**
      * Does the same as {@link #customize} for the classic client, which runs blocking calls unless
      * {@link TransportConfig#maxConnectionsPerEndpoint()} sets a limit.
+     *
+     * <p>The same settings are safe. If the customizer enables authentication and provides credentials, the classic
+     * client may also repeat a request after status 401 or 407, because the server has not processed it then.
      *
      * @param customizer changes the builder; called once for each transport, on the thread that calls {@link #create}
      */

@@ -10,12 +10,15 @@ import dev.pinwheel.etcd.spi.support.SerialExchange;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
+import org.apache.hc.client5.http.classic.ExecChain;
 import org.apache.hc.client5.http.impl.classic.CloseableHttpClient;
 import org.apache.hc.client5.http.protocol.HttpClientContext;
 import org.apache.hc.core5.concurrent.Cancellable;
+import org.apache.hc.core5.http.ClassicHttpRequest;
 import org.apache.hc.core5.http.ClassicHttpResponse;
 import org.apache.hc.core5.http.HttpEntity;
 import org.apache.hc.core5.http.HttpException;
+import org.apache.hc.core5.http.HttpStatus;
 import org.apache.hc.core5.http.protocol.HttpContext;
 import org.jspecify.annotations.Nullable;
 
@@ -31,6 +34,7 @@ final class CallerExchange implements SerialExchange.Stack {
 
     // Used only by the caller's thread.
     private boolean maybeSent;
+    private boolean isChallenged; // The response to the last request has asked for credentials.
     private boolean over;
     private @Nullable ClassicHttpResponse response;
     private InputStream body = InputStream.nullInputStream();
@@ -92,12 +96,24 @@ final class CallerExchange implements SerialExchange.Stack {
         exchange.headers(head);
     }
 
-    /** Called before the first byte can be sent; throws if the exchange has ended (T5.3). */
-    void sending() throws IOException {
+    /**
+     * Sends the request on the connection that HttpClient has opened. Throws if the exchange has ended (T5.3), or if
+     * the server may have processed the request already (T6.1).
+     */
+    ClassicHttpResponse transmit(ClassicHttpRequest request, ExecChain.Scope scope, ExecChain chain)
+            throws IOException, HttpException {
         if (steps.isCancelled()) {
-            throw new IOException("the exchange was ended before its request was sent");
+            throw Failures.endedBeforeSending();
+        }
+        if (maybeSent && !isChallenged) {
+            throw Failures.secondSending();
         }
         maybeSent = true;
+        isChallenged = false;
+        ClassicHttpResponse received = chain.proceed(request, scope);
+        isChallenged = received.getCode() == HttpStatus.SC_UNAUTHORIZED
+                || received.getCode() == HttpStatus.SC_PROXY_AUTHENTICATION_REQUIRED;
+        return received;
     }
 
     @Override

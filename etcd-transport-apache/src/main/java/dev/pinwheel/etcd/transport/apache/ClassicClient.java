@@ -41,14 +41,12 @@ final class ClassicClient {
                 .disableAuthCaching()
                 .disableContentCompression()
                 .disableConnectionState();
+        customizer.accept(builder);
+        // It is added last, so that no interceptor of a customizer comes between it and the connection.
         builder.addExecInterceptorBefore(ChainElement.MAIN_TRANSPORT.name(), "sending", (request, scope, chain) -> {
             CallerExchange exchange = CallerExchange.of(scope.clientContext);
-            if (exchange != null) {
-                exchange.sending();
-            }
-            return chain.proceed(request, scope);
+            return exchange == null ? chain.proceed(request, scope) : exchange.transmit(request, scope, chain);
         });
-        customizer.accept(builder);
         return builder.build();
     }
 

@@ -24,6 +24,17 @@ import org.apache.hc.core5.http2.H2StreamResetException;
  */
 record Failures(URI asked) {
 
+    /** Returns the exception that keeps HttpClient from sending the request of an exchange that has ended. */
+    static IOException endedBeforeSending() {
+        return new IOException("the exchange was ended before its request was sent");
+    }
+
+    /** Returns the exception that keeps HttpClient from sending a request again. */
+    static IOException secondSending() {
+        return new IOException(
+                "a customizer tried to repeat the request, which the server may have processed; remove its retries");
+    }
+
     /** Describes why HttpClient did not accept a request. */
     TransportException unsendable(Throwable refused) {
         return TransportFailures.notAccepted(asked, refused);

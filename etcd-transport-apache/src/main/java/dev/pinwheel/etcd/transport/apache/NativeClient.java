@@ -59,9 +59,7 @@ final class NativeClient {
             ApacheExchange exchange = ApacheExchange.of(scope.clientContext);
             chain.proceed(request, body, exchange == null ? scope : exchange.running(scope), callback);
         });
-        if (config.http2() == Http2.OFF) { // An exception at this point would end a shared connection.
-            builder.addRequestInterceptorLast((request, entity, context) -> ApacheExchange.sending(context));
-        }
+        builder.addRequestInterceptorLast((request, entity, context) -> ApacheExchange.sending(context));
         customizer.accept(builder);
         CloseableHttpAsyncClient client = builder.build();
         client.start();

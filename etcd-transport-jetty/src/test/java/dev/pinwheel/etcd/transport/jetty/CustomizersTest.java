@@ -1,0 +1,91 @@
+package dev.pinwheel.etcd.transport.jetty;
+
+import static dev.pinwheel.etcd.tck.fixture.Requests.put;
+import static dev.pinwheel.etcd.tck.server.Scripts.responseHead;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pinwheel.etcd.spi.Http2;
+import dev.pinwheel.etcd.spi.Transport;
+import dev.pinwheel.etcd.spi.TransportException;
+import dev.pinwheel.etcd.tck.fixture.Fixture;
+import dev.pinwheel.etcd.tck.server.RawServer;
+import dev.pinwheel.etcd.tck.server.ReceivedRequest;
+import dev.pinwheel.etcd.tck.server.Script;
+import dev.pinwheel.etcd.tck.server.Scripts;
+import java.util.List;
+import java.util.function.Consumer;
+import org.eclipse.jetty.client.Authentication;
+import org.eclipse.jetty.client.BasicAuthentication;
+import org.eclipse.jetty.client.ConnectionPool;
+import org.eclipse.jetty.client.DuplexConnectionPool;
+import org.eclipse.jetty.client.HttpClient;
+import org.eclipse.jetty.client.MultiplexConnectionPool;
+import org.eclipse.jetty.client.RoundRobinConnectionPool;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** With the usual customizers, a request is sent once, and "not sent" is true (T5.3, T6.1). */
+class CustomizersTest {
+    private static final List<ConnectionPool.Factory> POOLS = List.of(
+            destination -> new DuplexConnectionPool(destination, 1),
+            destination -> new MultiplexConnectionPool(destination, 1, 100),
+            destination -> new RoundRobinConnectionPool(destination, 1));
+
+    @AutoClose
+    private final Fixture fixture = Given.fixture();
+
+    @ParameterizedTest
+    @EnumSource(names = {"OFF", "PRIOR_KNOWLEDGE"})
+    void ownPool_lostResponse_mayHaveBeenSent(Http2 mode) throws Exception {
+        for (ConnectionPool.Factory pool : POOLS) {
+            RawServer server = serve(mode, Scripts.warmThen(connection -> {}));
+            Transport transport =
+                    transport(mode, client -> client.getHttpClientTransport().setConnectionPoolFactory(pool));
+            fixture.execute(transport, put(server.uri("/warm"), "x")).awaitBody("warm");
+
+            TransportException failure =
+                    fixture.execute(transport, put(server.uri("/lost"), "x")).awaitFailure();
+
+            assertThat(server.requests()).extracting(ReceivedRequest::target).containsExactly("/warm", "/lost");
+            assertThat(failure.provesUnprocessed())
+                    .as("unprocessed: %s", failure)
+                    .isFalse();
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"OFF, 307", "OFF, 401", "PRIOR_KNOWLEDGE, 307", "PRIOR_KNOWLEDGE, 401"})
+    void redirectsAndCredentials_sendNoSecondRequest(Http2 mode, int status) throws Exception {
+        RawServer server = serve(
+                mode,
+                Scripts.answering(responseHead(
+                        status + " Status",
+                        "Location: /other",
+                        "WWW-Authenticate: Basic realm=\"r\"",
+                        "Content-Length: 0")));
+        Transport transport = transport(mode, client -> {
+            client.setFollowRedirects(true);
+            client.getAuthenticationStore()
+                    .addAuthentication(
+                            new BasicAuthentication(server.uri(""), Authentication.ANY_REALM, "user", "password"));
+        });
+
+        assertThat(fixture.execute(transport, put(server.uri("/"), "x"))
+                        .awaitHead()
+                        .status())
+                .isEqualTo(status);
+        assertThat(server.requests()).hasSize(1);
+    }
+
+    private RawServer serve(Http2 mode, Script script) {
+        return fixture.closing(RawServer.plain(script, mode != Http2.OFF));
+    }
+
+    private Transport transport(Http2 mode, Consumer<HttpClient> customizer) {
+        return fixture.closing(new JettyTransportFactory()
+                .customize(customizer)
+                .create(Given.config().http2(mode).build()));
+    }
+}
