@@ -18,8 +18,8 @@ import org.eclipse.jetty.client.HttpClient;
  * the other, each with the full connect timeout.
  *
  * <p>Creating a transport limits Jetty's loggers to INFO in the whole JVM, because below that they show passwords and
- * stored values. To see more, set their levels again afterwards. A single class's logger that has a level of its own
- * keeps it.
+ * stored values. If that overrides DEBUG, the transport logs a warning. To see more, set their levels again afterwards.
+ * A single class's logger that has a level of its own keeps it.
  *
  * <p>Runs on Jetty 12.1, and needs 12.1.14 for HTTP/2. To choose the version, import {@code jetty-bom} in the
  * application's build, so that all of Jetty's artifacts have the same.

@@ -18,20 +18,30 @@ final class QuietLoggers {
 
     private final List<Object> limited = new ArrayList<>();
 
+    /** Limits the loggers. Only the first transport reports that, because the next one finds them at INFO. */
     QuietLoggers() {
+        List<String> overridden = new ArrayList<>();
         for (String name : NAMES) {
             Logger logger = LoggerFactory.getLogger(name);
+            boolean wasDebugEnabled = logger.isDebugEnabled();
             if (logger.isInfoEnabled()) {
                 limit(logger, name);
             }
             if (logger.isDebugEnabled()) {
-                System.getLogger(QuietLoggers.class.getName())
-                        .log(
-                                System.Logger.Level.WARNING,
-                                "The logger {0} shows passwords and stored values. Set its level to INFO.",
-                                name);
+                warn("The logger " + name + " shows passwords and stored values. Set its level to INFO.");
+            } else if (wasDebugEnabled) {
+                overridden.add(name);
             }
         }
+        if (!overridden.isEmpty()) {
+            warn("Limited the loggers " + String.join(", ", overridden)
+                    + " to INFO in the whole JVM, because at DEBUG they show passwords and stored values."
+                    + " To see more, set their levels again after the client is built.");
+        }
+    }
+
+    private static void warn(String message) {
+        System.getLogger(QuietLoggers.class.getName()).log(System.Logger.Level.WARNING, message);
     }
 
     private void limit(Logger logger, String name) {
