@@ -129,7 +129,7 @@ final class Http2Connection extends ClientH2IOEventHandler {
     /** Resets a stream, if it is still open. */
     void cancel(Http2Stream stream) {
         cancelled.add(stream);
-        session.setEvent(SelectionKey.OP_WRITE); // HttpCore 5.3 would not wake the I/O thread up.
+        session.setEvent(SelectionKey.OP_WRITE); // Wakes the I/O thread up.
     }
 
     @Override

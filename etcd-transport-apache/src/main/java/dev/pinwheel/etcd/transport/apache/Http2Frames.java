@@ -125,7 +125,7 @@ final class Http2Frames implements H2StreamListener {
                 streams = value < 0 ? Integer.MAX_VALUE : Math.max(1, value);
                 payload.putInt(at + 2, streams); // HttpCore reads etcd's 2^32-1 as -1, and fails.
             } else if (name == H2Param.MAX_FRAME_SIZE.getCode()) {
-                payload.putInt(at + 2, MAX_FRAME); // HttpCore allocates a buffer of this size; etcd allows 1 MiB.
+                payload.putInt(at + 2, MAX_FRAME); // HttpCore would build frames that overflow its own buffer.
             }
         }
         maxStreams = streams;

@@ -25,13 +25,15 @@ final class HttpClientVersion {
         });
     }
 
-    /** Disables what HttpClient 5.6 has added to the asynchronous client, and what would change requests (T6.2). */
-    static void disableNewFeatures(HttpAsyncClientBuilder builder) {
+    /**
+     * Keeps the asynchronous client of HttpClient 5.6 from decoding bodies, whatever a customizer's defaults are
+     * (T3.7).
+     */
+    static void disableContentCompression(HttpAsyncClientBuilder builder) {
         try {
             builder.disableContentCompression();
-            builder.disableRequestPriority();
         } catch (NoSuchMethodError missing) {
-            // HttpClient 5.5 has neither.
+            // HttpClient 5.5 does not decode them.
         }
     }
 }

@@ -51,7 +51,7 @@ final class NativeClient {
                 .disableCookieManagement()
                 .disableAuthCaching()
                 .disableConnectionState(); // Otherwise no connection with a client certificate is reused (T6.4).
-        HttpClientVersion.disableNewFeatures(builder);
+        HttpClientVersion.disableContentCompression(builder);
         if (config.http2() == Http2.OFF) {
             builder.addExecInterceptorFirst("unsent", new UnsentRequests());
         }

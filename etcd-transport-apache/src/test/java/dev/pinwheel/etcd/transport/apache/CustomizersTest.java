@@ -2,6 +2,7 @@ package dev.pinwheel.etcd.transport.apache;
 
 import static dev.pinwheel.etcd.tck.fixture.Requests.put;
 import static dev.pinwheel.etcd.tck.fixture.Requests.request;
+import static dev.pinwheel.etcd.tck.server.Scripts.answering;
 import static dev.pinwheel.etcd.tck.server.Scripts.ok;
 import static dev.pinwheel.etcd.tck.server.Scripts.responseHead;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -15,6 +16,8 @@ import dev.pinwheel.etcd.tck.fixture.RecordingListener;
 import dev.pinwheel.etcd.tck.server.Http2Peer;
 import dev.pinwheel.etcd.tck.server.RawServer;
 import dev.pinwheel.etcd.tck.server.Script;
+import dev.pinwheel.etcd.tck.server.Scripts;
+import dev.pinwheel.etcd.tck.server.ServerConnection;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -28,12 +31,14 @@ import org.apache.hc.client5.http.impl.DefaultRedirectStrategy;
 import org.apache.hc.client5.http.impl.async.AsyncHttpRequestRetryExec;
 import org.apache.hc.client5.http.impl.auth.CredentialsProviderBuilder;
 import org.apache.hc.client5.http.impl.classic.HttpRequestRetryExec;
+import org.apache.hc.client5.http.impl.io.PoolingHttpClientConnectionManager;
 import org.apache.hc.client5.http.impl.io.PoolingHttpClientConnectionManagerBuilder;
 import org.apache.hc.client5.http.impl.nio.PoolingAsyncClientConnectionManagerBuilder;
 import org.apache.hc.core5.http.HttpHost;
 import org.apache.hc.core5.http2.HttpVersionPolicy;
 import org.apache.hc.core5.util.TimeValue;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -149,6 +154,53 @@ class CustomizersTest {
                                 .build()));
 
         send(factory, Client.CLASSIC, put(server.uri("/"), "x")).awaitBody("x");
+    }
+
+    @Test
+    void defaultRequestConfig_decodesNoBody() throws Exception {
+        // T3.7
+        RawServer server =
+                fixture.plain(answering(responseHead("200 OK", "Content-Encoding: gzip", "Content-Length: 1") + "x"));
+        ApacheTransportFactory factory =
+                PLAIN.customize(builder -> builder.setDefaultRequestConfig(RequestConfig.DEFAULT));
+
+        send(factory, Client.ASYNC_HTTP1, put(server.uri("/"), "x")).awaitBody("x");
+    }
+
+    @Test
+    void withoutHardCancellation_cancelClosesConnection() throws Exception {
+        // T4.3
+        RawServer server = fixture.plain(Scripts.silent());
+        RequestConfig soft =
+                RequestConfig.custom().setHardCancellationEnabled(false).build();
+        ApacheTransportFactory factory = PLAIN.customize(builder -> builder.setDefaultRequestConfig(soft));
+        RecordingListener call = send(factory, Client.ASYNC_HTTP1, put(server.uri("/"), "x"));
+        fixture.timeouts().await(() -> server.hasSeen("/"), "the server has the request");
+
+        call.cancel();
+
+        fixture.timeouts().await(server.ended(), "the client closes the connection");
+    }
+
+    @Test
+    void ownClassicPool_withoutFreeConnection_letsCallWait() throws Exception {
+        RawServer server = fixture.plain(Scripts.warmThen(ServerConnection::stall));
+        PoolingHttpClientConnectionManager pool = PoolingHttpClientConnectionManagerBuilder.create()
+                .setMaxConnPerRoute(1)
+                .build();
+        Transport transport = fixture.closing(Given.transport(
+                PLAIN.customizeClassic(builder -> builder.setConnectionManager(pool)), options -> options));
+        RecordingListener first = fixture.executeOnCaller(transport, put(server.uri("/silent"), "x"));
+        fixture.timeouts().await(() -> server.hasSeen("/silent"), "the first call has the connection");
+        RecordingListener second = fixture.executeOnCaller(transport, put(server.uri("/warm"), "x"));
+        fixture.timeouts()
+                .await(
+                        () -> pool.getTotalStats().getPending() > 0 || second.isEnded(),
+                        "the second call waits or fails");
+
+        first.cancel();
+
+        second.awaitBody("warm");
     }
 
     private void assertSentOnce(RecordingListener call) throws InterruptedException {

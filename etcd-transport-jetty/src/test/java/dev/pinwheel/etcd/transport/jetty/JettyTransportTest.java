@@ -18,6 +18,7 @@ import dev.pinwheel.etcd.tck.fixture.RecordingListener;
 import dev.pinwheel.etcd.tck.fixture.Signal;
 import dev.pinwheel.etcd.tck.fixture.Timeouts;
 import dev.pinwheel.etcd.tck.server.RawServer;
+import dev.pinwheel.etcd.tck.server.Scripts;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.time.Duration;
@@ -26,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.ServiceLoader;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.locks.LockSupport;
@@ -33,6 +35,8 @@ import javax.net.ssl.SSLEngine;
 import org.eclipse.jetty.client.AbstractConnectionPool;
 import org.eclipse.jetty.client.ConnectionPool;
 import org.eclipse.jetty.client.HttpClient;
+import org.eclipse.jetty.client.Response;
+import org.eclipse.jetty.client.transport.HttpRequest;
 import org.eclipse.jetty.util.Promise;
 import org.eclipse.jetty.util.SocketAddressResolver;
 import org.eclipse.jetty.util.ssl.SslContextFactory;
@@ -88,6 +92,25 @@ class JettyTransportTest {
                 .getConnectionPool();
         transport.close();
         assertThat(((AbstractConnectionPool) pool).getMaxUsage()).isBetween(1, 1 << 30);
+    }
+
+    @Test
+    void openResponse_keepsNoHeadersInJetty() throws Exception {
+        // W10
+        CompletableFuture<HttpRequest> sent = new CompletableFuture<>();
+        JettyTransportFactory factory = new JettyTransportFactory()
+                .customize(client ->
+                        client.getRequestListeners().addBeginListener(request -> sent.complete((HttpRequest) request)));
+        try (Fixture fixture = Given.fixture(factory)) {
+            RawServer server = fixture.plain(Scripts.answeringAndStalling(
+                    Scripts.responseHead("200 OK", "X-Etcd-Index: 1", "Transfer-Encoding: chunked")));
+
+            fixture.get(server).awaitHead();
+
+            Response response =
+                    sent.join().getConversation().getExchanges().getLast().getResponse();
+            assertThat(response.getHeaders().getFieldNamesCollection()).containsExactly("Transfer-Encoding");
+        }
     }
 
     @Test

@@ -7,12 +7,17 @@ import static dev.pinwheel.etcd.tck.server.Scripts.ok;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pinwheel.etcd.spi.Headers;
+import dev.pinwheel.etcd.spi.HttpRequest;
+import dev.pinwheel.etcd.spi.Route;
 import dev.pinwheel.etcd.spi.Transport;
 import dev.pinwheel.etcd.tck.server.RawServer;
 import dev.pinwheel.etcd.tck.server.ReceivedRequest;
+import java.net.InetAddress;
+import java.net.URI;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** Jetty sends requests more exactly than rules T6 require. */
+/** What Jetty sends, and on which connection, as far as the certification suite does not check it. */
 class WireTest {
 
     @Test
@@ -25,6 +30,33 @@ class WireTest {
             assertThat(server.requests())
                     .containsExactly(new ReceivedRequest(
                             "GET " + target + " HTTP/1.1", Headers.of("Host", server.authority()), ""));
+        }
+    }
+
+    @Test
+    void hostWithUnderscore_isSentVerbatim() throws Exception {
+        // T6.2
+        try (RawServer server = RawServer.plain(answering(ok("")));
+                Transport transport = Given.transport()) {
+            String authority = "etcd_1.test:" + server.uri("/").getPort();
+            HttpRequest request = HttpRequest.builder("GET", URI.create("http://" + authority + "/"))
+                    .route(new Route(Optional.of(InetAddress.getLoopbackAddress()), 0))
+                    .build();
+            Given.execute(transport, request).awaitBody();
+            assertThat(server.requests())
+                    .containsExactly(new ReceivedRequest("GET / HTTP/1.1", Headers.of("Host", authority), ""));
+        }
+    }
+
+    /** The certification suite sends whole surplus responses, which Jetty drops without harm. */
+    @Test
+    void bytesAfterAResponse_preventReuse() throws Exception {
+        // T4.5
+        try (RawServer server = RawServer.plain(answering(ok("x") + "HTTP/1.1 2"));
+                Transport transport = Given.transport()) {
+            Given.execute(transport, get(server.uri("/"))).awaitBody("x");
+            Given.execute(transport, get(server.uri("/"))).awaitBody("x");
+            assertThat(server.accepted().availablePermits()).as("connections").isEqualTo(2);
         }
     }
 
