@@ -134,12 +134,18 @@ class FailoverPolicyTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"READ, false, 2000", "READ, true, 4000", "EXACTLY_ONCE, false, 4000"})
-    void overtakenRequest_isLost_untilFiveSeconds(CallKind kind, boolean isLogin, int from) {
-        assertThat(times().filter(time -> FailoverPolicy.isLost(kind, isLogin, nanos(time)))
+    @CsvSource({"READ, 2000", "EXACTLY_ONCE, 4000"})
+    void overtakenRequest_isLost_untilFiveSeconds(CallKind kind, int from) {
+        assertThat(times().filter(time -> FailoverPolicy.isLost(kind, false, nanos(time)))
                         .summaryStatistics())
                 .returns(from, all -> all.getMin())
                 .returns(4_999, all -> all.getMax());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"3999, false", "4000, true", "30000, true"})
+    void overtakenLogin_isLost_fromFourSecondsOn(int waited, boolean isLost) {
+        assertThat(FailoverPolicy.isLost(CallKind.READ, true, nanos(waited))).isEqualTo(isLost);
     }
 
     @ParameterizedTest
