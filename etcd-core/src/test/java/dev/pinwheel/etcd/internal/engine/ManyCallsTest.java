@@ -106,6 +106,7 @@ class ManyCallsTest {
             settle();
             assertThat(first).isNotDone();
             assertThat(script.hosts()).containsExactly("a");
+            assertThat(script.executed()).isEqualTo(1);
         }
     }
 
