@@ -90,7 +90,7 @@ public final class Engine implements AutoCloseable {
                 new ClusterIdentity(environment),
                 new HighestRevision(protocol, settings),
                 new CallLimit(settings.maxCalls()),
-                new Overload(),
+                new Overload(environment.nanoTime()),
                 new Readiness(environment),
                 new WriteGate(),
                 new FirstResponse(settings.runtime()),

@@ -5,17 +5,40 @@ import dev.pinwheel.etcd.internal.runtime.Timer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the queues of an overloaded client from sending each call too late. <b>Once a call that was sent in the second
- * half of its deadline has missed it, queued calls are sent only in their first half</b> (F22).
+ * Keeps the queues of an overloaded client from sending each call too late (F22). <b>The client is overloaded once a
+ * call that was sent in the second half of its deadline has missed it. A queued call is then held back if it is in its
+ * second half, too, and has no time left for three responses.</b> It leaves its place to the next call, and fails
+ * unsent at its deadline. The overload is over when no call was held back for a whole deadline.
+ *
+ * <p>The {@link ResponseTime} comes from the last seconds, and a stall does not count. So no call is held back when
+ * etcd is quick again. A call that misses its deadline while its member answers others counts as a response that took
+ * the whole deadline, because calls that are all sent too late have no responses to measure.
  *
  * <p>Without this rule, a queue grows until each call is sent just before its deadline. Then every write ends in doubt,
- * although etcd applies it. A call that is held back leaves its place to the next one, and fails unsent at its
- * deadline. The overload is over when no call was held back for a whole deadline.
+ * although etcd applies it.
  *
- * <p>The queues for permits, for guards and of joined calls all ask this object. Thread-safe.
+ * <p>The queues for permits, for guards, for grants and of joined calls all ask this object. Thread-safe.
  */
 public final class Overload {
+    /** Leaves room for a response that is slower than usual, and for a write that needs several requests. */
+    private static final int RESPONSES = 3;
+
+    private final ResponseTime responseTime;
     private volatile @Nullable Deadline end;
+
+    Overload(long now) {
+        this.responseTime = new ResponseTime(now);
+    }
+
+    /** An attempt that was sent at this time has its response now. */
+    void answered(long sentAt, long now) {
+        responseTime.add(now - sentAt, now);
+    }
+
+    /** A call has no response at its deadline, although its member answers other requests. */
+    void tooSlowFor(Deadline deadline) {
+        responseTime.add(Timer.nanos(deadline.allowed()), deadline.runtime().nanoTime());
+    }
 
     /** A call that was sent at this time has no response at its deadline. */
     public void missed(Deadline deadline, long sentAt) {
@@ -26,8 +49,9 @@ public final class Overload {
 
     /** Returns whether a call that has reached the front of its queue has to stay unsent. */
     public boolean holdsBack(Deadline deadline) {
-        boolean isHeldBack =
-                isOn() && isInSecondHalf(deadline, deadline.runtime().nanoTime());
+        boolean isHeldBack = isOn()
+                && isInSecondHalf(deadline, deadline.runtime().nanoTime())
+                && Timer.nanos(deadline.left()) / RESPONSES < responseTime.estimate();
         if (isHeldBack) {
             lastFor(deadline);
         }

@@ -21,6 +21,7 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** More puts come than a healthy member can answer, so one of the client's three queues grows (F22). */
@@ -53,6 +54,80 @@ class OverloadTest {
                 ONE,
                 world -> assertSteadyRate(
                         world, connect(world, 1_000).async().kv().joined(), 20, 4));
+    }
+
+    @ParameterizedTest // F22.3
+    @CsvSource({"0, 250", "5, 250", "0, 0"})
+    void plainPuts_afterEtcdHasTurnedSlow_succeedAgain(int stallSeconds, int probeAfter) {
+        World.run(ONE, world -> {
+            EtcdClient client = world.client("client", builder -> builder.deadline(ofMillis(700))
+                    .maxConcurrentCalls(4)
+                    .livenessProbeAfter(ofMillis(probeAfter)));
+            AsyncKv kv = client.async().kv();
+            offer(world, kv, 80, 1, ofSeconds(3));
+            world.cluster().freeze(0);
+            offer(world, kv, 80, 1, ofSeconds(stallSeconds));
+            world.network().slowDown(RESPONSE_TIME);
+            world.cluster().thaw(0);
+            offer(world, kv, 80, 1, ofSeconds(8));
+
+            offer(world, kv, 80, 1, ofSeconds(2), this::count);
+            offer(world, kv, 80, 1, ofSeconds(1));
+
+            assertThat(succeeded).isGreaterThanOrEqualTo(32);
+            assertThat(failures).extracting(EtcdException::outcome).containsOnly(Outcome.NOT_APPLIED);
+        });
+    }
+
+    @Test
+    void queuedPuts_afterALongStall_areSent() {
+        World.run(ONE, world -> {
+            EtcdClient client = world.client("client", builder -> builder.maxConcurrentCalls(100));
+            AsyncKv kv = client.async().kv();
+            offer(world, kv, 40, 1, ofSeconds(3));
+            world.cluster().freeze(0);
+            offer(world, kv, 40, 1, ofMillis(5_500));
+
+            offer(world, kv, 40, 1, ofMillis(9_500), this::count);
+            world.cluster().thaw(0);
+            world.sleep(ofSeconds(10));
+
+            assertThat(failures).isEmpty();
+            assertThat(succeeded).isEqualTo(380);
+        });
+    }
+
+    @Test
+    void calls_besideABulkJob_succeedAgainAfterAStall() {
+        World.run(ONE, world -> {
+            EtcdClient client = connect(world, 4);
+            AsyncKv bulk = client.withDeadline(ofSeconds(10)).async().kv();
+            AsyncKv hurried = client.withDeadline(ofSeconds(3)).async().kv();
+            IntStream.range(0, 35).forEach(i -> putAgainAndAgain(bulk));
+            putFiveASecond(world, hurried, 5, put -> {});
+            world.cluster().freeze(0);
+            putFiveASecond(world, hurried, 2, put -> {});
+            world.cluster().thaw(0);
+            putFiveASecond(world, hurried, 6, put -> {});
+
+            putFiveASecond(world, hurried, 4, this::count);
+            putFiveASecond(world, hurried, 3, put -> {});
+
+            assertThat(failures).isEmpty();
+            assertThat(succeeded).isEqualTo(20);
+        });
+    }
+
+    private static void putAgainAndAgain(AsyncKv kv) {
+        CompletableFuture<Void> unused = kv.put("bulk", "value").thenRun(() -> putAgainAndAgain(kv));
+    }
+
+    private static void putFiveASecond(
+            World world, AsyncKv kv, int seconds, Consumer<CompletableFuture<Put.Result>> started) {
+        for (int i = 0; i < 5 * seconds; i++) {
+            started.accept(kv.put("key", "value"));
+            world.sleep(ofMillis(200));
+        }
     }
 
     @Test
