@@ -1,22 +1,29 @@
 package dev.pinwheel.etcd.tests.scenarios.failover;
 
+import static dev.pinwheel.etcd.tests.scenarios.Timing.assertTakes;
+import static dev.pinwheel.etcd.tests.scenarios.Timing.hitNext;
 import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pinwheel.etcd.EtcdException;
+import dev.pinwheel.etcd.tests.simulation.world.Mishap;
 import dev.pinwheel.etcd.tests.simulation.world.World;
 import dev.pinwheel.etcd.tests.simulation.world.WorldOptions;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import dev.pinwheel.etcd.v3.kv.KeyRange;
+import dev.pinwheel.etcd.v3.kv.KeyValue;
 import dev.pinwheel.etcd.v3.watch.Mirror;
 import dev.pinwheel.etcd.v3.watch.WatchOptions;
 import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** After a restore, etcd lets requests with an earlier token wait. It does not refuse them (K4.9). */
 class TokenOfRestoredClusterTest {
@@ -50,6 +57,36 @@ class TokenOfRestoredClusterTest {
             while (!succeeds(() -> call(client, false))) {
                 assertThat(world.now()).isLessThan(end);
             }
+        });
+    }
+
+    @ParameterizedTest // K4.12
+    @ValueSource(ints = {1, 3})
+    void concurrentReads_areRepeatedWithTheNewToken(int members) {
+        World.run(WorldOptions.of(1).withMembers(members).withLogin(true), world -> {
+            EtcdClient client = world.client("client");
+            client.kv().put("key", "old");
+            world.cluster().stallTokens();
+
+            List<CompletableFuture<Optional<KeyValue>>> gets = IntStream.range(0, 20)
+                    .mapToObj(i -> client.async().kv().get("key"))
+                    .toList();
+            world.sleep(ofMillis(2_500));
+
+            assertThat(gets).allSatisfy(get -> assertThat(get).isCompleted());
+            assertThat(logins(world)).isEqualTo(2);
+        });
+    }
+
+    @Test // K4.12
+    void lostRead_waitsForASilentLogin_onlyHalfOfItsTime() {
+        World.run(WorldOptions.of(1).withLogin(true), world -> {
+            EtcdClient client = world.client("client", builder -> builder.deadline(ofSeconds(5)));
+            client.kv().put("key", "old");
+            hitNext(world, 1, "KV/Range", Mishap.REQUEST_SWALLOWED);
+            world.after(ofSeconds(1), () -> hitNext(world, 1, "Auth/Authenticate", Mishap.REQUEST_SWALLOWED));
+
+            assertTakes(world, ofMillis(3_500), () -> client.kv().get("key"));
         });
     }
 
