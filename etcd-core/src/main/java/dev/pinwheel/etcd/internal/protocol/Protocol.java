@@ -104,6 +104,11 @@ public interface Protocol {
      */
     boolean isV3();
 
+    /** Returns whether a member has refused a request because it does not know the lease. Must be cheap. */
+    default boolean isMissingLease(Response response) {
+        return false;
+    }
+
     /** Returns whether a member has failed a request because the cluster had no leader, or has changed it. */
     default boolean showsElection(EndpointFailure failure) {
         return false;

@@ -12,10 +12,7 @@ class ResponseTimeTest {
 
     /** Commas end a second. The clock overflows meanwhile. */
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
                     no second period yet   | 7 7               | 0
                     mixed calls            | 1 9 1,9 1,1       | 9
                     the end of a stall     | 2,2,900 800       | 2

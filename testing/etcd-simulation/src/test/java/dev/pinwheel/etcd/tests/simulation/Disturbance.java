@@ -30,8 +30,6 @@ record Disturbance(Kind kind, String name, String client, Duration from, Duratio
         GOAWAYS,
         /** An address leads to another cluster. */
         STRANGER,
-        /** That cluster has refused a write. A refusal does not name its cluster. */
-        FOREIGN_REFUSAL,
         EXPIRED_TOKENS,
         /** The client cannot reach the cluster. */
         UNREACHABLE,

@@ -53,26 +53,6 @@ class HoldAllowancesTest extends AllowanceScenarios {
     }
 
     @Test
-    void session_mayBeLostOnlyIfAnotherClusterHasRefusedItsWrite() {
-        Run.Result result = IntStream.range(0, 3)
-                .mapToObj(member -> allowed(
-                        new Step(new At(0), "a", new Use(Usage.named("get"), View.PLAIN, 0)),
-                        new Step(new At(100), "a", new Disturb(Fault.OTHER_CLUSTER, member)),
-                        new Step(new At(200), "a", new Hit(Mishap.RESPONSE_LOST, 1)),
-                        new Step(new At(200), "a", new Use(Usage.named("claim"), View.PLAIN, 10))))
-                .filter(run -> !run.journal().notes(Journal.LostLease.class).isEmpty())
-                .findFirst()
-                .orElseThrow();
-        assertUses(result, Allowance.WRONG_CLUSTER);
-
-        result.journal().disturbances.removeIf(one -> one.kind() == Disturbance.Kind.FOREIGN_REFUSAL);
-
-        assertThat(result.violations())
-                .extracting(Judge.Violation::rule)
-                .contains("a session is lost while the cluster works");
-    }
-
-    @Test
     void session_mayBeAliveWithoutItsKeyOnlyIfItsRoleIsAway() {
         Run.Result result = IntStream.range(0, 30)
                 .mapToObj(variant -> allowed(

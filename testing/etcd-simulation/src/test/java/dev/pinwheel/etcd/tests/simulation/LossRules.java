@@ -65,8 +65,6 @@ final class LossRules {
             return Optional.of(Allowance.UNKNOWN_TROUBLE);
         } else if (trouble.has(Kind.NO_RIGHTS)) {
             return Optional.of(Allowance.NO_RIGHTS);
-        } else if (Trouble.of(journal, client, from, to).has(Kind.FOREIGN_REFUSAL)) {
-            return Optional.of(Allowance.WRONG_CLUSTER);
         }
         // The first renewal is due after a third of the time, and the lease counts as lost a tenth before its end.
         Duration spare = ttl.dividedBy(2);

@@ -60,9 +60,11 @@ class OverloadTest {
     @CsvSource({"0, 250", "5, 250", "0, 0"})
     void plainPuts_afterEtcdHasTurnedSlow_succeedAgain(int stallSeconds, int probeAfter) {
         World.run(ONE, world -> {
-            EtcdClient client = world.client("client", builder -> builder.deadline(ofMillis(700))
-                    .maxConcurrentCalls(4)
-                    .livenessProbeAfter(ofMillis(probeAfter)));
+            EtcdClient client = world.client(
+                    "client",
+                    builder -> builder.deadline(ofMillis(700))
+                            .maxConcurrentCalls(4)
+                            .livenessProbeAfter(ofMillis(probeAfter)));
             AsyncKv kv = client.async().kv();
             offer(world, kv, 80, 1, ofSeconds(3));
             world.cluster().freeze(0);

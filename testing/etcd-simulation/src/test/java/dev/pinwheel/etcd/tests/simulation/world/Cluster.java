@@ -59,10 +59,6 @@ public final class Cluster {
         raft.splitVotes(options.has(Day.LONG_ELECTIONS) && options.members() > 1);
     }
 
-    boolean isStranger() {
-        return id == STRANGER;
-    }
-
     public int size() {
         return members.size();
     }

@@ -21,8 +21,6 @@ public record Hindrance(Kind kind, String client, Duration from, Duration to) {
         EXPIRED_TOKEN,
         /** A member has refused a request that the role does not allow. Probes do not count. */
         DENIAL,
-        /** A member of another cluster has refused a write, for example because it does not know the lease. */
-        FOREIGN_REFUSAL,
         /** A member has refused a read, because its revision was compacted. */
         COMPACTED_READ
     }

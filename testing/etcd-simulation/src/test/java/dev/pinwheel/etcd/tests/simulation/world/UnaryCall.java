@@ -110,9 +110,6 @@ final class UnaryCall extends ServerCall {
     private void respond(Request request, Commit commit) {
         Object result = commit.result().orElse(null);
         if (result == null) {
-            if (cluster.isStranger()) {
-                cluster.noteRefusal(Hindrance.Kind.FOREIGN_REFUSAL, request);
-            }
             fail(cluster.history().refusalOf(commit).orElseThrow());
         } else if (result instanceof TxnOperationResult ofKeys) {
             respond(ofKeys);
