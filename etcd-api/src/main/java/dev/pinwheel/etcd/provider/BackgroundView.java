@@ -2,7 +2,7 @@ package dev.pinwheel.etcd.provider;
 
 import dev.pinwheel.etcd.v3.EtcdClient;
 
-/** Gives the Spring starter calls for its own work, which must not wait for etcd as those of the application may. */
+/** Gives extensions calls for their own work, which must not wait for etcd as those of the application may. */
 public interface BackgroundView {
 
     /** Returns a view that ignores {@code waitForReady}. A client of another class stays as it is. */

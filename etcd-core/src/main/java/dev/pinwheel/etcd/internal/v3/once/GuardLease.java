@@ -19,16 +19,14 @@ final class GuardLease {
     private static final Duration TTL = Duration.ofDays(1);
 
     private final KeptLeases leases;
-    private final Calls calls;
     private final String prefix;
     private final AtomicLong id = new AtomicLong(); // Drawn late, because a secure random number slows the start.
     private final AtomicLong names = new AtomicLong();
     private final AtomicReference<@Nullable CompletableFuture<KeptLease>> current = new AtomicReference<>();
 
     /** Grants nothing yet. */
-    GuardLease(KeptLeases leases, Calls calls, Bytes prefix) {
+    GuardLease(KeptLeases leases, Bytes prefix) {
         this.leases = leases;
-        this.calls = calls;
         this.prefix = prefix.utf8();
     }
 
@@ -38,8 +36,8 @@ final class GuardLease {
         return prefix + Long.toHexString(own) + "/" + names.incrementAndGet();
     }
 
-    /** Returns the lease, or grants one within this time if there is none or it was lost. */
-    CompletableFuture<KeptLease> get(Duration time) {
+    /** Returns the lease, or grants one with these calls if there is none or it was lost. */
+    CompletableFuture<KeptLease> get(Calls calls) {
         while (true) {
             CompletableFuture<KeptLease> now = current.get();
             if (now != null && isUsable(now)) {
@@ -47,7 +45,7 @@ final class GuardLease {
             }
             CompletableFuture<KeptLease> next = new CompletableFuture<>();
             if (current.compareAndSet(now, next)) {
-                Futures.guard(() -> grant(time, next), next::completeExceptionally);
+                Futures.guard(() -> grant(calls, next), next::completeExceptionally);
                 return next;
             }
         }
@@ -57,9 +55,9 @@ final class GuardLease {
      * With {@code waitForReady}, the writes ask again as soon as a grant has failed. So its failure is passed on only
      * after a pause, which all of them share.
      */
-    private void grant(Duration time, CompletableFuture<KeptLease> result) {
+    private void grant(Calls calls, CompletableFuture<KeptLease> result) {
         Futures.whenDone(
-                leases.grant(calls.within(time), TTL),
+                leases.grant(calls, TTL),
                 (granted, failure) -> {
                     if (failure == null) {
                         result.complete(granted);

@@ -2,7 +2,6 @@ package dev.pinwheel.etcd.internal.v3.once;
 
 import dev.pinwheel.etcd.Bytes;
 import dev.pinwheel.etcd.internal.engine.CallOptions;
-import dev.pinwheel.etcd.internal.observe.ObservedCall;
 import dev.pinwheel.etcd.internal.runtime.Caller;
 import dev.pinwheel.etcd.internal.runtime.Deadline;
 import dev.pinwheel.etcd.internal.runtime.Futures;
@@ -91,8 +90,8 @@ final class JoinedPut extends Joinable implements PendingWrite {
         return options.caller();
     }
 
-    List<ObservedCall> observed() {
-        return options.observed();
+    CallOptions options() {
+        return options;
     }
 
     TimeLimits limits() {

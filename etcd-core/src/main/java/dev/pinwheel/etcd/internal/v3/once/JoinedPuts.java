@@ -4,7 +4,7 @@ import static java.util.Comparator.comparing;
 
 import dev.pinwheel.etcd.EtcdException;
 import dev.pinwheel.etcd.RefusedException;
-import dev.pinwheel.etcd.internal.observe.ObservedCall;
+import dev.pinwheel.etcd.internal.engine.CallOptions;
 import dev.pinwheel.etcd.internal.runtime.Caller;
 import dev.pinwheel.etcd.internal.runtime.Deadline;
 import dev.pinwheel.etcd.internal.runtime.Futures;
@@ -112,9 +112,8 @@ final class JoinedPuts {
     private OnceWrite newWrite(List<JoinedPut> puts) {
         JoinedPut first = puts.get(0);
         Optional<Caller> caller = puts.size() == 1 ? first.caller() : Optional.empty(); // Its interrupt would hit all.
-        List<ObservedCall> observed = new ArrayList<>();
-        puts.forEach(put -> observed.addAll(put.observed()));
-        return client.newWrite(first.requestsFor(puts), firstDeadline(puts), caller, observed);
+        List<CallOptions> served = puts.stream().map(JoinedPut::options).toList();
+        return client.newWrite(first.requestsFor(puts), served, firstDeadline(puts), caller);
     }
 
     /** A transaction has to be settled in time for the first of its callers. */

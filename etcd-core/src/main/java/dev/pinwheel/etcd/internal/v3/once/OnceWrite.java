@@ -32,6 +32,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class OnceWrite implements PendingWrite {
     private final ExactlyOnce client;
+    private final Calls calls;
     private final OnceRequests requests;
     private final Optional<Caller> caller;
     private final List<ObservedCall> observed;
@@ -56,11 +57,13 @@ final class OnceWrite implements PendingWrite {
 
     OnceWrite(
             ExactlyOnce client,
+            Calls calls,
             OnceRequests requests,
             Optional<Deadline> deadline,
             Optional<Caller> caller,
             List<ObservedCall> observed) {
         this.client = client;
+        this.calls = calls;
         this.requests = requests;
         this.caller = caller;
         this.observed = observed;
@@ -100,7 +103,7 @@ final class OnceWrite implements PendingWrite {
     private void begin(Optional<GuardKey> taken) {
         if (!hasEnded && limits.forWriting().filter(overload()::holdsBack).isEmpty()) {
             hasBegun = true;
-            beganAt = client.calls().runtime().nanoTime();
+            beganAt = calls.runtime().nanoTime();
             state = guard.take(taken);
             next();
         } else {
@@ -109,7 +112,7 @@ final class OnceWrite implements PendingWrite {
     }
 
     private Overload overload() {
-        return client.calls().options().shared().overload();
+        return calls.options().shared().overload();
     }
 
     private void next() {
@@ -139,26 +142,26 @@ final class OnceWrite implements PendingWrite {
 
     /** Only the write runs on its caller's thread: the other requests have to go on when the caller leaves. */
     private CompletableFuture<RequestResult> send(Request request) {
-        Calls calls = calls(request);
+        Calls limited = callsFor(request);
         return switch (request) {
-            case MAKE_GUARD -> calls.start(requests.make(guard.name(), guard.leaseId()));
+            case MAKE_GUARD -> limited.start(requests.make(guard.name(), guard.leaseId()));
             case WRITE -> {
                 Steps<RequestResult> write = requests.write(guard.name(), state.guard(), guard.version());
                 isUnderWay = true;
-                yield calls.start(options -> write.start(options.on(work, caller)));
+                yield limited.start(options -> write.start(options.on(work, caller)));
             }
-            case RESET_GUARD, FENCE -> calls.start(requests.fence(guard.name(), state.guard(), guard.version()));
-            case DELETE_GUARD -> calls.start(requests.delete(guard.name(), state.guard(), guard.version()));
-            case READ_HISTORY -> GuardHistory.read(calls, client.watches(), guard.name(), state.guard());
+            case RESET_GUARD, FENCE -> limited.start(requests.fence(guard.name(), state.guard(), guard.version()));
+            case DELETE_GUARD -> limited.start(requests.delete(guard.name(), state.guard(), guard.version()));
+            case READ_HISTORY -> GuardHistory.read(limited, client.watches(), guard.name(), state.guard());
         };
     }
 
-    private Calls calls(Request request) {
-        return limits.calls(client.calls().onEngine().observedAs(observed), request, repetitions);
+    private Calls callsFor(Request request) {
+        return limits.calls(calls.onEngine().observedAs(observed), request, repetitions);
     }
 
     private void findLease() {
-        CompletableFuture<KeptLease> found = client.lease().get(limits.timeToGrant());
+        CompletableFuture<KeptLease> found = client.lease().get(calls.within(limits.timeToGrant()));
         work.follow(found, () -> {}, (granted, failure) -> {
             if (failure == null) {
                 guard.nameOn(granted);
@@ -175,8 +178,8 @@ final class OnceWrite implements PendingWrite {
     /** Writes share the grant, so it can end before the time of this one is up. */
     private boolean mayGrantAgain(EtcdException failure) {
         boolean isWorthWaiting = failure instanceof DeadlineExceededException
-                || client.calls().waitsForReadyAfter(failure)
-                || (limits.isChosen() && client.calls().showsElection(failure));
+                || calls.waitsForReadyAfter(failure)
+                || (limits.isChosen() && calls.showsElection(failure));
         return isWorthWaiting && !limits.isTimeForTheFence();
     }
 
@@ -231,7 +234,7 @@ final class OnceWrite implements PendingWrite {
         if (time.isZero() || (isStopped && !isSettling())) {
             next();
         } else {
-            work.pause(client.calls().timer(), time, this::next);
+            work.pause(calls.timer(), time, this::next);
         }
     }
 
@@ -243,7 +246,7 @@ final class OnceWrite implements PendingWrite {
     private void end() {
         release(state.guard());
         if (state.task() instanceof Applied applied) {
-            result.applied(applied, () -> calls(Request.READ_HISTORY));
+            result.applied(applied, () -> callsFor(Request.READ_HISTORY));
         } else if (state.task() instanceof NotApplied notApplied) {
             result.notApplied(endingFor(notApplied.cause()));
         } else {
@@ -256,7 +259,7 @@ final class OnceWrite implements PendingWrite {
             case CONDITIONS -> result.failedConditions();
             case REFUSED -> failures.refused();
             case NONE, GIVEN_UP ->
-                isNotSent ? failures.notSent() : hasBegun ? failures.givenUp() : failures.notBegun(client.calls());
+                isNotSent ? failures.notSent() : hasBegun ? failures.givenUp() : failures.notBegun(calls);
         };
     }
 
@@ -305,7 +308,7 @@ final class OnceWrite implements PendingWrite {
     public void giveUp(String why) {
         giveUp(why, known -> {
             client.order().givenUp(this);
-            result.stillOpen(client.calls());
+            result.stillOpen(calls);
         });
     }
 
@@ -314,7 +317,7 @@ final class OnceWrite implements PendingWrite {
         stop(why);
         ifOpen(endOpen.andThen(known -> result.markUnwanted()));
         if (!why.isEmpty()) { // At the deadline, the read ends by itself, with a better message.
-            steps.execute(() -> work.afterInterrupt(() -> result.stopReading(client.calls())));
+            steps.execute(() -> work.afterInterrupt(() -> result.stopReading(calls)));
         }
     }
 
@@ -368,7 +371,7 @@ final class OnceWrite implements PendingWrite {
             }
             work.stop();
             if (!settled().isDone()) {
-                result.stillOpen(client.calls());
+                result.stillOpen(calls);
             }
             release(0);
             result.onInternalError(ClientClosed.exception());

@@ -2,6 +2,7 @@ package dev.pinwheel.etcd.recipes.internal;
 
 import dev.pinwheel.etcd.CallCancelledException;
 import dev.pinwheel.etcd.Outcome;
+import dev.pinwheel.etcd.provider.BackgroundView;
 import dev.pinwheel.etcd.provider.QueueRules;
 import dev.pinwheel.etcd.provider.RecipeSupport;
 import dev.pinwheel.etcd.v3.EtcdClient;
@@ -13,6 +14,14 @@ import java.util.function.BiFunction;
 
 /** A view of a client, and the time to live of its leases. */
 record Context(EtcdClient etcd, RecipeSupport support, Duration ttl) {
+
+    /**
+     * Returns a context whose calls ignore {@code waitForReady}, for work with pauses of its own. Its support stays, so
+     * that the option still decides which failures that work outlasts.
+     */
+    Context inBackground() {
+        return new Context(BackgroundView.of(etcd), support, ttl);
+    }
 
     /** Waits until this process holds a key of a queue; see {@link RecipeSupport#acquire}. */
     <T> Optional<T> acquire(QueueRules rules, Optional<Duration> atMost, BiFunction<Lock, String, T> result) {

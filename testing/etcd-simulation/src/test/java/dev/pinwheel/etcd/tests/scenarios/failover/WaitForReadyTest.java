@@ -12,6 +12,8 @@ import dev.pinwheel.etcd.ClusterException;
 import dev.pinwheel.etcd.EndpointEvent;
 import dev.pinwheel.etcd.Outcome;
 import dev.pinwheel.etcd.RefusedException;
+import dev.pinwheel.etcd.provider.BackgroundView;
+import dev.pinwheel.etcd.recipes.Recipes;
 import dev.pinwheel.etcd.tests.simulation.world.Day;
 import dev.pinwheel.etcd.tests.simulation.world.Mishap;
 import dev.pinwheel.etcd.tests.simulation.world.World;
@@ -21,6 +23,7 @@ import dev.pinwheel.etcd.v3.kv.AsyncKv;
 import dev.pinwheel.etcd.v3.kv.Get;
 import dev.pinwheel.etcd.v3.kv.KeyRange;
 import dev.pinwheel.etcd.v3.kv.KeyValue;
+import dev.pinwheel.etcd.v3.kv.Kv;
 import dev.pinwheel.etcd.v3.kv.Put;
 import java.time.Duration;
 import java.util.List;
@@ -33,7 +36,9 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** With {@code waitForReady}, a call waits for etcd until its deadline (F21). */
 class WaitForReadyTest {
@@ -103,6 +108,59 @@ class WaitForReadyTest {
                     .hasMessageContaining("cannot connect");
             assertThat(world.now().minus(start)).as(name).isBetween(ofSeconds(19), DEADLINE.plusMillis(1));
         }));
+    }
+
+    @ParameterizedTest // F21.3
+    @CsvSource({"false, false", "false, true", "true, false", "true, true"})
+    void exactlyOncePut_ofABackgroundView_doesNotWait(boolean isJoined, boolean hasGuard) {
+        World.run(ONE, world -> {
+            EtcdClient client = connect(world, Past.CALLS);
+            Kv once = BackgroundView.of(client).kv().exactlyOnce();
+            Kv kv = isJoined ? once.joined() : once;
+            if (hasGuard) {
+                kv.put("key", "first");
+            }
+            world.cluster().stop(0);
+            world.sleep(ofSeconds(1));
+            Duration start = world.now();
+
+            assertThatThrownBy(() -> kv.put("key", "value")).isInstanceOf(ClusterException.class);
+            assertThat(world.now().minus(start)).isLessThan(ofSeconds(2));
+        });
+    }
+
+    @ParameterizedTest // F21.3
+    @ValueSource(ints = {0, 1, 2})
+    void shardWorker_whoseMemberStops_stillHandsAShardOver(int member) {
+        World.run(THREE, world -> {
+            CompletableFuture<Boolean> moved = new CompletableFuture<>();
+            EtcdClient first = world.client("first", builder -> builder.deadline(DEADLINE));
+            world.keep(Recipes.of(first).shards("jobs", 2, shard -> {
+                world.sleep(Duration.ofHours(1));
+                world.cluster().freeze(member); // Just before the worker gives the shard up.
+            }));
+            world.sleep(ofSeconds(1));
+
+            world.keep(Recipes.of(world.client("second")).shards("jobs", 2, shard -> {
+                moved.complete(true);
+                world.sleep(Duration.ofHours(1));
+            }));
+
+            assertThat(world.await(moved, ofSeconds(8))).isTrue();
+        });
+    }
+
+    @Test
+    void shardWorker_ofANewClient_waitsForEtcd() {
+        World.run(ONE, world -> {
+            EtcdClient client = connect(world, Past.NOTHING);
+            world.cluster().stop(0);
+            world.after(OUTAGE, () -> world.cluster().start(0));
+
+            world.keep(Recipes.of(client).shards("jobs", 1, shard -> world.sleep(Duration.ofHours(1))));
+
+            assertThat(world.now()).isBetween(OUTAGE, OUTAGE.plusSeconds(7));
+        });
     }
 
     @Test
