@@ -81,7 +81,10 @@ final class RangeMirror implements Mirror {
         return end;
     }
 
-    /** An application that listens to a mirror need not refer to it. */
+    /**
+     * Keeps the client from closing this mirror as forgotten. An application that has added a listener still uses the
+     * mirror, even if it keeps no reference to it.
+     */
     private void markInUse() {
         try {
             tracking.closed();

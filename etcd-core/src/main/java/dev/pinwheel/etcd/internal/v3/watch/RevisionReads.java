@@ -27,7 +27,10 @@ final class RevisionReads {
         return mine.copy();
     }
 
-    /** A refusal concerns only the range of the watch that has read: this one may be allowed to. */
+    /**
+     * The shared read has used the range of another watch. If etcd has refused it, this watch reads its own range,
+     * because the user may have the right to read that one.
+     */
     private static CompletableFuture<RangeRead> afterFailure(Throwable failure, RangeReader reader) {
         return failure instanceof RefusedException ? reader.start(false) : CompletableFuture.failedFuture(failure);
     }
