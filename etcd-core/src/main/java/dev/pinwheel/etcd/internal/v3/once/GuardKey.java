@@ -3,9 +3,9 @@ package dev.pinwheel.etcd.internal.v3.once;
 import dev.pinwheel.etcd.internal.v3.lease.KeptLease;
 
 /**
- * A guard that exists, as far as the client knows.
+ * A guard that exists as far as the client knows, or that a write has begun to make.
  *
- * @param revision that of its last change
+ * @param revision that of its last change; 0 if the next write has to finish making it
  * @param version how often it has changed
  * @param needsReset see {@link WriteTask.NotApplied}
  */

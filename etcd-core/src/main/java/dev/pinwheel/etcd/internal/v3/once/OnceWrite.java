@@ -95,7 +95,7 @@ final class OnceWrite implements PendingWrite {
         if (notGranted == null) {
             guard.request(taken -> steps.execute(() -> begin(taken)));
         } else {
-            release(0);
+            release(guard::discard);
             result.notApplied(failures.notGranted(notGranted));
         }
     }
@@ -244,7 +244,8 @@ final class OnceWrite implements PendingWrite {
     }
 
     private void end() {
-        release(state.guard());
+        boolean needsReset = state.task() instanceof NotApplied end && end.needsReset();
+        release(() -> guard.release(state.guard(), needsReset));
         if (state.task() instanceof Applied applied) {
             result.applied(applied, () -> callsFor(Request.READ_HISTORY));
         } else if (state.task() instanceof NotApplied notApplied) {
@@ -278,7 +279,7 @@ final class OnceWrite implements PendingWrite {
 
     /** Deletes the guard, which also keeps late copies from being applied. */
     private void abandon(Throwable cause) {
-        release(0);
+        release(guard::discard);
         Futures.guard(() -> deleteGuard(() -> result.onInternalError(cause)), thrown -> {
             Futures.log(thrown);
             result.onInternalError(cause);
@@ -297,10 +298,10 @@ final class OnceWrite implements PendingWrite {
         }
     }
 
-    /** Ends the write. {@code revision} is that of the guard's last change, or 0 if no other write can use it. */
-    private void release(long revision) {
+    /** Ends the write, and with the given action its use of the guard. */
+    private void release(Runnable ofGuard) {
         hasEnded = true;
-        guard.release(revision, state.task() instanceof NotApplied end && end.needsReset());
+        ofGuard.run();
         Futures.whenDone(result(), (known, failure) -> client.ended(this)); // A lost result may have to be read.
     }
 
@@ -373,7 +374,7 @@ final class OnceWrite implements PendingWrite {
             if (!settled().isDone()) {
                 result.stillOpen(calls);
             }
-            release(0);
+            release(guard::discard);
             result.onInternalError(ClientClosed.exception());
         });
     }

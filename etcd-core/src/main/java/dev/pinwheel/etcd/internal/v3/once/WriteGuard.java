@@ -80,16 +80,31 @@ final class WriteGuard {
         }
     }
 
-    /** Ends the use. {@code revision} is that of the guard's last change, or 0 if the guard was lost. */
+    /**
+     * Leaves the guard to the next write, unless it was lost. That write also finishes a guard that this one has only
+     * begun to make, because etcd may have it already, and no write has used it.
+     *
+     * @param revision that of the guard's last change; 0 if the guard is lost or unfinished
+     */
     void release(long revision, boolean needsReset) {
+        boolean isUnfinished = !name.isEmpty() && version == 0;
+        endUse(
+                (revision > 0 || isUnfinished) && lease != null
+                        ? Optional.of(new GuardKey(name, revision, version, lease, needsReset))
+                        : Optional.empty());
+    }
+
+    /** Ends the use, and lets no other write use the name. */
+    void discard() {
+        endUse(Optional.empty());
+    }
+
+    private void endUse(Optional<GuardKey> forNextWrite) {
         if (waiting != null) {
             pool.leave(waiting);
         } else if (isTaken) {
             isTaken = false;
-            pool.release(
-                    revision > 0 && lease != null
-                            ? Optional.of(new GuardKey(name, revision, version, lease, needsReset))
-                            : Optional.empty());
+            pool.release(forNextWrite);
         }
     }
 }

@@ -194,7 +194,8 @@ record ModelWorld(
                 && end.needsReset()
                 && setup.rules() != Rules.NO_RESET_AFTER_A_REFUSAL;
         WriteState following = needsReset ? WriteState.beginAfterRefusal(next.guard()) : WriteState.begin(next.guard());
-        return with(following, next.guard() == 0 ? newName(setup) : name, 0, more);
+        boolean isLost = next.guard() == 0 && client.task() != Request.MAKE_GUARD; // An unfinished guard is passed on.
+        return with(following, isLost ? newName(setup) : name, 0, more);
     }
 
     private int newName(Setup setup) {
