@@ -9,6 +9,7 @@ import dev.pinwheel.etcd.internal.runtime.Futures;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -44,24 +45,35 @@ public record BackgroundWork<A, T>(
 
     /** Returns a step that lets the future of the work fail at the deadline. */
     public static <T> Steps<T> bounded(String what, Supplier<CompletableFuture<T>> work) {
-        return bounded(what, work, false);
+        return bounded(what, work, (options, text) -> new DeadlineExceededException(text, Outcome.NOT_APPLIED));
+    }
+
+    /** Returns such a step for the wait behind other calls. Its exception says why these take so long. */
+    public static <T> Steps<T> boundedInQueue(String what, Supplier<CompletableFuture<T>> work) {
+        return bounded(
+                what,
+                work,
+                (options, text) ->
+                        new DeadlineExceededException(text + options.whileOthersWait(), Outcome.NOT_APPLIED));
     }
 
     /** Returns such a step for work that only waits for responses. In a silent outage, it fails as a call does. */
     public static <T> Steps<T> boundedAsCall(String what, Supplier<CompletableFuture<T>> work) {
-        return bounded(what, work, true);
+        return bounded(
+                what,
+                work,
+                (options, text) ->
+                        options.timedOut(text, options.deadline().orElseThrow().allowed(), Outcome.NOT_APPLIED));
     }
 
-    private static <T> Steps<T> bounded(String what, Supplier<CompletableFuture<T>> work, boolean isCall) {
+    private static <T> Steps<T> bounded(
+            String what, Supplier<CompletableFuture<T>> work, BiFunction<CallOptions, String, EtcdException> ifLate) {
         return options -> {
             CompletableFuture<T> started = work.get();
             options.deadline().ifPresent(until -> {
                 String text = what + " did not end within its deadline of "
                         + until.allowed().toMillis() + " ms";
-                Runnable fail = () -> started.completeExceptionally(
-                        isCall
-                                ? options.timedOut(text, until.allowed(), Outcome.NOT_APPLIED)
-                                : new DeadlineExceededException(text, Outcome.NOT_APPLIED));
+                Runnable fail = () -> started.completeExceptionally(ifLate.apply(options, text));
                 options.timer().after(until.left(), fail).cancelWhenDone(started);
             });
             return of(what, () -> started, Outcome.NOT_APPLIED).start(options);

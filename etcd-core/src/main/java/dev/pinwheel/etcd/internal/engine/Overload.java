@@ -14,6 +14,8 @@ import org.jspecify.annotations.Nullable;
  * etcd is quick again. A call that misses its deadline while its member answers others counts as a response that took
  * the whole deadline, because calls that are all sent too late have no responses to measure.
  *
+ * <p>The grant for a write with a time to live is held back if that write would be, three responses later.
+ *
  * <p>Without this rule, a queue grows until each call is sent just before its deadline. Then every write ends in doubt,
  * although etcd applies it.
  *
@@ -49,16 +51,27 @@ public final class Overload {
 
     /** Returns whether a call that has reached the front of its queue has to stay unsent. */
     public boolean holdsBack(Deadline deadline) {
-        boolean isHeldBack = isOn()
-                && isInSecondHalf(deadline, deadline.runtime().nanoTime())
-                && Timer.nanos(deadline.left()) / RESPONSES < responseTime.estimate();
+        return isOn() && holdsBackAt(deadline.runtime().nanoTime(), deadline);
+    }
+
+    /** Returns the same for the grant of a lease. It is of no use if its write is held back afterwards. */
+    public boolean holdsBackGrant(Deadline deadline) {
+        return isOn() && holdsBackAt(deadline.runtime().nanoTime() + neededTime(), deadline);
+    }
+
+    private long neededTime() {
+        return RESPONSES * responseTime.estimate();
+    }
+
+    private boolean holdsBackAt(long time, Deadline deadline) {
+        boolean isHeldBack = isInSecondHalf(deadline, time) && deadline.endsAt() - time < neededTime();
         if (isHeldBack) {
             lastFor(deadline);
         }
         return isHeldBack;
     }
 
-    boolean isOn() {
+    public boolean isOn() {
         Deadline current = end;
         return current != null && !current.left().isZero();
     }

@@ -12,10 +12,13 @@ import java.util.function.Consumer;
 /**
  * The guards of a client. Each is used by one write at a time, and the last used one is taken first. Thread-safe.
  *
- * <p>As many writes can be under way as a client has calls in flight by default. Others wait.
+ * <p>As many writes can be under way as the client has calls in flight, but no more than by default. Others wait here,
+ * where an overload can hold them back before they have cost a request.
  */
 final class GuardPool {
     private static final int MAX_WRITES = 256;
+
+    private final int maxWrites;
 
     /** A write whose time is up releases its guard at once. With thousands of them, direct calls overflow the stack. */
     private final Mailbox handovers = new Mailbox(Futures::log);
@@ -26,11 +29,15 @@ final class GuardPool {
     private final Set<Consumer<Optional<GuardKey>>> waiting = new LinkedHashSet<>();
     private int used;
 
+    GuardPool(int maxCalls) {
+        this.maxWrites = Math.min(MAX_WRITES, maxCalls);
+    }
+
     /** Passes a guard to a write as soon as there is one. If it gets none, the write has to make one. */
     void take(Consumer<Optional<GuardKey>> write) {
         Optional<GuardKey> guard;
         synchronized (this) {
-            if (used == MAX_WRITES) {
+            if (used == maxWrites) {
                 waiting.add(write);
                 return;
             }

@@ -34,9 +34,8 @@ record OnceWork(
         if (options.isInterrupted()) {
             return CompletableFuture.failedFuture(CallExceptions.interruptedBefore(subject));
         }
-        // The grants end a little earlier than the write, so that their failure explains what has happened.
         CompletableFuture<?> granted = grants.start(options.on(Runnable::run, Optional.empty())
-                .until(options.deadline().map(Deadline::withReserve)));
+                .until(options.deadline().map(until -> forGrants(until, options))));
         PendingWrite write = newWrite.apply(options);
         // Code that depends on the future runs while it is being cancelled. A write that it starts has to wait.
         CallFuture<Txn.Result> future =
@@ -58,6 +57,14 @@ record OnceWork(
                 });
         client.order().start(write, () -> write.start(granted));
         return future;
+    }
+
+    /**
+     * The grants end a little earlier than the write, so that their failure explains what has happened. In an overload,
+     * they get only the time before the fence, because that decides whether they are held back (F22).
+     */
+    private static Deadline forGrants(Deadline ofWrite, CallOptions options) {
+        return options.shared().overload().isOn() ? TimeLimits.beforeTheFence(ofWrite) : ofWrite.withReserve();
     }
 
     private void complete(CallFuture<Txn.Result> future, DeferredResult ending) {

@@ -24,7 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** More puts come than a healthy member can answer, so one of the client's three queues grows (F22). */
+/** More puts come than a healthy member can answer, so one of the client's four queues grows (F22). */
 class OverloadTest {
     private static final WorldOptions ONE = WorldOptions.of(1).withMembers(1);
     private static final Duration DEADLINE = ofMillis(1_500);
@@ -56,6 +56,52 @@ class OverloadTest {
                         world, connect(world, 1_000).async().kv().joined(), 20, 4));
     }
 
+    /** The deadline is long, so the rule of three responses decides, and the client completes 40 requests a second. */
+    @ParameterizedTest // F22.4
+    @CsvSource({"true, false, false", "true, true, false", "true, false, true", "true, true, true", "false, true, false"
+    })
+    void puts_thatPassSeveralQueues_goOnSucceeding(boolean hasTtl, boolean isOnce, boolean isJoined) {
+        World.run(ONE, world -> {
+            AsyncKv plain = connect(world, 8).withDeadline(ofSeconds(4)).async().kv();
+            AsyncKv once = isOnce ? plain.exactlyOnce() : plain;
+            AsyncKv kv = isJoined ? once.joined() : once;
+
+            for (int i = 0; i < 16 * 80; i++) {
+                Put put = Put.of("key" + i, "value");
+                CompletableFuture<Put.Result> result = kv.put(hasTtl ? put.withTtl(ofSeconds(60)) : put);
+                if (i / 80 == 10 || i / 80 == 11) {
+                    count(result);
+                }
+                world.sleep(ofSeconds(1).dividedBy(80));
+            }
+
+            assertThat(succeeded).as("half of what can pass").isGreaterThanOrEqualTo(hasTtl ? 20 : 40);
+            assertThat(succeeded + failures.size()).isEqualTo(160);
+            assertThat(failures).isNotEmpty().allSatisfy(failure -> {
+                assertThat(failure.outcome()).isEqualTo(Outcome.NOT_APPLIED);
+                assertThat(failure).hasMessageContaining(OVERLOADED);
+            });
+        });
+    }
+
+    @Test
+    void close_endsTheGrantsThatAreHeldBack() {
+        World.run(ONE, world -> {
+            EtcdClient client = connect(world, 4);
+            List<CompletableFuture<Put.Result>> puts = new ArrayList<>();
+            for (int i = 0; i < 200; i++) {
+                puts.add(client.async().kv().put(Put.of("key", "value").withTtl(ofSeconds(60))));
+                world.sleep(ofMillis(25));
+            }
+            world.network().slowDown(Duration.ZERO);
+
+            client.close();
+            world.sleep(ofMillis(10));
+
+            assertThat(puts).allSatisfy(put -> assertThat(put).isDone());
+        });
+    }
+
     @ParameterizedTest // F22.3
     @CsvSource({"0, 250", "5, 250", "0, 0"})
     void plainPuts_afterEtcdHasTurnedSlow_succeedAgain(int stallSeconds, int probeAfter) {
@@ -78,6 +124,30 @@ class OverloadTest {
 
             assertThat(succeeded).isGreaterThanOrEqualTo(32);
             assertThat(failures).extracting(EtcdException::outcome).containsOnly(Outcome.NOT_APPLIED);
+        });
+    }
+
+    @Test
+    void queuedGrants_afterALongStall_areSent() {
+        World.run(ONE, world -> {
+            AsyncKv kv = world.client("client", builder -> builder.maxConcurrentCalls(100))
+                    .async()
+                    .kv();
+            offer(world, kv, 40, 1, ofSeconds(3));
+            world.cluster().freeze(0);
+
+            for (int i = 0; i < 600; i++) {
+                CompletableFuture<Put.Result> put =
+                        kv.put(Put.of("key", "value").withTtl(ofSeconds(60)));
+                if (i >= 220) {
+                    count(put);
+                }
+                world.sleep(ofMillis(25));
+            }
+            world.cluster().thaw(0);
+            world.sleep(ofSeconds(10));
+
+            assertThat(succeeded).isEqualTo(380);
         });
     }
 

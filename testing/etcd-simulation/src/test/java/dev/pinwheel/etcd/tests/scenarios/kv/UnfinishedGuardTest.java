@@ -77,8 +77,8 @@ class UnfinishedGuardTest {
 
     private static void leaveAnUnfinishedGuard(World world, EtcdClient client) {
         world.mishaps(request -> request.method().equals("KV/Txn") ? Mishap.HELD : Mishap.NONE);
-        assertThatThrownBy(
-                        () -> client.withDeadline(ofMillis(300)).kv().exactlyOnce().put("first", "value"))
+        assertThatThrownBy(() ->
+                        client.withDeadline(ofMillis(300)).kv().exactlyOnce().put("first", "value"))
                 .isInstanceOfSatisfying(
                         EtcdException.class,
                         failed -> assertThat(failed.outcome()).isEqualTo(Outcome.NOT_APPLIED));
