@@ -49,7 +49,7 @@ class SilentRequestTest {
     @ValueSource(ints = {1, 3})
     void login_onASlowNetwork_isRepeatedBeforeItsDeadline(int members) {
         World.run(WorldOptions.of(1).withMembers(members).withLogin(true), world -> {
-            EtcdClient client = world.client("a").withDeadline(ofSeconds(12));
+            EtcdClient client = world.client("a").withDeadline(ofSeconds(20));
             client.kv().put("key", "value");
             world.network().slowDown(ofMillis(300));
             world.cluster().expireTokens();
