@@ -104,10 +104,10 @@ final class UnaryCall extends ServerCall {
                         cluster.syncTime(),
                         new Cause.Client(request),
                         operation,
-                        commit -> when(() -> member.applied() > commit.index(), () -> respond(request, commit)));
+                        commit -> when(() -> member.applied() > commit.index(), () -> respond(commit)));
     }
 
-    private void respond(Request request, Commit commit) {
+    private void respond(Commit commit) {
         Object result = commit.result().orElse(null);
         if (result == null) {
             fail(cluster.history().refusalOf(commit).orElseThrow());
