@@ -143,8 +143,8 @@ class FailoverPolicyTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"3999, false", "4000, true", "30000, true"})
-    void overtakenLogin_isLost_fromFourSecondsOn(int waited, boolean isLost) {
+    @CsvSource({"3999, false", "4000, true", "4999, true", "5000, false", "11999, false", "12000, true"})
+    void overtakenLogin_isLost_alsoAfterTheDefaultDeadline(int waited, boolean isLost) {
         assertThat(FailoverPolicy.isLost(CallKind.READ, true, nanos(waited))).isEqualTo(isLost);
     }
 
