@@ -30,6 +30,11 @@
       <groupId>org.jspecify</groupId>
       <artifactId>jspecify</artifactId>
     </dependency>
+    <dependency>
+      <groupId>dev.pinwheel.etcd</groupId>
+      <artifactId>etcd-test-support</artifactId>
+      <scope>test</scope>
+    </dependency>
     <!-- The reference for our protobuf codecs. -->
     <dependency>
       <groupId>com.google.protobuf</groupId>

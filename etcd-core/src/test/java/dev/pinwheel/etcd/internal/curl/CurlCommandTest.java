@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pinwheel.etcd.spi.Headers;
 import dev.pinwheel.etcd.spi.HttpRequest;
+import dev.pinwheel.etcd.testing.Programs;
 import java.io.IOException;
 import java.net.URI;
 import org.junit.jupiter.api.Test;
@@ -116,9 +117,9 @@ class CurlCommandTest {
 
     /** Runs the line in a shell where curl is a function that writes the body it is given. */
     private static byte[] bodyAsCurlSeesIt(String line) throws IOException, InterruptedException {
-        String function = "curl() { for last; do :; done; if [ \"$last\" = @- ]; then cat;"
+        String function = "curl() { for last; do :; done; if [ \"$last\" = @- ]; then " + Programs.require("cat") + ";"
                 + " else printf %s \"$last\"; fi; }\n";
-        Process shell = new ProcessBuilder("sh")
+        Process shell = new ProcessBuilder(Programs.require("sh"))
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
         try (var input = shell.getOutputStream()) {

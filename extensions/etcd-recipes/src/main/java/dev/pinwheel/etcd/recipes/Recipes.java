@@ -22,7 +22,8 @@ import java.time.Duration;
  * <p>The recipes have only blocking methods. To get a future, call them inside
  * {@link dev.pinwheel.etcd.v3.AsyncEtcdClient#call}.
  *
- * <p>Waiting outlasts an outage of the cluster, and an acquisition that fails leaves no key behind. If the response to
+ * <p>Waiting outlasts an outage of the cluster. But if no member has ever answered the client, a recipe throws, unless
+ * the client was built with {@code waitForReady()}. An acquisition that fails leaves no key behind. If the response to
  * the first write of a read-write lock or a semaphore is lost, the contender begins again. If a method with a time
  * limit has no time left for that, it throws a {@link dev.pinwheel.etcd.ClusterException}.
  *
@@ -70,7 +71,7 @@ public interface Recipes {
 
     /**
      * Joins the workers that share the shards of a name, and runs {@code job} for each shard that this worker gets.
-     * Returns when it has joined, and waits for that during an outage.
+     * Returns when it has joined, and waits for that as {@link dev.pinwheel.etcd.v3.lock.Locks#acquire} does.
      *
      * <p>Shares differ by at most one. When a worker joins or leaves, only its share moves.
      *

@@ -73,7 +73,7 @@ public final class Programs {
     private static String packageOf(String name) {
         return switch (name) {
             case "dnsmasq" -> "dnsmasq-base";
-            case "cp", "mkfifo" -> "coreutils";
+            case "cat", "cp", "mkfifo" -> "coreutils";
             case "sh" -> "dash";
             case "go" -> "golang-go";
             default -> name;

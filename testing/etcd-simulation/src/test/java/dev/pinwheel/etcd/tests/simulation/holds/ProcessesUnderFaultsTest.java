@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.pinwheel.etcd.EtcdException;
 import dev.pinwheel.etcd.testing.EtcdVersions;
+import dev.pinwheel.etcd.testing.Programs;
 import dev.pinwheel.etcd.testing.RealEtcd;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import dev.pinwheel.etcd.v3.kv.Get;
@@ -110,10 +111,10 @@ class ProcessesUnderFaultsTest {
             processes.set(index, start(isGuarded));
             return;
         }
-        signal(process, "STOP");
+        Programs.signal(process, "STOP");
         int before = ledger.holds();
         eventually(() -> ledger.holds() > before + 20 && !hasKeys(process));
-        signal(process, "CONT");
+        Programs.signal(process, "CONT");
     }
 
     private boolean hasKeys(Process process) {
@@ -138,13 +139,6 @@ class ProcessesUnderFaultsTest {
                 .start();
         assertThat(process.inputReader().readLine()).as("see %s", log).isEqualTo("ready");
         return process;
-    }
-
-    private static void signal(Process process, String signal) throws Exception {
-        assertThat(new ProcessBuilder("sh", "-c", "kill -" + signal + " " + process.pid())
-                        .start()
-                        .waitFor())
-                .isZero();
     }
 
     private static void eventually(Callable<Boolean> condition) {
