@@ -194,9 +194,13 @@ final class ExchangeProgress extends EventListener {
         }
     }
 
+    /** Sets the mark before it looks for a cancellation. So after one, a request without the mark never leaves. */
     @Override
     public void requestHeadersStart(Call call) {
         sent = true;
+        if (call.isCanceled()) {
+            ExchangeProgress.<RuntimeException>fail(new IOException("cancelled before the request was written"));
+        }
     }
 
     /** OkHttp throws a reset at the writer only if it has bytes left to write. */

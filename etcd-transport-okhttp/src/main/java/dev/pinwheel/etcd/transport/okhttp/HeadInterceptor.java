@@ -44,8 +44,8 @@ final class HeadInterceptor implements Interceptor {
         }
         checkFraming(response.headers());
         progress.headArrived(headOf(response));
-        if (chain.call().request().body() instanceof OpenRequestBody) {
-            // OkHttp's logger skips a body of an unknown encoding. Otherwise it would wait for the end of the stream.
+        if (needsHttp2) {
+            // OkHttp's logger skips a body of an unknown encoding. Otherwise it would wait for the end of a stream.
             response =
                     response.newBuilder().header("Content-Encoding", "stream").build();
         }

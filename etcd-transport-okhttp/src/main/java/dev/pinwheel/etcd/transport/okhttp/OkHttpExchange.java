@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import okhttp3.Call;
 import okhttp3.Response;
@@ -31,11 +32,11 @@ final class OkHttpExchange implements SerialExchange.Stack {
     private final Failures failures;
     private final ConnectionPermits.Permit permit;
     private final @Nullable OpenRequestBody openBody;
+    private final AtomicBoolean awaitsSender = new AtomicBoolean();
     private volatile Call call;
     private volatile boolean aborted;
-    private @Nullable Response response; // Only touched by the exchange's thread, like the next two.
-    private boolean isSending;
-    private boolean over;
+    private volatile @Nullable Response response;
+    private boolean over; // Only touched by the exchange's thread.
 
     OkHttpExchange(
             SerialExchange exchange,
@@ -64,7 +65,7 @@ final class OkHttpExchange implements SerialExchange.Stack {
         if (over) {
             return;
         }
-        isSending = true;
+        awaitsSender.set(true);
         try {
             sender.execute(this::sendRequest);
         } catch (RejectedExecutionException | OutOfMemoryError noThread) {
@@ -76,23 +77,23 @@ final class OkHttpExchange implements SerialExchange.Stack {
     private void sendRequest() {
         Runnable next;
         try {
-            Response arrived = responseToCall();
-            next = () -> responded(arrived);
+            response = responseToCall();
+            next = this::responded;
         } catch (Throwable failure) {
             keepInterrupt(failure);
             next = () -> failed(failure);
         }
-        thread.execute(next);
+        if (awaitsSender.getAndSet(false)) {
+            thread.execute(next);
+        } else {
+            release(Response::close); // The exchange was given up meanwhile.
+        }
     }
 
-    private void responded(Response arrived) {
-        isSending = false;
-        response = arrived;
+    private void responded() {
         ResponseHead head = progress.head();
         if (head == null || progress.hasFailedFinally()) {
             failed(new IllegalStateException("an interceptor has responded instead of the server"));
-        } else if (aborted) {
-            giveUp();
         } else {
             exchange.headers(head);
         }
@@ -153,7 +154,8 @@ final class OkHttpExchange implements SerialExchange.Stack {
             return;
         }
         if (chunk.length == 0) {
-            finish(Response::close);
+            over = true;
+            release(Response::close);
             exchange.complete();
         } else {
             exchange.data(ByteBuffer.wrap(chunk));
@@ -187,14 +189,17 @@ final class OkHttpExchange implements SerialExchange.Stack {
     public void abort(TransportException reason) {
         aborted = true;
         call.cancel();
-        thread.execute(this::giveUp); // In case the exchange waits for its permit or for demand, not for the network.
+        thread.execute(this::giveUp); // In case the exchange waits for its permit, its sender or demand.
         progress.aborted();
     }
 
-    /** Waits for the sender, because until then the request may still leave. */
+    /** Does not wait for the sender, which an interceptor can hold up. The cancelled call begins no request. */
     private void giveUp() {
-        if (!over && !isSending) {
-            finish(this::discard);
+        if (!over) {
+            over = true;
+            if (!awaitsSender.getAndSet(false)) {
+                release(this::discard);
+            }
             exchange.fail(failures.givenUp(progress));
         }
     }
@@ -211,7 +216,8 @@ final class OkHttpExchange implements SerialExchange.Stack {
         }
         if (!over) {
             call.cancel(); // Otherwise OkHttp might read the rest of the body to save the connection.
-            finish(this::discard);
+            over = true;
+            release(this::discard);
             exchange.fail(failures.classify(progress.causeOf(failure), progress));
         }
     }
@@ -226,11 +232,11 @@ final class OkHttpExchange implements SerialExchange.Stack {
     }
 
     /** Releases connection and permit before the listener is told, so that it can start another exchange at once. */
-    private void finish(Consumer<Response> closer) {
-        over = true;
+    private void release(Consumer<Response> closer) {
         progress.end();
-        if (response != null) {
-            closer.accept(response);
+        Response arrived = response;
+        if (arrived != null) {
+            closer.accept(arrived);
         }
         if (openBody != null) {
             call.cancel(); // The server may have responded before the end of the request.

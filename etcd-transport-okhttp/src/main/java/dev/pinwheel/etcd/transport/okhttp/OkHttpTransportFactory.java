@@ -56,8 +56,9 @@ public final class OkHttpTransportFactory implements TransportFactory {
      * {@link TransportConfig} does not have.
      *
      * <p>The builder already has the settings of this library. Several customizers run in the order in which they were
-     * added. A proxy with its authenticator, a connection pool, an event listener, a {@code Dns} and TLS settings are
-     * safe. With its own {@code Dns} or proxy, the transport ignores the addresses that the client has chosen.
+     * added. A proxy, a connection pool, an event listener, a {@code Dns} and TLS settings are safe. With its own
+     * {@code Dns} or proxy, the transport ignores the addresses that the client has chosen. A
+     * {@code proxyAuthenticator} is asked only for a tunnel, so not for the v2 API without TLS.
      *
      * <p>Interceptors and {@code retryOnConnectionFailure} are safe, too: once a request other than a GET has begun to
      * leave, the transport refuses to send it again. Application interceptors see every status as 200, so OkHttp

@@ -1,6 +1,7 @@
 package dev.pinwheel.etcd.transport.okhttp;
 
 import static dev.pinwheel.etcd.tck.fixture.Requests.get;
+import static dev.pinwheel.etcd.tck.fixture.Requests.put;
 import static dev.pinwheel.etcd.tck.server.Scripts.answering;
 import static dev.pinwheel.etcd.tck.server.Scripts.answeringAndStalling;
 import static dev.pinwheel.etcd.tck.server.Scripts.ok;
@@ -25,6 +26,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
+import okhttp3.Interceptor;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -174,6 +176,47 @@ class CallerThreadTest {
         caller.interrupt();
         listener.awaitFailure(Kind.CANCELLED);
         fixture.timeouts().await(isReset, "the server sees the reset");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void interruptionWhileAnInterceptorWaits_sendsNothing(boolean isOnTheNetwork) throws Exception {
+        Semaphore isWaiting = new Semaphore(0);
+        Semaphore mayGoOn = new Semaphore(0);
+        Semaphore hasEnded = new Semaphore(0);
+        Interceptor waiting = chain -> {
+            if (!chain.request().method().equals("PUT")) {
+                return chain.proceed(chain.request());
+            }
+            isWaiting.release();
+            mayGoOn.acquireUninterruptibly();
+            try {
+                return chain.proceed(chain.request());
+            } finally {
+                hasEnded.release();
+            }
+        };
+        try (Fixture slow = Given.fixture(
+                builder -> (isOnTheNetwork ? builder.networkInterceptors() : builder.interceptors()).add(waiting))) {
+            RawServer server = slow.plain(Http2Peer.speaking(peer -> {
+                int first = peer.awaitRequest();
+                peer.head(first, 0);
+                peer.data(first, Http2Peer.END_STREAM, peer.path(first));
+                peer.stall();
+            }));
+            Transport transport = slow.transport(options -> options.http2(Http2.PRIOR_KNOWLEDGE));
+            RecordingListener listener = slow.unlimited();
+            Thread caller = call(transport, put(server.uri("/cancelled"), "value=1"), listener);
+            slow.timeouts().await(isWaiting, "the interceptor waits");
+
+            caller.interrupt();
+
+            assertThat(listener.awaitFailure(Kind.CANCELLED).requestNotSent()).isTrue();
+            assertReturns(caller, listener);
+            mayGoOn.release();
+            slow.timeouts().await(hasEnded, "the interceptor has ended");
+            slow.execute(transport, get(server.uri("/next"))).awaitBody("/next");
+        }
     }
 
     /** An interrupt could stop the caller within a frame. */
