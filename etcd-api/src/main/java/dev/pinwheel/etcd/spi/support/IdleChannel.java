@@ -20,7 +20,7 @@ public final class IdleChannel {
     /**
      * Returns whether a connection can be used. If not, it must be closed, because this method may have read a byte.
      *
-     * @param channel blocks
+     * @param channel may block, or be registered with a selector; it keeps its mode
      * @param idleNanos the time since the connection was in use
      */
     public static boolean isUsable(SocketChannel channel, long idleNanos) throws IOException {
@@ -36,11 +36,12 @@ public final class IdleChannel {
     }
 
     private static boolean isSilent(SocketChannel channel) throws IOException {
+        boolean blocks = channel.isBlocking();
         channel.configureBlocking(false);
         try {
             return channel.read(ByteBuffer.allocate(1)) == 0;
         } finally {
-            channel.configureBlocking(true);
+            channel.configureBlocking(blocks);
         }
     }
 }

@@ -40,6 +40,9 @@ final class OpenBody {
         while (missed != 0) {
             for (Part part = unsent.poll(); part != null; part = unsent.poll()) {
                 if (!isClosed) {
+                    if (part.isLast()) {
+                        close();
+                    }
                     to.send(part.data(), part.isLast());
                 }
             }

@@ -50,7 +50,8 @@ public final class SerialExchange implements Exchange {
         void abort(TransportException reason);
 
         /**
-         * Sends a part of an open request body, without blocking. Calls come one after the other.
+         * Sends a part of an open request body, without blocking. Calls come one after the other, and none comes after
+         * the last part.
          *
          * @param isLast whether the request ends with this part
          */

@@ -6,6 +6,8 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
+import java.nio.channels.SelectionKey;
+import java.nio.channels.Selector;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.time.Duration;
@@ -46,6 +48,21 @@ class IdleChannelTest {
         assertThat(IdleChannel.isUsable(client, JUST_USED)).isTrue();
         assertThat(IdleChannel.isUsable(client, LONG_IDLE)).isTrue();
         assertThat(client.isBlocking()).isTrue();
+    }
+
+    @Test
+    void channelWithSelector_isCheckedAndKeepsItsMode() throws IOException {
+        try (Selector selector = Selector.open()) {
+            client.configureBlocking(false).register(selector, SelectionKey.OP_READ);
+            assertThat(IdleChannel.isUsable(client, JUST_USED)).isTrue();
+            assertThat(IdleChannel.isUsable(client, LONG_IDLE)).isTrue();
+            assertThat(client.isBlocking()).isFalse();
+
+            server.write(ByteBuffer.wrap(new byte[3]));
+            assertThat(selector.select(10_000)).isOne();
+            assertThat(IdleChannel.isUsable(client, JUST_USED)).isFalse();
+            assertThat(IdleChannel.isUsable(client, LONG_IDLE)).isFalse();
+        }
     }
 
     @Test

@@ -24,6 +24,11 @@ final class RecordingStack implements SerialExchange.Stack {
         calls.add("abort " + reason.kind());
     }
 
+    @Override
+    public void send(byte[] data, boolean isLast) {
+        calls.add((isLast ? "send last " : "send ") + new String(data, UTF_8));
+    }
+
     static ResponseHead head() {
         return new ResponseHead(200, "HTTP/1.1", Headers.none());
     }

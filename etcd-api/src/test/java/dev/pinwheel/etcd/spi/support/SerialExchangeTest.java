@@ -31,6 +31,19 @@ class SerialExchangeTest {
     }
 
     @Test
+    void sendAfterLastPart_doesNothing() {
+        // T8.3.1
+        SerialExchange exchange = begin(listener);
+
+        exchange.send(new byte[] {'a'}, false);
+        exchange.send(new byte[] {'b'}, true);
+        exchange.send(new byte[] {'c'}, false);
+        exchange.send(new byte[] {'d'}, true);
+
+        assertThat(stack.calls).containsExactly("send a", "send last b");
+    }
+
+    @Test
     void head_needsNoDemand() {
         // T3.1
         begin(listener).headers(head());
