@@ -1,14 +1,8 @@
 package dev.pinwheel.etcd.tck;
 
 import dev.pinwheel.etcd.tck.chapter.BodyChapter;
-import dev.pinwheel.etcd.tck.chapter.CancelChapter;
-import dev.pinwheel.etcd.tck.chapter.CancelRaceChapter;
-import dev.pinwheel.etcd.tck.chapter.CloseChapter;
 import dev.pinwheel.etcd.tck.chapter.ConnectionChapter;
 import dev.pinwheel.etcd.tck.chapter.DelayChapter;
-import dev.pinwheel.etcd.tck.chapter.DemandChapter;
-import dev.pinwheel.etcd.tck.chapter.EarlyEndChapter;
-import dev.pinwheel.etcd.tck.chapter.FailureChapter;
 import dev.pinwheel.etcd.tck.chapter.HeadChapter;
 import dev.pinwheel.etcd.tck.chapter.HostNameChapter;
 import dev.pinwheel.etcd.tck.chapter.IsolationChapter;
@@ -21,7 +15,7 @@ import dev.pinwheel.etcd.tck.chapter.WireChapter;
 import org.junit.jupiter.api.Nested;
 
 /** The chapters that run twice: with {@code execute}, and with {@code executeOnCaller}. */
-abstract class CommonChapters {
+abstract class CommonChapters extends EachProtocolChapters {
 
     @Nested
     class HostName extends HostNameChapter {}
@@ -36,31 +30,13 @@ abstract class CommonChapters {
     class Head extends HeadChapter {}
 
     @Nested
-    class Demand extends DemandChapter {}
-
-    @Nested
     class Body extends BodyChapter {}
 
     @Nested
     class Truncation extends TruncationChapter {}
 
     @Nested
-    class Cancel extends CancelChapter {}
-
-    @Nested
-    class CancelRace extends CancelRaceChapter {}
-
-    @Nested
-    class EarlyEnd extends EarlyEndChapter {}
-
-    @Nested
     class Reuse extends ReuseChapter {}
-
-    @Nested
-    class Close extends CloseChapter {}
-
-    @Nested
-    class Failure extends FailureChapter {}
 
     @Nested
     class Tls extends TlsChapter {}

@@ -3,6 +3,8 @@ package dev.pinwheel.etcd.tck;
 import dev.pinwheel.etcd.spi.TransportFactory;
 import dev.pinwheel.etcd.tck.certification.RandomTest;
 import dev.pinwheel.etcd.tck.certification.ReportFile;
+import dev.pinwheel.etcd.tck.certification.Rerun;
+import dev.pinwheel.etcd.tck.certification.Tries;
 import java.lang.annotation.ElementType;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
@@ -23,7 +25,10 @@ import net.jqwik.api.lifecycle.TryExecutor;
 import net.jqwik.api.lifecycle.TryLifecycleContext;
 import org.opentest4j.TestAbortedException;
 
-/** Skips a random test that does not apply to the transport, and adds the result of any other to the report. */
+/**
+ * Skips a random test that does not apply to the transport. Sets the number of samples of any other, and adds its
+ * result to the report.
+ */
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.METHOD)
 @AddLifecycleHook(Reported.Hook.class)
@@ -34,8 +39,8 @@ import org.opentest4j.TestAbortedException;
         @Override
         public SkipResult shouldBeSkipped(LifecycleContext context) {
             Object suite = ((PropertyLifecycleContext) context).testInstance();
-            if (suite instanceof TransportTck rules && rules.skipsRuleOfRandomExchanges()) {
-                String reason = "the transport skips a rule that the random exchanges test";
+            if (suite instanceof TransportTck rules && rules.skipsRuleOf(test(context))) {
+                String reason = "the transport skips a rule that this test needs";
                 report(suite).publishSkipped(test(context), reason);
                 return SkipResult.skip(reason);
             }
@@ -45,6 +50,7 @@ import org.opentest4j.TestAbortedException;
         @Override
         public PropertyExecutionResult aroundProperty(PropertyLifecycleContext context, PropertyExecutor property)
                 throws Throwable {
+            Tries.configured().ifPresent(context.attributes()::setTries);
             PropertyExecutionResult result = property.execute();
             Optional<String> reason = whyNotApplicable(context, context.testInstance());
             if (reason.isPresent()) {
@@ -53,7 +59,10 @@ import org.opentest4j.TestAbortedException;
             ReportFile report = report(context.testInstance());
             switch (result.status()) {
                 case SUCCESSFUL -> report.publishPassed(test(context), result.countChecks());
-                case FAILED -> report.publishFailed(test(context), result.seed().orElse("unknown"));
+                case FAILED -> {
+                    report.publishFailed(test(context), result.seed().orElse("unknown"));
+                    context.reporter().publishValue("again", Rerun.command(context.targetMethod()));
+                }
                 case ABORTED ->
                     report.publishSkipped(
                             test(context),
@@ -67,8 +76,7 @@ import org.opentest4j.TestAbortedException;
          */
         @Override
         public TryExecutionResult aroundTry(TryLifecycleContext context, TryExecutor sample, List<Object> parameters) {
-            return context.testInstance() instanceof FailoverTck suite
-                            && whyNotApplicable(context, suite).isPresent()
+            return whyNotApplicable(context, context.testInstance()).isPresent()
                     ? TryExecutionResult.satisfied(true)
                     : sample.execute(parameters);
         }

@@ -3,6 +3,7 @@ package dev.pinwheel.etcd.tck.certification;
 import static java.util.Objects.requireNonNull;
 
 import dev.pinwheel.etcd.spi.Capability;
+import dev.pinwheel.etcd.spi.Http2;
 import dev.pinwheel.etcd.tck.fixture.Fixture;
 import dev.pinwheel.etcd.tck.fixture.Timeouts;
 import dev.pinwheel.etcd.tck.rule.BrokenRuleError;
@@ -13,7 +14,6 @@ import java.lang.reflect.Method;
 import java.util.Arrays;
 import java.util.Optional;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.extension.AfterAllCallback;
@@ -49,7 +49,8 @@ public final class Certification
                     settings,
                     PlannedTest.findAll(
                             context.getRequiredTestClass(),
-                            element -> whyDisabled(element, settings).isEmpty()));
+                            (element, variant) ->
+                                    whyDisabled(element, variant, settings).isEmpty()));
             silentExchanges = settings.skips().containsKey(Rule.T6_5) ? null : SilentExchanges.begin(settings);
         }
     }
@@ -67,13 +68,20 @@ public final class Certification
 
     @Override
     public ConditionEvaluationResult evaluateExecutionCondition(ExtensionContext context) {
-        return whyDisabled(context.getElement().orElseThrow(), results().settings())
+        return whyDisabled(
+                        context.getElement().orElseThrow(),
+                        Variant.of(context),
+                        results().settings())
                 .map(ConditionEvaluationResult::disabled)
                 .orElseGet(() -> ConditionEvaluationResult.enabled("applies"));
     }
 
-    private static Optional<String> whyDisabled(AnnotatedElement element, Settings settings) {
-        return Stream.of(lackOfCapability(element, settings), lackOfHttp1(element, settings), skip(element, settings))
+    private static Optional<String> whyDisabled(AnnotatedElement element, Variant variant, Settings settings) {
+        return Stream.of(
+                        lackOfCapability(element, settings),
+                        lackOfSecondProtocol(element, settings),
+                        lackOfHttp1(element, variant, settings),
+                        skip(element, settings))
                 .flatMap(Optional::stream)
                 .findFirst();
     }
@@ -84,10 +92,16 @@ public final class Certification
                 .map(needs -> "the transport does not declare " + needs.value());
     }
 
-    private static Optional<String> lackOfHttp1(AnnotatedElement element, Settings settings) {
+    private static Optional<String> lackOfSecondProtocol(AnnotatedElement element, Settings settings) {
+        return AnnotationSupport.findAnnotation(element, AgainOverHttp2.class)
+                .filter(again -> !settings.speaksHttp1() || settings.http2() == Http2.OFF)
+                .map(again -> "the transport speaks only one version of HTTP");
+    }
+
+    private static Optional<String> lackOfHttp1(AnnotatedElement element, Variant variant, Settings settings) {
         return AnnotationSupport.findAnnotation(element, OverHttp1.class)
-                .filter(needed -> !settings.speaksHttp1())
-                .map(needed -> "the transport does not speak HTTP/1.1");
+                .filter(needed -> settings.http2For(variant) != Http2.OFF)
+                .map(needed -> "the test is only about HTTP/1.1");
     }
 
     private static Optional<String> skip(AnnotatedElement element, Settings settings) {
@@ -110,9 +124,10 @@ public final class Certification
             return requireNonNull(silentExchanges, "silentExchanges");
         }
         Settings settings = results().settings();
+        Variant variant = Variant.of(context);
         return type == Settings.class
                 ? settings
-                : new Fixture(settings.factory(), timeouts(context), isOnCaller(context), settings.speaksHttp1());
+                : new Fixture(settings.factory(), timeouts(context), variant.onCaller(), settings.http2For(variant));
     }
 
     private Timeouts timeouts(ExtensionContext context) {
@@ -137,11 +152,8 @@ public final class Certification
     private void certify(
             Invocation<Void> invocation, ReflectiveInvocationContext<Method> call, ExtensionContext context)
             throws Throwable {
-        TestRun testRun = new TestRun(
-                nameOf(call.getExecutable(), context),
-                rulesOf(call.getExecutable()).collect(Collectors.toSet()),
-                isOnCaller(context),
-                timeouts(context));
+        PlannedTest test = new PlannedTest(context.getRequiredTestClass(), call.getExecutable(), Variant.of(context));
+        TestRun testRun = new TestRun(nameOf(call.getExecutable(), context), test, timeouts(context));
         try (Fixture fixture = fixtureOf(call)) {
             testRun.run(invocation, fixture);
         } catch (BrokenRuleError broken) {
@@ -151,10 +163,7 @@ public final class Certification
             }
             throw broken;
         } finally {
-            results()
-                    .add(
-                            new PlannedTest(context.getRequiredTestClass(), call.getExecutable(), isOnCaller(context)),
-                            testRun);
+            results().add(test, testRun);
         }
     }
 
@@ -174,14 +183,6 @@ public final class Certification
     static Stream<Rule> rulesOf(AnnotatedElement element) {
         return AnnotationSupport.findAnnotation(element, Certifies.class).stream()
                 .flatMap(certifies -> Arrays.stream(certifies.value()));
-    }
-
-    /** Whether a test class around the test requires the capability {@link Capability#CALLER_RUNS}. */
-    private static boolean isOnCaller(ExtensionContext context) {
-        return Stream.iterate(
-                        Optional.of(context), Optional::isPresent, inner -> inner.flatMap(ExtensionContext::getParent))
-                .flatMap(outer -> outer.flatMap(ExtensionContext::getTestClass).stream())
-                .anyMatch(PlannedTest::runsOnCaller);
     }
 
     private Results results() {

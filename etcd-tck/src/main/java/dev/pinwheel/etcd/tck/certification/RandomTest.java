@@ -2,12 +2,17 @@ package dev.pinwheel.etcd.tck.certification;
 
 import dev.pinwheel.etcd.spi.Capability;
 import dev.pinwheel.etcd.spi.TransportFactory;
+import dev.pinwheel.etcd.tck.exchange.ExchangeCheck;
 import dev.pinwheel.etcd.tck.fixture.Fixture;
+import dev.pinwheel.etcd.tck.neighbour.NeighbourCheck;
+import dev.pinwheel.etcd.tck.rule.Rule;
 import java.util.Optional;
+import java.util.Set;
 
 /** The jqwik properties of the suite. */
 public enum RandomTest {
     EXCHANGES("random exchanges"),
+    NEIGHBOURS("random neighbours"),
     FAILOVER_V3("failover with the v3 API"),
     FAILOVER_V2("failover with the v2 API");
 
@@ -21,9 +26,19 @@ public enum RandomTest {
         return title;
     }
 
+    /** Returns the rules without which the test cannot pass. A transport that skips one of them skips the test. */
+    public Set<Rule> rules() {
+        return switch (this) {
+            case EXCHANGES -> ExchangeCheck.RULES;
+            case NEIGHBOURS -> NeighbourCheck.RULES;
+            case FAILOVER_V3, FAILOVER_V2 -> Set.of();
+        };
+    }
+
     /** Returns why the test does not apply to a transport; empty if it does. */
     public Optional<String> whyNotApplicable(TransportFactory factory) {
-        if (this == FAILOVER_V3 && !factory.capabilities().contains(Capability.GRPC)) {
+        boolean needsGrpc = this == NEIGHBOURS || this == FAILOVER_V3;
+        if (needsGrpc && !factory.capabilities().contains(Capability.GRPC)) {
             return Optional.of("the transport does not declare " + Capability.GRPC);
         }
         if (this == FAILOVER_V2 && !Fixture.speaksHttp1(factory)) {

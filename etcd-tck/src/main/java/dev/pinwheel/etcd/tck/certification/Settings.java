@@ -1,5 +1,7 @@
 package dev.pinwheel.etcd.tck.certification;
 
+import dev.pinwheel.etcd.spi.Capability;
+import dev.pinwheel.etcd.spi.Http2;
 import dev.pinwheel.etcd.spi.TransportFactory;
 import dev.pinwheel.etcd.tck.fixture.Timeouts;
 import dev.pinwheel.etcd.tck.rule.Rule;
@@ -20,4 +22,18 @@ public record Settings(
         Timeouts timeouts,
         boolean scale,
         Map<Rule, String> skips,
-        Path reports) {}
+        Path reports) {
+
+    /** Returns the option with which the transport speaks HTTP/2, if possible as for gRPC; OFF if it has none. */
+    Http2 http2() {
+        if (!speaksHttp1 || factory.capabilities().contains(Capability.GRPC)) {
+            return Http2.PRIOR_KNOWLEDGE;
+        }
+        return factory.capabilities().contains(Capability.HTTP2) ? Http2.NEGOTIATE : Http2.OFF;
+    }
+
+    /** Returns the option for the transports of a test. */
+    Http2 http2For(Variant variant) {
+        return speaksHttp1 && !variant.againOverHttp2() ? Http2.OFF : http2();
+    }
+}

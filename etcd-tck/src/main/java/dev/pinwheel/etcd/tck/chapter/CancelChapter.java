@@ -289,11 +289,22 @@ public abstract class CancelChapter {
                     Thread.onSpinWait();
                 }
                 cancel(listener, fixture);
-                if (!listener.awaitFailure().requestNotSent()) {
+                if (mustSeeEnd(server, listener, transport, fixture)) {
                     fixture.awaitEndSeenBy(server);
                 }
                 transport.close();
             }
         }
+    }
+
+    /** Over HTTP/2 the connection stays, and a request that "may have been sent" needs no reset if it never left. */
+    private static boolean mustSeeEnd(
+            RawServer server, RecordingListener cancelled, Transport transport, Fixture fixture)
+            throws InterruptedException {
+        if (!fixture.isOverHttp2()) {
+            return !cancelled.awaitFailure().requestNotSent();
+        }
+        fixture.execute(transport, get(server.uri("/warm"))).awaitEnd(); // Gives the request time to arrive.
+        return server.hasSeen("/watch");
     }
 }

@@ -15,6 +15,7 @@ import dev.pinwheel.etcd.tck.fixture.RecordingListener;
 import dev.pinwheel.etcd.tck.fixture.Signal;
 import dev.pinwheel.etcd.tck.rule.Certifies;
 import dev.pinwheel.etcd.tck.rule.Rule;
+import dev.pinwheel.etcd.tck.server.Http2Peer;
 import dev.pinwheel.etcd.tck.server.RawServer;
 import java.time.Duration;
 import java.util.concurrent.Semaphore;
@@ -135,13 +136,14 @@ public abstract class DemandChapter {
     @ValueSource(strings = {"Content-Length: 1000000000", "Transfer-Encoding: chunked", "Connection: close"})
     @Certifies(Rule.T3_8)
     void withoutDemand_readingStops(String framing, Fixture fixture) throws Exception {
+        long limit = fixture.isOverHttp2() ? Http2Peer.MAX_WINDOW : KERNEL;
         AtomicLong written = new AtomicLong();
         byte[] data = ("2000\r\n" + "x".repeat(8192) + "\r\n").getBytes(US_ASCII);
         RawServer server = fixture.plain(connection -> {
             connection.shrinkSendBuffer();
             connection.readRequest();
             connection.write("HTTP/1.1 200 OK\r\n" + framing + "\r\n\r\n");
-            while (written.get() < 4 * KERNEL) {
+            while (written.get() < limit) {
                 connection.write(data);
                 written.addAndGet(data.length);
             }
@@ -152,7 +154,7 @@ public abstract class DemandChapter {
         for (long last = -1; last != written.get(); fixture.timeouts().pause(QUIET)) {
             last = written.get();
         }
-        assertTrue(written.get() < KERNEL, () -> written.get() + " bytes were taken without demand");
+        assertTrue(written.get() < limit, () -> written.get() + " bytes were taken without demand");
         listener.request(1);
         fixture.timeouts().await(() -> listener.chunks().size() == 1, "the chunk asked for comes");
         listener.cancel();

@@ -104,11 +104,25 @@ public abstract class FailureChapter {
                 "HTTP/1.1 abc OK\r\n\r\n",
                 "HTTP/1.1 200 OK\r\nContent-Length: -5\r\n\r\n",
                 "HTTP/1.1 200 OK\r\nContent-Length: 1\r\nContent-Length: 2\r\n\r\nxx",
-                "HTTP/1.1 101 Switching Protocols\r\nUpgrade: x\r\nConnection: upgrade\r\n\r\n",
             })
     @Certifies(Rule.T5_2)
     @OverHttp1
     void malformedResponse_failsWithProtocol(String response, Fixture fixture) throws Exception {
+        assertFailsWithProtocol(response, fixture);
+    }
+
+    @Test
+    @Certifies(
+            value = Rule.T5_2,
+            hint = "no request asks for an upgrade: fail a response with the status 101 as PROTOCOL, and close its"
+                    + " connection")
+    @OverHttp1
+    void switchOfProtocols_failsWithProtocol(Fixture fixture) throws Exception {
+        assertFailsWithProtocol(
+                "HTTP/1.1 101 Switching Protocols\r\nUpgrade: x\r\nConnection: upgrade\r\n\r\n", fixture);
+    }
+
+    private static void assertFailsWithProtocol(String response, Fixture fixture) throws InterruptedException {
         RawServer server = fixture.plain(answeringAndStalling(response));
         fixture.get(server).awaitFailure(Kind.PROTOCOL);
         fixture.timeouts().awaitSoon(server.ended(), "the connection is given up");

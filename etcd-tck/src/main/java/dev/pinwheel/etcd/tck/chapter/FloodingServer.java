@@ -16,7 +16,6 @@ import java.util.concurrent.atomic.AtomicInteger;
  */
 final class FloodingServer {
     private static final String STREAM = "/stream";
-    private static final int MAX_WINDOW = 24 * 1024 * 1024; // More than any client announces.
     private static final int BYTES_BEYOND_WINDOW = 256 * 1024; // More than a transport may read ahead.
 
     private final Fixture fixture;
@@ -60,7 +59,7 @@ final class FloodingServer {
             stream = peer.awaitRequest();
         }
         peer.head(stream, 0);
-        sendWhatFits(peer, stream, MAX_WINDOW);
+        sendWhatFits(peer, stream, Http2Peer.MAX_WINDOW);
         length.set(sent.size() + BYTES_BEYOND_WINDOW);
         while (true) {
             sendWhatFits(peer, stream, length.get());

@@ -121,6 +121,18 @@ public abstract class RefusalChapter {
     }
 
     @Test
+    @Certifies(value = Rule.T5_9, hint = "a gRPC server names the last id only in its second GOAWAY: read both")
+    void streamAboveTheLastIdOfSecondGoAway_followsGoAway(Fixture fixture) throws Exception {
+        RawServer server = Grpc.server(fixture, peer -> {
+            peer.awaitBody(peer.awaitRequest());
+            peer.goAway(Integer.MAX_VALUE);
+            peer.goAway(0);
+            peer.stall();
+        });
+        assertTrue(refusal(Grpc.call(server.uri("/")), fixture).followsGoAway(), "followsGoAway");
+    }
+
+    @Test
     @Certifies(Rule.T5_10)
     void refusedWhileBodyWaitsForWindow_isProved(Fixture fixture) throws Exception {
         RawServer server = Grpc.server(fixture, peer -> {

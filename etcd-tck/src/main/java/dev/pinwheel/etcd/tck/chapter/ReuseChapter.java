@@ -99,7 +99,9 @@ public abstract class ReuseChapter {
     @ParameterizedTest
     @ValueSource(
             strings = {"Connection: close", "Connection: X-Other, Close", "Connection: X-Other\r\nConnection: close"})
-    @Certifies(Rule.T7_4)
+    @Certifies(
+            value = Rule.T7_4,
+            hint = "does the stack ignore Connection: close? look for it in every Connection field, in any case")
     @OverHttp1
     void connectionCloseHeader_connectionIsNotReused(String fields, Fixture fixture) throws Exception {
         RawServer server = fixture.plain(connection -> {

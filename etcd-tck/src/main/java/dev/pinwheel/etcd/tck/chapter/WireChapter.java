@@ -186,7 +186,7 @@ public abstract class WireChapter {
 
     @ParameterizedTest
     @CsvSource({"PUT, true", "PUT, false", "POST, true", "POST, false"})
-    @Certifies(Rule.T6_2)
+    @Certifies(value = Rule.T6_2, hint = "send Content-Length: 0 with a PUT or POST whose body is empty or absent")
     @OverHttp1
     void emptyPutOrPost_hasLengthZero(String method, boolean emptyBody, Fixture fixture) throws Exception {
         Optional<String> body = emptyBody ? Optional.of("") : Optional.empty();

@@ -16,4 +16,7 @@ import java.lang.annotation.Target;
 public @interface Certifies {
 
     Rule[] value();
+
+    /** What to check if the test fails, in place of the hints of its rules. */
+    String hint() default "";
 }

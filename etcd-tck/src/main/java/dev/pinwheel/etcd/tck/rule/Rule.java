@@ -90,7 +90,7 @@ public enum Rule {
     T3_2(
             REQUIRED,
             "interim responses are not signalled",
-            "skip every status from 100 to 199, also those that the stack does not know"),
+            "skip every status from 100 to 199 but 101, also those that the stack does not know"),
     T3_3(
             REQUIRED,
             "header order and duplicates are kept",

@@ -22,8 +22,8 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * Lets scripts that speak HTTP/1.1 serve a client that speaks only HTTP/2. Each request that is open at the same time
- * has a {@link StreamSocket} of its own, so a script sees what it would see on a connection. Thread-safe.
+ * Lets scripts that speak HTTP/1.1 serve a client that speaks HTTP/2. Each request that is open at the same time has a
+ * {@link StreamSocket} of its own, so a script sees what it would see on a connection. Thread-safe.
  */
 final class Http2Gateway {
     private final Socket socket;
@@ -153,8 +153,9 @@ final class Http2Gateway {
             }
             streams.put(stream, target);
         }
-        target.begin(stream, request);
-        if (isNew) {
+        if (!target.begin(stream, request)) {
+            pass(stream, request);
+        } else if (isNew) {
             connected.accept(target);
         }
     }

@@ -52,7 +52,7 @@ public final class RawServer implements AutoCloseable {
     /**
      * Starts a server without TLS.
      *
-     * @param isGateway whether the client speaks only HTTP/2, and scripts for HTTP/1.1 need a {@link Http2Gateway}
+     * @param isGateway whether the client speaks HTTP/2, and scripts for HTTP/1.1 need a {@link Http2Gateway}
      */
     public static RawServer plain(Script script, boolean isGateway) {
         try {
@@ -188,7 +188,7 @@ public final class RawServer implements AutoCloseable {
         }
     }
 
-    private static Thread daemon(Runnable task) {
+    static Thread daemon(Runnable task) {
         Thread thread = new Thread(task, THREAD_PREFIX);
         thread.setDaemon(true);
         thread.start();

@@ -25,12 +25,16 @@ final class StreamSocket extends Socket {
         this.response = new ResponseTranslator(gateway);
     }
 
-    /** Passes a request to the script. */
-    void begin(int newStream, byte[] request) {
+    /** Passes a request to the script. Returns false if the script has ended meanwhile. */
+    synchronized boolean begin(int newStream, byte[] request) {
+        if (isClosed()) {
+            return false;
+        }
         isIdle = false;
         stream = newStream;
         response.begin(newStream, request[0] == 'H');
         arriving.add(ByteBuffer.wrap(request));
+        return true;
     }
 
     /** Whether the script has answered its last request, and can take another. */

@@ -15,6 +15,9 @@ enum Flaw {
     /** Allowed, so it breaks no rule. */
     REFUSES_ALL_OPTIONS(),
 
+    /** Only the random neighbours find it, and no test of a rule. */
+    ENDS_THE_CONNECTION_FOR_A_LATE_FRAME(),
+
     IGNORES_AN_OPTION(T1_2),
     ENDS_ITS_SIBLINGS(T1_3),
     USES_THE_SYSTEM_PROXY(T1_4),
@@ -144,7 +147,16 @@ enum Flaw {
     OPENS_STREAMS_BEFORE_THE_SETTINGS(T8_13),
     TRUSTS_EVERY_REFUSAL(T5_2),
     DOUBTS_GOAWAY(T5_9),
+    IGNORES_A_SECOND_GOAWAY(T5_9),
     DOUBTS_EVERY_REFUSAL(T5_10),
+
+    SENDS_A_WAITING_REQUEST_AFTER_CANCEL(T5_3),
+    CALLS_SENT_REQUESTS_UNPROCESSED_IN_CLOSE(T5_3),
+    CANCELS_A_SHARED_CONNECT(T4_4),
+    STARTS_THE_IDLE_TIMER_AFTER_EACH_STREAM(T8_10),
+    LEAKS_THE_WINDOW_OF_CANCELLED_STREAMS(T8_4),
+    DROPS_PARTS_WHILE_ITS_QUEUE_IS_FULL(T8_3),
+    RESETS_CANCELLED_STREAMS_LATE(T8_13),
 
     INDICATES_ONLY_NAMES_WITH_A_DOT(T1_7, T1_8),
     IGNORES_THE_SERVER_NAME(T1_8),
@@ -174,6 +186,10 @@ enum Flaw {
                 || this == ENDS_ALL_STREAMS_AFTER_A_REFUSED_CONNECT
                 || this == REORDERS_CHUNKS_OF_A_PAUSED_STREAM
                 || this == KEEPS_THE_WINDOW_SHUT_AFTER_A_PAUSE
+                || this == ENDS_THE_CONNECTION_FOR_A_LATE_FRAME
+                || this == SENDS_A_WAITING_REQUEST_AFTER_CANCEL
+                || this == CALLS_SENT_REQUESTS_UNPROCESSED_IN_CLOSE
+                || this == CANCELS_A_SHARED_CONNECT
                 || breaks.stream().anyMatch(rule -> rule.capability().equals(Optional.of(Capability.GRPC)));
     }
 

@@ -64,7 +64,7 @@ class FlawedTransportsTest {
         boolean wholeSuite = !wanted.isEmpty();
         Set<Flaw> flaws = EnumSet.allOf(Flaw.class);
         if (!wholeSuite) {
-            flaws.remove(Flaw.REFUSES_ALL_OPTIONS); // It breaks no rule, so there is no test to select.
+            flaws.removeIf(flaw -> flaw.breaks().isEmpty()); // There is no test to select for them.
         } else if (!wanted.equals("all")) {
             flaws = EnumSet.copyOf(
                     Arrays.stream(wanted.split(",")).map(Flaw::valueOf).toList());

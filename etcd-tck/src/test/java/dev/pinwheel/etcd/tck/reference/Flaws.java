@@ -22,6 +22,11 @@ record Flaws(Optional<Flaw> one) {
         return has(Flaw.LEAVES_THE_CONNECTION_OPEN_AFTER_CANCEL) || has(Flaw.REUSES_A_DIRTY_CONNECTION);
     }
 
+    /** Whether the window of an HTTP/2 connection grows only when the listener takes bytes. */
+    boolean widensOnDelivery() {
+        return has(Flaw.SHARES_ONE_WINDOW) || has(Flaw.LEAKS_THE_WINDOW_OF_CANCELLED_STREAMS);
+    }
+
     boolean has(Flaw flaw) {
         return one.filter(flaw::equals).isPresent();
     }

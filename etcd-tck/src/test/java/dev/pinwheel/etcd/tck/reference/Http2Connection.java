@@ -11,6 +11,7 @@ import dev.pinwheel.etcd.spi.HttpRequest;
 import dev.pinwheel.etcd.spi.TransportConfig;
 import dev.pinwheel.etcd.spi.TransportException.Kind;
 import dev.pinwheel.etcd.spi.support.SerialExchange;
+import dev.pinwheel.etcd.tck.server.Http2Peer;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.ProtocolException;
@@ -18,8 +19,10 @@ import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLException;
@@ -41,6 +44,7 @@ final class Http2Connection {
     private final HpackDecoder headers = new HpackDecoder();
     private final SendWindow window = new SendWindow();
     private final Map<Integer, Http2Stream> streams = new TreeMap<>();
+    private final Set<Integer> forgotten = new HashSet<>();
     private @Nullable OutputStream out; // Null until the connection is made.
     private @Nullable Deadline eviction;
     private long maxStreams = Long.MAX_VALUE;
@@ -122,12 +126,18 @@ final class Http2Connection {
         write(PREFACE);
         boolean isSmall = flaws.has(Flaw.HAS_SMALL_WINDOWS);
         send(Frame.ofSetting(Frame.INITIAL_WINDOW_SIZE, isSmall ? DEFAULT_WINDOW : WINDOW));
-        boolean isShared = flaws.has(Flaw.SHARES_ONE_WINDOW);
-        widen(Frame.CONNECTION, isShared ? WINDOW - DEFAULT_WINDOW : WIDE_WINDOW);
+        widen(Frame.CONNECTION, windowOfConnection() - DEFAULT_WINDOW);
         streams.values().forEach(Http2Stream::sendHead);
         if (flaws.has(Flaw.PINGS_IDLE_CONNECTIONS)) {
             ping();
         }
+    }
+
+    private int windowOfConnection() {
+        if (flaws.has(Flaw.SHARES_ONE_WINDOW)) {
+            return WINDOW;
+        }
+        return flaws.has(Flaw.LEAKS_THE_WINDOW_OF_CANCELLED_STREAMS) ? 32 * WINDOW : WIDE_WINDOW;
     }
 
     private void ping() {
@@ -169,6 +179,9 @@ final class Http2Connection {
 
     /** Finishes the streams that the server has accepted, and fails the others. */
     private void leave(int lastStream) {
+        if (isLeaving && flaws.has(Flaw.IGNORES_A_SECOND_GOAWAY)) {
+            return;
+        }
         isLeaving = true;
         int last = flaws.has(Flaw.ENDS_ALL_STREAMS_AT_GOAWAY) ? 0 : lastStream;
         if (!flaws.has(Flaw.IGNORES_GOAWAY)) {
@@ -181,13 +194,16 @@ final class Http2Connection {
 
     private void receivedForStream(Frame frame) {
         boolean isData = frame.type() == Frame.DATA;
-        if (isData && !flaws.has(Flaw.SHARES_ONE_WINDOW)) {
+        if (isData && !flaws.widensOnDelivery()) {
             widen(Frame.CONNECTION, frame.payload().length);
         }
         // Also for streams that have ended, because later header blocks depend on this one.
         List<Header> fields = frame.type() == Frame.HEADERS ? decoded(frame) : List.of();
         Http2Stream stream = streams.get(frame.stream());
         if (stream == null) {
+            if (forgotten.contains(frame.stream())) {
+                end(new ProtocolException("a frame for an unknown stream"));
+            }
             return;
         }
         if (frame.type() == Frame.RST_STREAM) {
@@ -218,12 +234,29 @@ final class Http2Connection {
         }
     }
 
+    /** Tells the server that a stream is cancelled. */
+    void cancel(int stream) {
+        Frame reset = Frame.ofNumbers(Frame.RST_STREAM, stream, Http2Peer.CANCEL);
+        if (flaws.has(Flaw.RESETS_CANCELLED_STREAMS_LATE)) {
+            loop.schedule(() -> send(reset), Duration.ofMillis(20));
+        } else {
+            send(reset);
+        }
+        if (flaws.has(Flaw.ENDS_THE_CONNECTION_FOR_A_LATE_FRAME)) {
+            loop.schedule(() -> forgotten.add(stream), Duration.ofSeconds(1));
+        }
+        if (!hasSettings && flaws.has(Flaw.CANCELS_A_SHARED_CONNECT)) {
+            close();
+        }
+    }
+
     /** Forgets a stream. If it was the last, the connection is idle from now on. */
     void ended(int stream) {
         streams.remove(stream);
+        boolean isIdle = streams.isEmpty() || flaws.has(Flaw.STARTS_THE_IDLE_TIMER_AFTER_EACH_STREAM);
         if (streams.isEmpty() && (isLeaving || !isConnected())) {
             close();
-        } else if (streams.isEmpty() && !config.connectionIdleTimeout().isZero()) {
+        } else if (isIdle && !config.connectionIdleTimeout().isZero()) {
             eviction = loop.schedule(this::close, config.connectionIdleTimeout());
         }
     }

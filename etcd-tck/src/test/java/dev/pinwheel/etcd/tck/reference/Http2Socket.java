@@ -5,9 +5,11 @@ import dev.pinwheel.etcd.spi.TransportConfig;
 import dev.pinwheel.etcd.spi.support.CertificateNames;
 import dev.pinwheel.etcd.spi.support.ServerNames;
 import dev.pinwheel.etcd.spi.support.Timeouts;
+import dev.pinwheel.etcd.spi.support.TransportFailures;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.net.SocketException;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
@@ -39,7 +41,11 @@ final class Http2Socket {
         parameters.setApplicationProtocols(new String[] {"h2"});
         socket.setSSLParameters(ServerNames.indicating(name, parameters));
         bare.setSoTimeout(timeout);
-        socket.startHandshake();
+        try {
+            socket.startHandshake();
+        } catch (SocketException broken) {
+            throw TransportFailures.ofHandshake(broken);
+        }
         bare.setSoTimeout(0);
         if (tls.verifyHostname() && !flaws.has(Flaw.IGNORES_HOST_NAMES_OVER_HTTP2)) {
             CertificateNames.verify(name, socket.getSession());

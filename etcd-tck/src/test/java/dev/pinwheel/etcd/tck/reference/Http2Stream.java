@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 /** One exchange on an HTTP/2 connection. Used only by the loop, except for the methods of {@code Stack}. */
 final class Http2Stream implements SerialExchange.Stack {
     private static final int CANCEL = 8;
+    private static final int PARTS_OF_A_FULL_QUEUE = 100;
     private static final int CHUNKS_OF_A_PAUSE = 32; // Half a window.
 
     private record Part(ByteBuffer data, boolean isLast) {}
@@ -197,7 +198,7 @@ final class Http2Stream implements SerialExchange.Stack {
             if (!isResponseComplete && !staysShut) {
                 connection.widen(id, chunk.length);
             }
-            if (flaws.has(Flaw.SHARES_ONE_WINDOW)) {
+            if (flaws.widensOnDelivery()) {
                 connection.widen(Frame.CONNECTION, chunk.length);
             }
             exchange.data(ByteBuffer.wrap(chunk));
@@ -218,6 +219,10 @@ final class Http2Stream implements SerialExchange.Stack {
             return;
         }
         loop.execute(() -> {
+            boolean isFull = unsent.size() >= PARTS_OF_A_FULL_QUEUE;
+            if (isFull && !isLast && flaws.has(Flaw.DROPS_PARTS_WHILE_ITS_QUEUE_IS_FULL)) {
+                return;
+            }
             unsent.add(new Part(ByteBuffer.wrap(data), isLast));
             sendBody();
         });
@@ -227,12 +232,16 @@ final class Http2Stream implements SerialExchange.Stack {
     public void abort(TransportException reason) {
         loop.execute(() -> {
             if (!isResponseComplete) {
-                connection.send(Frame.ofNumbers(Frame.RST_STREAM, id, CANCEL));
+                connection.cancel(id);
             }
             if (flaws.has(Flaw.CLOSES_THE_CONNECTION_AFTER_CANCEL)) {
                 connection.close();
             }
-            fail(reason.kind(), reason);
+            if (reason.kind() == Kind.CLOSED && flaws.has(Flaw.CALLS_SENT_REQUESTS_UNPROCESSED_IN_CLOSE)) {
+                failAfterGoAway(reason);
+            } else {
+                fail(reason.kind(), reason);
+            }
         });
     }
 }

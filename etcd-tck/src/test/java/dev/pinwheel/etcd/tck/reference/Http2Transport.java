@@ -9,8 +9,10 @@ import dev.pinwheel.etcd.spi.TransportConfig;
 import dev.pinwheel.etcd.spi.TransportException;
 import dev.pinwheel.etcd.spi.TransportException.Kind;
 import dev.pinwheel.etcd.spi.support.ExchangeThread;
+import dev.pinwheel.etcd.spi.support.HttpUris;
 import dev.pinwheel.etcd.spi.support.OpenExchanges;
 import dev.pinwheel.etcd.spi.support.SerialExchange;
+import dev.pinwheel.etcd.spi.support.TransportFailures;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -25,6 +27,7 @@ final class Http2Transport implements Transport {
     private final OpenExchanges exchanges = new OpenExchanges();
     private final List<Http2Connection> connections = new ArrayList<>(); // Used only by the loop.
     private final Set<SerialExchange> waiting = new HashSet<>(); // For a server's settings. Used only by the loop.
+    private boolean isClosed; // Used only by the loop.
 
     Http2Transport(TransportConfig config, Flaws flaws) {
         this.config = config;
@@ -49,10 +52,23 @@ final class Http2Transport implements Transport {
     }
 
     private void open(HttpRequest request, SerialExchange exchange) {
+        if (isClosed) {
+            failUnsent(exchange);
+            return;
+        }
+        try {
+            HttpUris.requireHttp(request.uri());
+        } catch (IllegalArgumentException refused) {
+            exchange.fail(TransportFailures.notAccepted(request.uri(), refused));
+            return;
+        }
         Origin origin = Origin.of(request, flaws);
         connections.removeIf(Http2Connection::isEnded);
         if (connections.stream().anyMatch(known -> known.awaitsSettings(origin))) {
-            waiting.add(exchange);
+            boolean isNew = waiting.add(exchange);
+            if (isNew && !request.hasOpenBody() && flaws.has(Flaw.SENDS_A_WAITING_REQUEST_AFTER_CANCEL)) {
+                exchange.attach(new StaysInQueue(exchange));
+            }
             loop.schedule(() -> open(request, exchange), Duration.ofMillis(20));
             return;
         }
@@ -65,6 +81,19 @@ final class Http2Transport implements Transport {
         for (Http2Connection other : connections) {
             other.leaveIfReplacedBy(connection);
             connection.leaveIfReplacedBy(other);
+        }
+    }
+
+    /** Reports a waiting request as not sent, but does not keep it from leaving. */
+    private record StaysInQueue(SerialExchange exchange) implements SerialExchange.Stack {
+        @Override
+        public void read() {
+            // There is no response yet.
+        }
+
+        @Override
+        public void abort(TransportException reason) {
+            exchange.fail(new TransportException(reason.kind(), true, "the request was waiting", null));
         }
     }
 
@@ -86,8 +115,15 @@ final class Http2Transport implements Transport {
     @Override
     public void close() {
         exchanges.close();
-        loop.execute(() -> connections.forEach(Http2Connection::close));
-        loop.execute(() -> waiting.forEach(one -> one.fail(new TransportException(Kind.CLOSED, true, "closed", null))));
+        loop.execute(() -> {
+            isClosed = true;
+            connections.forEach(Http2Connection::close);
+            waiting.forEach(Http2Transport::failUnsent);
+        });
         loop.end();
+    }
+
+    private static void failUnsent(SerialExchange exchange) {
+        exchange.fail(new TransportException(Kind.CLOSED, true, "closed", null));
     }
 }

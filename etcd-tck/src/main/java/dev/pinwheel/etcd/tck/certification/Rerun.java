@@ -1,0 +1,15 @@
+package dev.pinwheel.etcd.tck.certification;
+
+import java.lang.reflect.Method;
+
+/** Says how to run one test again. */
+public final class Rerun {
+    private Rerun() {}
+
+    /**
+     * Returns a command that names no class, because the name of the user's class does not match its nested classes.
+     */
+    public static String command(Method test) {
+        return "mvn test -Dtest='*#" + test.getName() + "'";
+    }
+}

@@ -1,0 +1,60 @@
+package dev.pinwheel.etcd.tck.neighbour;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.pinwheel.etcd.spi.HttpRequest;
+import dev.pinwheel.etcd.spi.Transport;
+import dev.pinwheel.etcd.tck.fixture.Fixture;
+import dev.pinwheel.etcd.tck.fixture.RecordingListener;
+import dev.pinwheel.etcd.tck.server.RawServer;
+import java.util.List;
+
+/** A caller that keeps a stream open, and makes calls. Throws an AssertionError if it is disturbed. Not thread-safe. */
+final class Bystander {
+    private static final List<Integer> SIZES = List.of(10, 3_000, 0, 20_000, 100, 70_000, 1);
+    private static final int MAX_PART = 1_000;
+
+    private final RawServer server;
+    private final Transport transport;
+    private final Fixture fixture;
+    private final RecordingListener stream;
+    private final StringBuilder sent = new StringBuilder();
+    private int calls;
+    private int parts;
+
+    Bystander(RawServer server, Transport transport, Fixture fixture) throws InterruptedException {
+        this.server = server;
+        this.transport = transport;
+        this.fixture = fixture;
+        HttpRequest open = HttpRequest.builder("POST", server.uri(EchoServer.STREAM))
+                .headers(EchoCall.HEADERS)
+                .openBody()
+                .build();
+        this.stream = fixture.execute(transport, open);
+    }
+
+    /** Sends a part on the stream, and does not wait for its echo. */
+    void sendPart() {
+        String part = Noise.of(1 + parts++ % MAX_PART);
+        sent.append(part);
+        stream.exchange().send(part.getBytes(ISO_8859_1), false);
+    }
+
+    /** Uses the stream, and makes one call. Waits for both responses. */
+    void work() throws InterruptedException {
+        sendPart();
+        int size = SIZES.get(calls++ % SIZES.size());
+        EchoCall call = EchoCall.of(server, size, size);
+        RecordingListener listener =
+                Caller.start(call.request(), Long.MAX_VALUE, transport, fixture).listener();
+        assertTrue(listener.awaitBody().equals(call.response()), "a call has received other bytes than it should");
+        stream.awaitUntil(() -> stream.bodyLength() >= sent.length(), "the stream stays open, and goes on");
+    }
+
+    /** Ends the stream, and checks all its bytes. */
+    void finish() throws InterruptedException {
+        stream.exchange().send(new byte[0], true);
+        assertTrue(stream.awaitBody().contentEquals(sent), "the stream has received other bytes than it has sent");
+    }
+}

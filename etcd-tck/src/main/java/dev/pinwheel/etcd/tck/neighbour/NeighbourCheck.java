@@ -1,0 +1,134 @@
+package dev.pinwheel.etcd.tck.neighbour;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.pinwheel.etcd.spi.Http2;
+import dev.pinwheel.etcd.spi.Transport;
+import dev.pinwheel.etcd.tck.fixture.DaemonThread;
+import dev.pinwheel.etcd.tck.fixture.Fixture;
+import dev.pinwheel.etcd.tck.neighbour.Neighbour.Habit;
+import dev.pinwheel.etcd.tck.rule.BrokenRuleError;
+import dev.pinwheel.etcd.tck.rule.Rule;
+import dev.pinwheel.etcd.tck.server.PausingLink;
+import dev.pinwheel.etcd.tck.server.RawServer;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+
+/**
+ * Lets neighbours give their exchanges up, while a bystander uses the same transport. At the end, the network holds the
+ * rest of a large response up, so that it arrives long after its cancellation.
+ *
+ * <p>Only a hang reaches a timeout here, and the transport may use as many connections as it likes.
+ */
+public final class NeighbourCheck {
+    /** The rules that the bystander relies on. */
+    public static final Set<Rule> RULES = Set.of(Rule.T3_7, Rule.T4_4, Rule.T8_3, Rule.T8_4, Rule.T8_6);
+
+    private static final String HINT = "an interrupt counts as a cancellation: can it stop a write within a frame? does"
+            + " a late frame of a cancelled stream end the connection?";
+
+    private static final int MOMENTS = 25;
+    private static final int LARGE = 1_000_000;
+    private static final Duration NOT_READING = Duration.ofMillis(10);
+
+    /** Some stacks remember a cancelled stream for one second. */
+    private static final Duration PAUSE = Duration.ofMillis(1_300);
+
+    private static final int PARTS_IN_PAUSE = 10;
+
+    private final Fixture fixture;
+    private final PausingLink link;
+    private final RawServer server;
+    private final Transport transport;
+
+    public NeighbourCheck(Fixture fixture) throws IOException {
+        this.fixture = fixture;
+        this.link = new PausingLink(fixture.closing(new EchoServer()).address());
+        this.server = fixture.plain(link);
+        this.transport = fixture.transport(options -> options.http2(Http2.PRIOR_KNOWLEDGE));
+    }
+
+    /** Plays one sample, and throws a {@link BrokenRuleError} if the bystander is disturbed. */
+    public void run(List<Neighbour> neighbours) throws InterruptedException {
+        try {
+            Bystander bystander = new Bystander(server, transport, fixture);
+            bystander.work();
+            workBeside(neighbours, bystander);
+            giveUpDuringPause(neighbours.get(0).habit(), bystander);
+            bystander.work();
+            bystander.finish();
+        } catch (AssertionError disturbed) {
+            throw new BrokenRuleError(Set.of(Rule.T4_4), HINT, String.valueOf(disturbed.getMessage()), disturbed);
+        }
+    }
+
+    private void workBeside(List<Neighbour> neighbours, Bystander bystander) throws InterruptedException {
+        List<Future<?>> running = new ArrayList<>();
+        try {
+            for (Neighbour neighbour : neighbours) {
+                FutureTask<Void> task = new FutureTask<>(() -> {
+                    play(neighbour);
+                    return null;
+                });
+                running.add(task);
+                DaemonThread.start("tck-neighbour", task);
+            }
+            while (!running.stream().allMatch(Future::isDone)) {
+                bystander.work();
+            }
+            for (Future<?> task : running) {
+                task.get();
+            }
+        } catch (ExecutionException failed) {
+            throw new AssertionError("in the exchange of a neighbour: " + failed.getCause(), failed.getCause());
+        } finally {
+            running.forEach(task -> task.cancel(true));
+        }
+    }
+
+    private void play(Neighbour neighbour) throws InterruptedException {
+        EchoCall call = EchoCall.of(server, neighbour.requestBytes(), neighbour.responseBytes());
+        for (int moment = 0; moment < MOMENTS; moment++) {
+            Caller caller = start(call, neighbour.habit());
+            // Up to 6 ms, but mostly much less, because a small exchange on loopback is that quick.
+            fixture.timeouts().pause(Duration.ofNanos(10_000L * moment * moment));
+            giveUp(caller, neighbour.habit());
+            caller.listener().awaitEnd();
+            assertTrue(call.response().startsWith(caller.listener().body()), "the body has bytes that were not sent");
+        }
+    }
+
+    private void giveUpDuringPause(Habit habit, Bystander bystander) throws InterruptedException {
+        link.pauseAfter(LARGE / 10);
+        Caller caller = start(EchoCall.of(server, 0, LARGE), habit);
+        caller.listener().awaitUntil(link::hasPaused, "the server sends a large response");
+        giveUp(caller, habit);
+        for (int i = 0; i < PARTS_IN_PAUSE; i++) {
+            fixture.timeouts().pause(PAUSE.dividedBy(PARTS_IN_PAUSE));
+            bystander.sendPart();
+        }
+        link.resume();
+        caller.listener().awaitEnd();
+    }
+
+    private Caller start(EchoCall call, Habit habit) throws InterruptedException {
+        return Caller.start(call.request(), habit == Habit.STOPS_READING ? 1 : Long.MAX_VALUE, transport, fixture);
+    }
+
+    private void giveUp(Caller caller, Habit habit) throws InterruptedException {
+        switch (habit) {
+            case CANCELS -> caller.listener().cancel();
+            case IS_INTERRUPTED -> caller.thread().interrupt();
+            case STOPS_READING -> {
+                fixture.timeouts().pause(NOT_READING);
+                caller.listener().cancel();
+            }
+        }
+    }
+}

@@ -1,0 +1,17 @@
+package dev.pinwheel.etcd.tck.neighbour;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import java.util.SplittableRandom;
+
+/** Creates bodies whose length decides their bytes, so that lost, repeated and foreign bytes are noticed. */
+final class Noise {
+    private Noise() {}
+
+    /** Returns a body with one character for each byte. */
+    static String of(int length) {
+        byte[] bytes = new byte[length];
+        new SplittableRandom(length).nextBytes(bytes);
+        return new String(bytes, ISO_8859_1);
+    }
+}
