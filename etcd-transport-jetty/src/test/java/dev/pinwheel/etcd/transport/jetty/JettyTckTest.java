@@ -4,9 +4,8 @@ import dev.pinwheel.etcd.spi.TransportFactory;
 import dev.pinwheel.etcd.tck.TransportTck;
 import org.junit.jupiter.api.Tag;
 
-/** Runs the certification suite for rules T. */
+/** Runs the certification suite for rules T. Its random tests always run, because jqwik ignores the tags of JUnit. */
 @Tag("other-transports")
-@net.jqwik.api.Tag("other-transports") // jqwik does not read the tags of JUnit.
 class JettyTckTest extends TransportTck {
 
     @Override

@@ -2,10 +2,8 @@ package dev.pinwheel.etcd.transport.okhttp;
 
 import dev.pinwheel.etcd.spi.TransportFactory;
 import dev.pinwheel.etcd.tck.FailoverTck;
-import net.jqwik.api.Tag;
 
 /** Runs the client's failover tests on this transport. */
-@Tag("other-transports")
 class OkHttpFailoverTest extends FailoverTck {
 
     @Override
