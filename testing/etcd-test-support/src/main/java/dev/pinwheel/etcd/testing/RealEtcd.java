@@ -97,7 +97,7 @@ public final class RealEtcd implements AutoCloseable {
 
         /** Returns when the process does nothing any more: the signal reaches its threads one after the other. */
         public void pause() {
-            signal("-STOP");
+            Programs.signal(process, "STOP");
             Awaitility.await().ignoreExceptions().until(this::isStopped);
         }
 
@@ -117,7 +117,7 @@ public final class RealEtcd implements AutoCloseable {
         }
 
         public void resume() {
-            signal("-CONT");
+            Programs.signal(process, "CONT");
         }
 
         /** Cuts the member off from the others. Only for a cluster that {@link #startWithNetwork} has started. */
@@ -127,21 +127,6 @@ public final class RealEtcd implements AutoCloseable {
 
         public void heal() {
             network.heal();
-        }
-
-        private void signal(String signal) {
-            try {
-                int code = new ProcessBuilder("sh", "-c", "kill " + signal + " " + process.pid())
-                        .start()
-                        .waitFor();
-                if (code != 0) {
-                    throw new IllegalStateException("kill " + signal + " ended with " + code);
-                }
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            } catch (InterruptedException e) {
-                throw new IllegalStateException(e);
-            }
         }
     }
 
@@ -257,6 +242,11 @@ public final class RealEtcd implements AutoCloseable {
         return members;
     }
 
+    /** Returns the data directory of a member such as m1. */
+    public Path dataOf(String member) {
+        return dir.resolve(member);
+    }
+
     public String[] endpoints() {
         return members.stream().map(member -> member.endpoint().toString()).toArray(String[]::new);
     }
@@ -346,7 +336,8 @@ public final class RealEtcd implements AutoCloseable {
                         dir.resolve(name + ".log").toFile()));
     }
 
-    private void awaitReady() {
+    /** Waits until every member is healthy. */
+    public void awaitReady() {
         HttpClient http = HttpClient.newHttpClient();
         for (Member member : members) {
             Awaitility.await()
