@@ -6,9 +6,7 @@ import java.lang.reflect.Method;
 public final class Rerun {
     private Rerun() {}
 
-    /**
-     * Returns a command that names no class, because the name of the user's class does not match its nested classes.
-     */
+    /** Returns a command that names no class, because Surefire would compare the name with the suite's own classes. */
     public static String command(Method test) {
         return "mvn test -Dtest='*#" + test.getName() + "'";
     }

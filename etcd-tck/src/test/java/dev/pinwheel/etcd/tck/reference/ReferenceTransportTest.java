@@ -6,6 +6,7 @@ import org.junit.jupiter.api.Tag;
 
 /** The reference transport keeps every rule. */
 @Tag("slow")
+@net.jqwik.api.Tag("slow") // jqwik does not read the tags of JUnit.
 class ReferenceTransportTest extends TransportTck {
     @Override
     protected TransportFactory factory() {
