@@ -73,7 +73,7 @@ final class ExampleExchange implements SerialExchange.Stack, HttpResponse.BodySu
             }
         });
         if (aborted != null) {
-            future.cancel(true);
+            cancel(requireNonNull(aborted));
         }
     }
 
@@ -129,13 +129,20 @@ final class ExampleExchange implements SerialExchange.Stack, HttpResponse.BodySu
             exchange.fail(new TransportException(reason.kind(), true, String.valueOf(reason.getMessage()), reason));
             return;
         }
+        // Over HTTP/2, the client holds a lock while the listener has the head, and a cancellation waits for that lock.
+        client.executor().orElseThrow().execute(() -> cancel(reason));
+    }
+
+    /** Reports the end itself, because the client may signal nothing after a cancellation. */
+    private void cancel(TransportException reason) {
         Flow.Subscription subscription = body;
         CompletableFuture<?> future = response;
         if (subscription != null) {
             subscription.cancel();
-            onError(reason); // A cancelled subscription receives no more signals.
+            onError(reason);
         } else if (future != null) {
             future.cancel(true);
+            onError(reason);
         }
     }
 
