@@ -112,8 +112,33 @@
     <profile>
       <!-- As in the other modules' parent. -->
       <id>release</id>
+      <properties>
+        <release.origin>${project.version} ${repository.url}</release.origin>
+      </properties>
       <build>
         <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-enforcer-plugin</artifactId>
+            <version>3.7.0</version>
+            <executions>
+              <execution>
+                <id>public-repository</id>
+                <goals>
+                  <goal>enforce</goal>
+                </goals>
+                <configuration>
+                  <rules>
+                    <requireProperty>
+                      <property>release.origin</property>
+                      <regex>.*-SNAPSHOT .*|(?!.*pinwheel\.invalid).*</regex>
+                      <regexMessage>repository.url is ${repository.url}; for a release, set the public repository in pom.xml and bom/pom.xml</regexMessage>
+                    </requireProperty>
+                  </rules>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-gpg-plugin</artifactId>

@@ -12,6 +12,22 @@
   <name>Pinwheel: transport on Apache HttpClient</name>
   <description>Carries the client's requests with Apache HttpClient 5. The one dependency that a user declares beside the BOM.</description>
 
+  <!-- Applications get HttpCore with HttpClient. These lines let Dependabot see it, and let the tests try a new version. -->
+  <dependencyManagement>
+    <dependencies>
+      <dependency>
+        <groupId>org.apache.httpcomponents.core5</groupId>
+        <artifactId>httpcore5</artifactId>
+        <version>${httpcore5.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.httpcomponents.core5</groupId>
+        <artifactId>httpcore5-h2</artifactId>
+        <version>${httpcore5.version}</version>
+      </dependency>
+    </dependencies>
+  </dependencyManagement>
+
   <dependencies>
     <dependency>
       <groupId>dev.pinwheel.etcd</groupId>

@@ -41,6 +41,12 @@
       <artifactId>etcd-test-support</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>com.squareup.okhttp3</groupId>
+      <artifactId>logging-interceptor</artifactId>
+      <version>${okhttp.version}</version>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <profiles>
@@ -68,6 +74,11 @@
                 <additionalClasspathDependency>
                   <groupId>com.squareup.okhttp3</groupId>
                   <artifactId>okhttp</artifactId>
+                  <version>${okhttp.oldest}</version>
+                </additionalClasspathDependency>
+                <additionalClasspathDependency>
+                  <groupId>com.squareup.okhttp3</groupId>
+                  <artifactId>logging-interceptor</artifactId>
                   <version>${okhttp.oldest}</version>
                 </additionalClasspathDependency>
               </additionalClasspathDependencies>

@@ -12,6 +12,10 @@ import dev.pinwheel.etcd.v3.watch.WatchEvent;
 import dev.pinwheel.etcd.v3.watch.WatchOptions;
 import dev.pinwheel.etcd.v3.watch.Watcher;
 import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import okhttp3.logging.HttpLoggingInterceptor;
+import okhttp3.logging.HttpLoggingInterceptor.Level;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
@@ -35,6 +39,25 @@ class ClientTest {
                     .isInstanceOfSatisfying(
                             WatchEvent.Put.class,
                             put -> assertThat(put.entry().value()).isEqualTo("value"));
+        }
+    }
+
+    @Test
+    void loggerOfBodies_holdsUpNoWatch() {
+        List<String> lines = new CopyOnWriteArrayList<>();
+        HttpLoggingInterceptor logger = new HttpLoggingInterceptor(lines::add).setLevel(Level.BODY);
+        try (EtcdClient client = configured(EtcdClient.builder())
+                        .transport(new OkHttpTransportFactory().customize(okHttp -> okHttp.addInterceptor(logger)))
+                        .build();
+                Watcher watcher = client.kv().watch(KeyRange.prefix("key"))) {
+            client.kv().put("key", "value");
+
+            assertThat(watcher.next(LONG_TIMEOUT)).containsInstanceOf(WatchEvent.Put.class);
+            // The logger keeps each body that it reads in memory, and that of a snapshot is too large.
+            assertThat(lines)
+                    .filteredOn(line -> line.startsWith("<-- END"))
+                    .hasSizeGreaterThan(1)
+                    .allMatch(line -> line.contains("encoded body omitted"));
         }
     }
 
