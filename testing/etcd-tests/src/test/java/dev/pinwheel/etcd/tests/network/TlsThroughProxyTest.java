@@ -41,7 +41,7 @@ class TlsThroughProxyTest {
     }
 
     @AutoClose
-    private final Fixture fixture = new Fixture(new ApacheTransportFactory(), new Timeouts(3), false, true);
+    private final Fixture fixture = new Fixture(new ApacheTransportFactory(), new Timeouts(3));
 
     @ParameterizedTest
     @EnumSource
