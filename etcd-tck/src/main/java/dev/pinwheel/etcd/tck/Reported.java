@@ -82,7 +82,7 @@ import org.opentest4j.TestAbortedException;
         }
 
         private static Optional<String> whyNotApplicable(LifecycleContext context, Object suite) {
-            return test(context).whyNotApplicable(factory(suite));
+            return test(context).whyNotApplicable(() -> factory(suite));
         }
 
         private static RandomTest test(LifecycleContext context) {

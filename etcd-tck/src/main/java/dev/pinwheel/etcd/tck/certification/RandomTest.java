@@ -8,6 +8,7 @@ import dev.pinwheel.etcd.tck.neighbour.NeighbourCheck;
 import dev.pinwheel.etcd.tck.rule.Rule;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 
 /** The jqwik properties of the suite. */
 public enum RandomTest {
@@ -35,13 +36,13 @@ public enum RandomTest {
         };
     }
 
-    /** Returns why the test does not apply to a transport; empty if it does. */
-    public Optional<String> whyNotApplicable(TransportFactory factory) {
+    /** Returns why the test does not apply to a transport; empty if it does. A factory can be costly to make. */
+    public Optional<String> whyNotApplicable(Supplier<TransportFactory> factory) {
         boolean needsGrpc = this == NEIGHBOURS || this == FAILOVER_V3;
-        if (needsGrpc && !factory.capabilities().contains(Capability.GRPC)) {
+        if (needsGrpc && !factory.get().capabilities().contains(Capability.GRPC)) {
             return Optional.of("the transport does not declare " + Capability.GRPC);
         }
-        if (this == FAILOVER_V2 && !Fixture.speaksHttp1(factory)) {
+        if (this == FAILOVER_V2 && !Fixture.speaksHttp1(factory.get())) {
             return Optional.of("the transport does not speak HTTP/1.1");
         }
         return Optional.empty();

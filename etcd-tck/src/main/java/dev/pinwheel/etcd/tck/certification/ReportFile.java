@@ -89,7 +89,7 @@ public final class ReportFile {
         StringBuilder verdict = new StringBuilder(results.getProperty(VERDICT, "not certified"));
         StringBuilder rows = new StringBuilder();
         for (RandomTest test : RandomTest.values()) {
-            String result = test.whyNotApplicable(factory)
+            String result = test.whyNotApplicable(() -> factory)
                     .map(reason -> "not applicable: " + reason + " | ")
                     .orElse(results.getProperty(test.name(), "not run | "));
             rows.append("| ").append(test.title()).append(" | ").append(result).append(" |\n");

@@ -3,12 +3,14 @@ package dev.pinwheel.etcd.tck.chapter;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.pinwheel.etcd.spi.Http2;
 import dev.pinwheel.etcd.spi.HttpRequest;
 import dev.pinwheel.etcd.spi.Transport;
 import dev.pinwheel.etcd.tck.fixture.Fixture;
 import dev.pinwheel.etcd.tck.fixture.RecordingListener;
+import dev.pinwheel.etcd.tck.fixture.Signal;
 import dev.pinwheel.etcd.tck.rule.Certifies;
 import dev.pinwheel.etcd.tck.rule.Rule;
 import dev.pinwheel.etcd.tck.server.RawServer;
@@ -18,6 +20,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -108,8 +111,11 @@ public abstract class SharedConnectionChapter {
             throws InterruptedException {
         fixture.timeouts().pause(SETTLING);
         for (Call call : cancelled) {
+            // A transport that ignores the limit of streams may have completed the call before it was cancelled.
+            boolean isNotSent = call.listener().signals().contains(Signal.FAILURE)
+                    && call.listener().awaitFailure().provesUnprocessed();
             assertFalse(
-                    call.listener().awaitFailure().provesUnprocessed() && server.hasReceived(call.request()),
+                    isNotSent && server.hasReceived(call.request()),
                     "a request that was reported as not sent has arrived");
         }
     }
@@ -190,7 +196,10 @@ public abstract class SharedConnectionChapter {
         for (int i = 0; i < MEBIBYTES_TO_LEAK; i++) {
             RecordingListener unread =
                     fixture.execute(transport, Grpc.stream(server.uri("/unread")), fixture.withoutDemand());
-            fixture.timeouts().await(sent, "the window has room for 1 MiB after " + i + " cancelled streams");
+            boolean hasArrived =
+                    sent.tryAcquire(fixture.timeouts().longTimeout().toNanos(), TimeUnit.NANOSECONDS);
+            assumeTrue(hasArrived || i > 0, "needs a window of 1 MiB and answers to pings, which other rules test");
+            assertTrue(hasArrived, "the window has no room for 1 MiB after " + i + " cancelled streams");
             unread.cancel();
             unread.awaitEnd();
         }

@@ -27,8 +27,9 @@ import java.util.concurrent.FutureTask;
  * <p>Only a hang reaches a timeout here, and the transport may use as many connections as it likes.
  */
 public final class NeighbourCheck {
-    /** The rules that the bystander relies on. */
-    public static final Set<Rule> RULES = Set.of(Rule.T3_7, Rule.T4_4, Rule.T8_3, Rule.T8_4, Rule.T8_6);
+    /** The rules that the bystander and its neighbours rely on. */
+    public static final Set<Rule> RULES =
+            Set.of(Rule.T2_4, Rule.T3_7, Rule.T4_4, Rule.T8_3, Rule.T8_4, Rule.T8_6, Rule.T8_9);
 
     private static final String HINT = "an interrupt counts as a cancellation: can it stop a write within a frame? does"
             + " a late frame of a cancelled stream end the connection?";
