@@ -191,13 +191,16 @@ public record V2Protocol(JsonFactory json, MembersOperations ofMembers, Redirect
         return false;
     }
 
-    /** A server without the API responds with a plain 404. A missing key is JSON. */
+    /**
+     * A server without the API responds with a plain 404. A missing key is JSON. A diagnosis says that the call was not
+     * applied, so a call with an earlier attempt in doubt gets none (F3.3).
+     */
     @Override
     public Optional<Diagnosis> diagnosis(Response invalid) {
         boolean isWithoutApi = invalid.status() == 404
                 && invalid.contentType().startsWith("text/plain")
                 && invalid.bodyStart().startsWith("404 page not found");
-        if (!isWithoutApi) {
+        if (!isWithoutApi || invalid.isRepeated()) {
             return Optional.empty();
         }
         return Optional.of(new Diagnosis(
