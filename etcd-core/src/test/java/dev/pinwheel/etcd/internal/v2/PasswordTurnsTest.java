@@ -1,0 +1,226 @@
+package dev.pinwheel.etcd.internal.v2;
+
+import static dev.pinwheel.etcd.internal.client.HashingCluster.State.DOWN;
+import static dev.pinwheel.etcd.internal.client.HashingCluster.State.HEALTHY;
+import static dev.pinwheel.etcd.internal.client.HashingCluster.State.STOPPED;
+import static dev.pinwheel.etcd.internal.client.HashingCluster.State.WITHHOLDING;
+import static dev.pinwheel.etcd.internal.client.ScriptedClients.warm;
+import static dev.pinwheel.etcd.internal.client.VirtualTime.assertTakes;
+import static dev.pinwheel.etcd.internal.client.VirtualTime.join;
+import static dev.pinwheel.etcd.internal.client.VirtualTime.pass;
+import static dev.pinwheel.etcd.internal.client.VirtualTime.settle;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.pinwheel.etcd.CallCancelledException;
+import dev.pinwheel.etcd.ClusterException;
+import dev.pinwheel.etcd.DeadlineExceededException;
+import dev.pinwheel.etcd.EtcdException;
+import dev.pinwheel.etcd.Outcome;
+import dev.pinwheel.etcd.internal.client.HashingCluster;
+import dev.pinwheel.etcd.internal.client.VirtualTime;
+import dev.pinwheel.etcd.v2.EtcdV2Client;
+import dev.pinwheel.etcd.v2.keys.KeysResponse;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** With a password, calls take turns when they repeat their requests (F23). */
+class PasswordTurnsTest {
+    private final HashingCluster cluster = new HashingCluster();
+
+    @Test
+    void burstOfReads_succeedsAndIsSentAtMostTwice() {
+        try (EtcdV2Client etcd = warm(withPassword())) {
+            List<CompletableFuture<KeysResponse>> reads = read(etcd, 128);
+
+            awaitEnd(reads);
+
+            assertThat(reads).allSatisfy(read -> assertThat(read).isCompleted());
+            assertThat(cluster.millisAt("a")).hasSize(128).containsOnly(0L);
+            assertThat(cluster.millisAt("c")).isEmpty();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"a", "b"})
+    void burstWithOneStoppedMember_succeeds(String stopped) {
+        try (EtcdV2Client etcd = warm(withPassword())) {
+            cluster.set(WITHHOLDING, "a"); // It shares its core among all reads, and so ends none in time.
+            cluster.set(STOPPED, stopped);
+            List<CompletableFuture<KeysResponse>> reads = read(etcd, 64);
+
+            awaitEnd(reads);
+
+            assertThat(reads).allSatisfy(read -> assertThat(read).isCompleted());
+        }
+    }
+
+    @Test
+    void withoutPassword_allAreRepeatedAtOnce() {
+        try (EtcdV2Client etcd = warm(cluster.builder("a", "b", "c"))) {
+            occupyTurns(etcd);
+
+            read(etcd, 24);
+
+            assertThat(cluster.millisAt("b")).hasSize(32);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2000, 250", "2000, 0", "500, 250"})
+    void allMembersStopped_readsFailAfterTheirThreeTimeouts(long timeout, long probeAfter) {
+        EtcdV2Client.Builder builder = withPassword()
+                .responseTimeout(Duration.ofMillis(timeout))
+                .livenessProbeAfter(Duration.ofMillis(probeAfter));
+        try (EtcdV2Client etcd = warm(builder)) {
+            cluster.set(STOPPED, "a", "b", "c");
+            List<CompletableFuture<KeysResponse>> reads = read(etcd, 256);
+
+            assertTakes(3 * timeout, () -> awaitEnd(reads));
+
+            assertAllFail(reads, ClusterException.class);
+        }
+    }
+
+    @Test
+    void membersAnswerOnlyProbes_readsFailOneTurnLater() {
+        try (EtcdV2Client etcd = warm(withPassword())) {
+            cluster.set(WITHHOLDING, "a", "b", "c"); // As for quorum reads without a quorum.
+            List<CompletableFuture<KeysResponse>> reads = read(etcd, 256);
+
+            assertTakes(8_000, () -> awaitEnd(reads));
+
+            assertAllFail(reads, ClusterException.class);
+        }
+    }
+
+    @Test
+    void allMembersDown_readsFailAtOnce() {
+        try (EtcdV2Client etcd = warm(withPassword())) {
+            cluster.set(DOWN, "a", "b", "c");
+            List<CompletableFuture<KeysResponse>> reads = read(etcd, 256);
+
+            assertTakes(0, () -> awaitEnd(reads));
+
+            assertAllFail(reads, ClusterException.class);
+        }
+    }
+
+    @Test
+    void deadlineInWait_countsAgainstNoEndpoint() {
+        try (EtcdV2Client etcd = warm(withPassword())) {
+            occupyTurns(etcd);
+            EtcdV2Client hurried = etcd.withDeadline(Duration.ofSeconds(1));
+
+            assertTakes(
+                    1_000,
+                    () -> assertThatThrownBy(() -> hurried.keys().set("/foo", "bar"))
+                            .isInstanceOf(DeadlineExceededException.class)
+                            .hasMessageContaining("outcome NOT_APPLIED): not sent there yet"));
+
+            assertThat(cluster.millisAt("b")).hasSize(8);
+            cluster.set(HEALTHY, "a", "b", "c");
+            assertThat(etcd.keys().get("/foo").endpoint()).hasHost("a");
+        }
+    }
+
+    @Test
+    void cancelledWaits_sendNothingAndLoseNoTurn() {
+        try (EtcdV2Client etcd = warm(withPassword())) {
+            List<CompletableFuture<KeysResponse>> holders = occupyTurns(etcd);
+            List<CompletableFuture<KeysResponse>> waiting = read(etcd, 24);
+            settle();
+
+            waiting.forEach(read -> read.cancel(true));
+            holders.forEach(read -> read.cancel(true));
+
+            assertThat(cluster.millisAt("b")).hasSize(8);
+            assertThat(etcd.clientStats().callsRunning()).isZero();
+            read(etcd, 9);
+            assertThat(cluster.millisAt("b")).hasSize(16);
+        }
+    }
+
+    @Test
+    void interruptInWait_endsTheCallAtOnce() {
+        try (EtcdV2Client etcd = warm(withPassword())) {
+            occupyTurns(etcd);
+            CompletableFuture<KeysResponse> set = new CompletableFuture<>();
+            Thread caller =
+                    VirtualTime.start(() -> set.completeAsync(() -> etcd.keys().set("/foo", "bar"), Runnable::run));
+            settle();
+
+            caller.interrupt();
+
+            assertTakes(0, () -> awaitEnd(List.of(set)));
+            assertAllFail(List.of(set), CallCancelledException.class);
+            assertThat(cluster.millisAt("b")).hasSize(8);
+        }
+    }
+
+    @Test
+    void closeInWait_endsTheCallsAtOnce() {
+        List<CompletableFuture<KeysResponse>> waiting;
+        try (EtcdV2Client etcd = warm(withPassword())) {
+            occupyTurns(etcd);
+            waiting = read(etcd, 200);
+            settle();
+        }
+
+        assertTakes(0, () -> awaitEnd(waiting));
+
+        assertAllFail(waiting, CallCancelledException.class);
+        assertThat(cluster.millisAt("b")).hasSize(8);
+    }
+
+    @Test
+    void requestsThatHang_giveUpTheirTurns() {
+        try (EtcdV2Client etcd = warm(withPassword().responseTimeout(Duration.ZERO))) {
+            occupyTurns(etcd);
+            pass(Duration.ofMillis(2_001));
+            cluster.set(HEALTHY, "b");
+
+            assertTakes(70, () -> etcd.keys().get("/foo"));
+        }
+    }
+
+    private EtcdV2Client.Builder withPassword() {
+        return cluster.builder("a", "b", "c").credentials("ann", "secret");
+    }
+
+    /** Lets eight reads fail at a, and then wait for b. */
+    private List<CompletableFuture<KeysResponse>> occupyTurns(EtcdV2Client etcd) {
+        cluster.set(DOWN, "a");
+        cluster.set(WITHHOLDING, "b");
+        List<CompletableFuture<KeysResponse>> reads = read(etcd, 8);
+        assertThat(cluster.millisAt("b")).hasSize(8);
+        return reads;
+    }
+
+    private static List<CompletableFuture<KeysResponse>> read(EtcdV2Client etcd, int count) {
+        return Stream.generate(() -> etcd.async().keys().get("/foo"))
+                .limit(count)
+                .toList();
+    }
+
+    private static void awaitEnd(List<CompletableFuture<KeysResponse>> calls) {
+        calls.forEach(call -> join(call.handle((response, failure) -> true)));
+    }
+
+    private static void assertAllFail(
+            List<CompletableFuture<KeysResponse>> calls, Class<? extends EtcdException> type) {
+        assertThat(calls)
+                .allSatisfy(call -> assertThatThrownBy(() -> join(call))
+                        .isInstanceOf(CompletionException.class)
+                        .cause()
+                        .isInstanceOfSatisfying(
+                                type, failure -> assertThat(failure.outcome()).isEqualTo(Outcome.NOT_APPLIED)));
+    }
+}
