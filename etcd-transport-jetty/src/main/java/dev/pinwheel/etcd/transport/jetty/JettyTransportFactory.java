@@ -18,8 +18,8 @@ import org.eclipse.jetty.client.HttpClient;
  * the other, each with the full connect timeout.
  *
  * <p>Creating a transport limits Jetty's loggers to INFO in the whole JVM, because below that they show passwords and
- * stored values. To see more, set their levels again afterwards. A single class's logger that has a level of its own
- * keeps it.
+ * stored values. If that overrides DEBUG, the transport logs a warning. To see more, set their levels again afterwards.
+ * A single class's logger that has a level of its own keeps it.
  *
  * <p>Runs on Jetty 12.1, and needs 12.1.14 for HTTP/2. To choose the version, import {@code jetty-bom} in the
  * application's build, so that all of Jetty's artifacts have the same.
@@ -49,6 +49,11 @@ public final class JettyTransportFactory implements TransportFactory {
      * <p>The client already has the settings of this library, and has not been started. The contract of transports does
      * not cover what the customizer changes. With its own resolver or proxy, the transport ignores the addresses that
      * the client has chosen. Several customizers run in the order in which they were added.
+     *
+     * <p>It is safe to set one of Jetty's connection pools, a SOCKS proxy, or for the v2 API an HTTP proxy, and to add
+     * listeners that observe or add headers. Redirects and the answers to authentication challenges stay off, whatever
+     * the customizer sets. It is not safe to add a protocol handler or a listener that sends a request again: the
+     * transport cannot prevent that, so a write could be applied twice.
      *
      * @param customizer changes the client; called once for each transport, on the thread that calls {@link #create}
      */
