@@ -54,7 +54,8 @@ import java.util.Optional;
  *
  * <p>When a member itself leaves polls unanswered, the client concludes that the watched keys have not changed. It
  * cannot conclude that if a poll was redirected, or went through a proxy that adds a {@code Via} header. There, a watch
- * of a quiet directory gets a gap after 1,000 changes of other keys.
+ * of a quiet directory gets a gap after 1,000 changes of other keys. The same holds behind a proxy that holds back the
+ * response until a change comes, as {@code etcd --proxy on} does, and nginx unless it has {@code proxy_buffering off}.
  *
  * <p>In four rare cases, a watch can lose a change without reporting a gap:
  *

@@ -2,6 +2,7 @@ package dev.pinwheel.etcd.internal.v2.watch;
 
 import dev.pinwheel.etcd.internal.engine.CallOptions;
 import dev.pinwheel.etcd.internal.engine.Calls;
+import dev.pinwheel.etcd.internal.engine.PasswordTurns;
 import dev.pinwheel.etcd.internal.failover.EndpointRing;
 import dev.pinwheel.etcd.internal.runtime.OrderedSet;
 import dev.pinwheel.etcd.internal.stream.EventPublisher;
@@ -20,6 +21,7 @@ public final class OpenWatches implements AutoCloseable {
     private final CallOptions polls;
 
     private final Set<PollingWatch> open = new OrderedSet<>();
+    private final PasswordTurns turns; // Not those of the calls, which must not wait behind all watches.
     private final StoreProgress progress;
     private final long began;
 
@@ -29,6 +31,7 @@ public final class OpenWatches implements AutoCloseable {
     public OpenWatches(CallOptions polls) {
         this.polls = polls;
 
+        this.turns = new PasswordTurns(polls.environment());
         this.progress = new StoreProgress(polls.timer(), index -> open.forEach(watch -> watch.storeChanged(index)));
         this.began = polls.runtime().nanoTime();
     }
@@ -81,6 +84,10 @@ public final class OpenWatches implements AutoCloseable {
 
     CallOptions polls() {
         return polls;
+    }
+
+    PasswordTurns turns() {
+        return turns;
     }
 
     RandomGenerator random() {

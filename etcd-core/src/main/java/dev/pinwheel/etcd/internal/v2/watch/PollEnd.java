@@ -37,6 +37,9 @@ sealed interface PollEnd {
     /** The watch ended the poll after it had waited for some time, and nothing had arrived after the head. */
     record TimeUp(Duration at) implements PollEnd {}
 
+    /** The request was sent, and no head arrived within this timeout. */
+    record HeadTimeout(Duration timeout) implements PollEnd {}
+
     /**
      * With a refusal by etcd, of a status below 500.
      *
@@ -45,8 +48,8 @@ sealed interface PollEnd {
     record Refused(ErrorBody error, String clusterId, URI endpoint) implements PollEnd {}
 
     /**
-     * Without a complete response: not sent, no head in time, a server failure, a broken connection, an event that did
-     * not arrive completely, or an endpoint that the watch has left because it is suspect.
+     * Without a complete response: not sent, a server failure, a broken connection, an event that did not arrive
+     * completely, or an endpoint that the watch has left because it is suspect.
      */
     record Interrupted(Duration at) implements PollEnd {}
 

@@ -96,7 +96,8 @@ record PollingState(
             return PollingStep.to(in(new Reading(Purpose.LOW_INDEX)));
         }
         String id = clusterId.isEmpty() ? head.clusterId() : clusterId;
-        return PollingStep.to(new PollingState(scope, onGap, id, next, searched, new Waiting(head), failures));
+        return PollingStep.to(
+                new PollingState(scope, onGap, id, next, searched, new Waiting(head), failures.afterHead()));
     }
 
     /** The poll has ended. */
@@ -109,6 +110,9 @@ record PollingState(
         }
         if (end instanceof PollEnd.TimeUp timeUp) {
             return PollingStep.to(afterSilence(timeUp.at()));
+        }
+        if (end instanceof PollEnd.HeadTimeout late) {
+            return PollingStep.to(with(Opening.at(Target.ANOTHER_ENDPOINT), failures.afterHeadTimeout(late.timeout())));
         }
         if (end instanceof PollEnd.Interrupted interrupted) {
             return PollingStep.to(interrupted(interrupted.at()));

@@ -137,7 +137,7 @@ final class PollingWatch implements EventSource {
         if (phase instanceof Phase.Waiting) {
             exchange.waitFor(state.pollTime());
         } else if (phase instanceof Phase.Opening opening) {
-            exchange.poll(state.next(), opening.target(), state.failures().count());
+            exchange.poll(state.next(), opening.target(), state.failures());
         } else if (phase instanceof Phase.Reading) {
             exchange.read(state.readsTree(), state.failures().count());
         } else if (phase instanceof Phase.Ended ended) {

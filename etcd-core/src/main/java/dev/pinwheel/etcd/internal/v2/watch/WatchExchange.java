@@ -1,11 +1,14 @@
 package dev.pinwheel.etcd.internal.v2.watch;
 
+import dev.pinwheel.etcd.EndpointFailure;
 import dev.pinwheel.etcd.internal.engine.Call;
 import dev.pinwheel.etcd.internal.engine.CallOptions;
 import dev.pinwheel.etcd.internal.engine.MessageStream;
+import dev.pinwheel.etcd.internal.engine.PasswordTurns;
 import dev.pinwheel.etcd.internal.failover.BackOff;
 import dev.pinwheel.etcd.internal.failover.EndpointRing;
 import dev.pinwheel.etcd.internal.protocol.AttemptResult;
+import dev.pinwheel.etcd.internal.protocol.FailedAttempt;
 import dev.pinwheel.etcd.internal.protocol.RefusedToken;
 import dev.pinwheel.etcd.internal.protocol.Request;
 import dev.pinwheel.etcd.internal.stream.SourceSteps;
@@ -19,7 +22,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes the requests of a watch: a poll or a read, after a pause if others have failed.
+ * Makes the requests of a watch: a poll or a read, after a pause if others have failed. With a password, it then also
+ * waits for a turn (F23).
  *
  * <p>Not thread-safe: except for what polls report, all calls must come from steps of the watch.
  */
@@ -30,6 +34,9 @@ final class WatchExchange implements MessageStream.Listener {
     /** How long an event may pause that has arrived in part when the time of its poll is up. */
     private static final Duration BODY_PAUSE = Duration.ofSeconds(10);
 
+    /** The longest wait for a head. Until that arrives, no probe notices that the member is cut off. */
+    private static final Duration MAX_HEAD_TIME = BackOff.RECONNECTS.max();
+
     private final OpenWatches watches;
     private final WatchedKey key;
     private final SourceSteps steps;
@@ -37,6 +44,19 @@ final class WatchExchange implements MessageStream.Listener {
 
     private EndpointChoice endpoint = EndpointChoice.NONE;
     private @Nullable MessageStream secondPoll;
+    private Optional<PasswordTurns.Turn> turn = Optional.empty();
+    private Optional<HeadWait> headWait = Optional.empty();
+
+    /** The wait of the open poll for its head. */
+    private record HeadWait(Duration since, Duration timeout) {
+        /** An endpoint is also silent if it accepts no connection, or if it has lost a race before the timeout. */
+        boolean hasTimedOut(AttemptResult result, Duration at) {
+            return result instanceof FailedAttempt failed
+                    && failed.isSilent()
+                    && failed.failure() instanceof EndpointFailure.Interrupted
+                    && at.minus(since).compareTo(timeout) >= 0;
+        }
+    }
 
     /**
      * Nothing is in progress yet.
@@ -57,21 +77,43 @@ final class WatchExchange implements MessageStream.Listener {
     /**
      * Opens a poll for the first change from an index on.
      *
-     * @param failures how many attempts have failed in a row, which leads to a pause
+     * @param failures the attempts that have failed in a row, which lead to a pause
      */
-    void poll(long index, Target target, int failures) {
-        pause(target == Target.SAME_ENDPOINT ? failures : roundsOf(failures), () -> {
-            endpoint = endpoint.next(target, watches.ring());
-            MessageStream poll = open(key.poll(index));
-            steps.doing(poll, () -> {
-                poll.close();
-                endSecondPoll();
-            });
+    void poll(long index, Target target, FailureCount failures) {
+        int count = failures.count();
+        pause(
+                target == Target.SAME_ENDPOINT ? count : roundsOf(count),
+                () -> inTurn(count, () -> sendPoll(index, target, failures.headTimeouts())));
+    }
+
+    private void sendPoll(long index, Target target, int headTimeouts) {
+        endpoint = endpoint.next(target, watches.ring());
+        Duration timeout = headTimeoutAfter(headTimeouts);
+        headWait = Optional.of(new HeadWait(now(), timeout));
+        MessageStream poll = open(key.poll(index), watches.polls().withResponseTimeout(timeout));
+        steps.doing(poll, () -> {
+            poll.close();
+            endSecondPoll();
+            endTurn();
         });
     }
 
-    private MessageStream open(Request request) {
-        MessageStream poll = new MessageStream(watches.polls(), endpoint.uri(), request, this);
+    /**
+     * Doubles the default timeout each time that it has passed, because a proxy may hold back the head, or etcd may be
+     * busy with passwords (F11.11). The first one stays short: probes take other sockets, and so do not find a dead
+     * one. With a password it grows further, because each poll costs etcd a hash.
+     */
+    private Duration headTimeoutAfter(int timeouts) {
+        CallOptions options = watches.polls();
+        if (!options.settings().isTimeoutFlexible()) {
+            return options.responseTimeout();
+        }
+        Duration max = options.settings().credentials().isPresent() ? ChangeRate.MAX_POLL_TIME : MAX_HEAD_TIME;
+        return new BackOff(options.responseTimeout(), max).pause(timeouts + 1);
+    }
+
+    private MessageStream open(Request request, CallOptions options) {
+        MessageStream poll = new MessageStream(options, endpoint.uri(), request, this);
         poll.open();
         return poll;
     }
@@ -84,15 +126,43 @@ final class WatchExchange implements MessageStream.Listener {
 
     /** Reads the key with a quorum, after a pause if others have failed. */
     void read(boolean withTree, int failures) {
-        pause(failures, () -> {
-            CallOptions options = watches.polls();
-            Request request = key.read(withTree);
-            options.requireSendable(request);
-            Call call = new Call(options, request);
-            steps.doing(call, () -> call.cancel("its watch goes on without it"));
-            call.start(result ->
-                    steps.addIfCurrent(call, () -> advance.accept(state -> state.after(key.ofRead(result)))));
+        pause(failures, () -> inTurn(failures, () -> sendRead(withTree)));
+    }
+
+    private void sendRead(boolean withTree) {
+        CallOptions options = watches.polls();
+        Request request = key.read(withTree);
+        options.requireSendable(request);
+        Call call = new Call(options, request);
+        steps.doing(call, () -> {
+            call.cancel("its watch goes on without it");
+            endTurn();
         });
+        call.start(result -> steps.addIfCurrent(call, () -> advance.accept(state -> state.after(key.ofRead(result)))));
+    }
+
+    /**
+     * Sends a request when it has its turn, if it needs one. Unlike calls, watches also take turns in an outage: they
+     * cannot fail sooner without, and would all reach a member at once when it returns.
+     */
+    private void inTurn(int failures, Runnable send) {
+        if (failures == 0 || !PasswordTurns.areNeeded(watches.polls())) {
+            send.run();
+            return;
+        }
+        PasswordTurns.Turn taken = watches.turns().take();
+        turn = Optional.of(taken);
+        steps.doing(taken, this::endTurn);
+        taken.whenBegun(() -> {
+            if (!watches.isClosed()) { // Each watch that a closing client ends passes its turn on.
+                steps.addIfCurrent(taken, send);
+            }
+        });
+    }
+
+    private void endTurn() {
+        turn.ifPresent(PasswordTurns.Turn::end);
+        turn = Optional.empty();
     }
 
     /** Ends the open poll after some time, or earlier if the store changes often. */
@@ -121,7 +191,7 @@ final class WatchExchange implements MessageStream.Listener {
      * the first poll has not got, the first connection is late.
      */
     private void openSecondPoll(MessageStream poll, Duration end) {
-        MessageStream second = open(poll.request());
+        MessageStream second = open(poll.request(), watches.polls());
         secondPoll = second;
         after(SECOND_POLL_TIME, poll, () -> {
             endSecondPoll();
@@ -152,6 +222,12 @@ final class WatchExchange implements MessageStream.Listener {
         }
     }
 
+    private PollEnd endOf(AttemptResult result, Duration at) {
+        return headWait.filter(wait -> wait.hasTimedOut(result, at))
+                .<PollEnd>map(wait -> new PollEnd.HeadTimeout(wait.timeout()))
+                .orElseGet(() -> key.ofPoll(result, at));
+    }
+
     private void pause(int failures, Runnable next) {
         steps.pause(watches.polls().timer(), BackOff.RECONNECTS.randomPause(failures - 1, watches.random()), next);
     }
@@ -175,6 +251,8 @@ final class WatchExchange implements MessageStream.Listener {
         Optional<PollHead> valid = WatchedKey.head(poll.endpoint(), head, isRedirected, now());
         valid.ifPresent(one -> watches.progress().seen(one.index(), one.at()));
         steps.addIfCurrent(poll, () -> {
+            endTurn();
+            headWait = Optional.empty();
             endpoint = endpoint.answered();
             advance.accept(state -> valid.isPresent()
                     ? state.after(valid.get())
@@ -191,7 +269,7 @@ final class WatchExchange implements MessageStream.Listener {
                 report(poll, () -> isFinal ? key.ofPoll(refused.response(), at) : new PollEnd.Interrupted(at));
             });
         } else {
-            report(poll, () -> key.ofPoll(result, at));
+            report(poll, () -> endOf(result, at));
         }
     }
 

@@ -1,0 +1,284 @@
+package dev.pinwheel.etcd.internal.v2.watch;
+
+import static dev.pinwheel.etcd.internal.client.HashingCluster.State.DOWN;
+import static dev.pinwheel.etcd.internal.client.HashingCluster.State.HEALTHY;
+import static dev.pinwheel.etcd.internal.client.HashingCluster.State.STOPPED;
+import static dev.pinwheel.etcd.internal.client.HashingCluster.State.WITHHOLDING;
+import static dev.pinwheel.etcd.internal.client.ScriptedClients.warm;
+import static dev.pinwheel.etcd.internal.client.VirtualTime.assertTakes;
+import static dev.pinwheel.etcd.internal.client.VirtualTime.await;
+import static dev.pinwheel.etcd.internal.client.VirtualTime.inBackground;
+import static dev.pinwheel.etcd.internal.client.VirtualTime.pass;
+import static dev.pinwheel.etcd.internal.client.VirtualTime.settle;
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pinwheel.etcd.WatchPosition;
+import dev.pinwheel.etcd.WatchPosition.ApiVersion;
+import dev.pinwheel.etcd.internal.client.HashingCluster;
+import dev.pinwheel.etcd.internal.client.HashingCluster.Sent;
+import dev.pinwheel.etcd.v2.EtcdV2Client;
+import dev.pinwheel.etcd.v2.keys.WatchEvent;
+import dev.pinwheel.etcd.v2.keys.WatchOptions;
+import dev.pinwheel.etcd.v2.keys.Watcher;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * When a watch polls again after a failure: the timeout for a head (F11.11, F11.12), and turns with a password (F23).
+ */
+class RepeatedPollsTest {
+    private static final WatchOptions FROM_7 = WatchOptions.from(new WatchPosition(ApiVersion.V2, "", 7));
+
+    private final HashingCluster cluster = new HashingCluster();
+    private final List<CompletableFuture<WatchEvent>> firstEvents = new ArrayList<>();
+
+    /** Each test closes its client, which has to end all waits. */
+    @AfterEach
+    void assertWatchesHaveEnded() {
+        settle();
+        assertThat(firstEvents).allMatch(CompletableFuture::isCompletedExceptionally);
+    }
+
+    @Test
+    void headHeldBack_timeoutGrowsAndNoPauseFollows() {
+        cluster.set(WITHHOLDING, "a");
+        try (EtcdV2Client etcd = warm(cluster.builder("a"))) {
+            watch(etcd, 1);
+
+            pass(ofSeconds(60));
+
+            assertThat(timesBetweenPolls()).startsWith(2_000L, 4_000L).hasSize(10);
+            assertThat(timesBetweenPolls().subList(2, 10)).containsOnly(6_400L);
+        }
+    }
+
+    @Test
+    void headHeldBackWithPassword_timeoutGrowsToWholePoll() {
+        cluster.set(WITHHOLDING, "a");
+        try (EtcdV2Client etcd = warm(withPassword("a"))) {
+            watch(etcd, 1);
+
+            pass(Duration.ofMinutes(3));
+
+            assertThat(timesBetweenPolls()).containsExactly(2_000L, 4_000L, 8_000L, 16_000L, 32_000L, 55_000L, 55_000L);
+        }
+    }
+
+    @Test
+    void timeoutOfUser_isKept() {
+        cluster.set(WITHHOLDING, "a");
+        try (EtcdV2Client etcd = warm(withPassword("a").responseTimeout(ofSeconds(2)))) {
+            watch(etcd, 1);
+
+            pass(ofSeconds(31));
+
+            assertThat(timesBetweenPolls()).hasSize(15).containsOnly(2_000L);
+        }
+    }
+
+    @Test
+    void shortTimeoutOfUser_isFollowedByPauses() {
+        cluster.set(WITHHOLDING, "a");
+        try (EtcdV2Client etcd = warm(cluster.builder("a").responseTimeout(Duration.ofMillis(100)))) {
+            watch(etcd, 1);
+
+            pass(ofSeconds(30));
+
+            assertThat(last(timesBetweenPolls())).isGreaterThan(3_000);
+        }
+    }
+
+    @Test
+    void refusedConnections_leaveTheTimeoutShort() {
+        cluster.set(DOWN, "a");
+        try (EtcdV2Client etcd = warm(withPassword("a"))) {
+            watch(etcd, 1);
+            pass(ofSeconds(30));
+
+            assertThat(nextHeadTimeout()).isEqualTo(2_000);
+        }
+    }
+
+    @Test
+    void afterHead_timeoutIsShortAgain() {
+        cluster.set(WITHHOLDING, "a");
+        try (EtcdV2Client etcd = warm(cluster.builder("a", "b"))) {
+            watch(etcd, 1);
+            pass(ofSeconds(3));
+            assertThat(cluster.millisAt("b")).startsWith(2_000L);
+
+            cluster.set(STOPPED, "b");
+            await().until(() -> cluster.millisAt("a").size() == 2);
+            long backAtA = last(cluster.millisAt("a"));
+            pass(ofSeconds(3));
+
+            assertThat(cluster.sent()).map(Sent::millis).contains(backAtA + 2_000);
+        }
+    }
+
+    @Test
+    void proxyAndMemberThatIsDown_leaveNoTimeWithoutPoll() {
+        cluster.set(WITHHOLDING, "a");
+        cluster.set(DOWN, "b");
+        try (EtcdV2Client etcd = warm(cluster.builder("a", "b"))) {
+            watch(etcd, 1);
+
+            pass(ofSeconds(60));
+
+            assertThat(differences(cluster.millisAt("a"))).allMatch(millis -> millis <= 6_450);
+            assertThat(last(differences(cluster.millisAt("a")))).isGreaterThanOrEqualTo(6_400);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void stoppedMember_isLeftSoonAlsoWithLongTimeout(boolean hasPassword) {
+        cluster.set(WITHHOLDING, "a", "b");
+        try (EtcdV2Client etcd = warm(hasPassword ? withPassword("a", "b") : cluster.builder("a", "b"))) {
+            watch(etcd, 1);
+            pass(ofSeconds(32));
+            Sent open = last(cluster.sent());
+
+            cluster.set(STOPPED, open.host());
+            pass(ofSeconds(2));
+
+            assertThat(last(cluster.sent()).host()).isNotEqualTo(open.host());
+        }
+    }
+
+    @Test
+    void restartWithPassword_watchesReturnAndEtcdServesOthers() {
+        cluster.set(DOWN, "a");
+        try (EtcdV2Client etcd = warm(withPassword("a"))) {
+            watch(etcd, 100);
+            pass(ofSeconds(1));
+            int before = cluster.sent().size();
+
+            cluster.set(HEALTHY, "a");
+            pass(ofSeconds(8));
+
+            assertThat(etcd.clientStats().oldestWatch()).isZero();
+            assertThat(cluster.sent().size() - before).as("polls").isBetween(100, 110);
+            assertThat(etcd.keys().get("/foo").node().value()).isEqualTo("bar");
+        }
+    }
+
+    @Test
+    void fortyWatchesBehindProxy_waitForTurnsOnlyAtFirst() {
+        cluster.set(WITHHOLDING, "a");
+        try (EtcdV2Client etcd = warm(withPassword("a"))) {
+            watch(etcd, 40);
+
+            pass(ofSeconds(100));
+
+            // The polls of the last watch are open for 2, 4, 8, 16 and 32 s.
+            assertThat(differences(millisOf("/39"))).containsExactly(10_000L, 10_000L, 10_000L, 16_000L, 32_000L);
+        }
+    }
+
+    @Test
+    void repeatedReadsOfWatches_takeTurns() {
+        WatchOptions ahead = WatchOptions.from(new WatchPosition(ApiVersion.V2, "", 100)); // Each poll leads to a read.
+        try (EtcdV2Client etcd = warm(withPassword("a"))) {
+            for (int i = 0; i < 20; i++) {
+                firstEvents.add(inBackground(etcd.keys().watcher("/foo", ahead)::next));
+            }
+            cluster.set(WITHHOLDING, "a");
+            pass(ofSeconds(2));
+            int before = cluster.sent().size();
+
+            pass(ofSeconds(2));
+
+            assertThat(cluster.sent()).hasSize(before + 8);
+        }
+    }
+
+    @Test
+    void watchesThatWaitForTurns_doNotDelayCalls() {
+        cluster.set(DOWN, "a");
+        cluster.set(WITHHOLDING, "b");
+        try (EtcdV2Client etcd = warm(withPassword("a", "b"))) {
+            watch(etcd, 20);
+            cluster.set(HEALTHY, "b");
+
+            assertTakes(70, () -> etcd.keys().get("/foo"));
+        }
+    }
+
+    @Test
+    void closedWatchers_sendNothingAndLoseNoTurn() {
+        cluster.set(DOWN, "a");
+        cluster.set(WITHHOLDING, "b");
+        try (EtcdV2Client etcd = warm(withPassword("a", "b"))) {
+            List<Watcher> watchers = watch(etcd, 20);
+
+            watchers.subList(8, 20).forEach(Watcher::close);
+            watchers.subList(0, 8).forEach(Watcher::close);
+
+            assertThat(cluster.millisAt("b")).hasSize(8);
+            watch(etcd, 9);
+            assertThat(cluster.millisAt("b")).hasSize(16);
+        }
+    }
+
+    @Test
+    void closedClient_sendsNoPollThatWaits() {
+        cluster.set(DOWN, "a");
+        cluster.set(WITHHOLDING, "b");
+        try (EtcdV2Client etcd = warm(withPassword("a", "b"))) {
+            watch(etcd, 20);
+        }
+
+        assertThat(cluster.millisAt("b")).hasSize(8);
+    }
+
+    private EtcdV2Client.Builder withPassword(String... hosts) {
+        return cluster.builder(hosts).credentials("ann", "secret");
+    }
+
+    /** Opens watches of the keys /0, /1 and so on. A thread waits for the first event of each. */
+    private List<Watcher> watch(EtcdV2Client etcd, int count) {
+        List<Watcher> watchers = IntStream.range(0, count)
+                .mapToObj(number -> etcd.keys().watcher("/" + number, FROM_7))
+                .toList();
+        watchers.forEach(watcher -> firstEvents.add(inBackground(watcher::next)));
+        return watchers;
+    }
+
+    /** Holds back the head of the next poll, and returns how long the watch waits for it. */
+    private long nextHeadTimeout() {
+        int before = cluster.sent().size();
+        cluster.set(WITHHOLDING, "a");
+        await().until(() -> cluster.sent().size() > before + 1);
+        return timesBetweenPolls().get(before);
+    }
+
+    private List<Long> timesBetweenPolls() {
+        return differences(millisOf("/0"));
+    }
+
+    private List<Long> millisOf(String key) {
+        return cluster.sent().stream()
+                .filter(request -> request.key().equals(key))
+                .map(Sent::millis)
+                .toList();
+    }
+
+    private static List<Long> differences(List<Long> times) {
+        return IntStream.range(1, times.size())
+                .mapToObj(i -> times.get(i) - times.get(i - 1))
+                .toList();
+    }
+
+    private static <T> T last(List<T> list) {
+        return list.get(list.size() - 1);
+    }
+}
