@@ -86,6 +86,10 @@ public final class OpenWatches implements AutoCloseable {
         return polls;
     }
 
+    boolean hasPassword() {
+        return PasswordTurns.areNeeded(polls);
+    }
+
     PasswordTurns turns() {
         return turns;
     }

@@ -54,12 +54,15 @@ record PollingState(
         return index > 0 && index <= MAX_INDEX;
     }
 
-    /** How long the open poll may last, counted from its head. */
-    Duration pollTime() {
+    /**
+     * How long the open poll may last, counted from its head. With a password, a failure does not shorten it: the first
+     * watches that return would poll again while the last ones still wait for their turns, and overload the member.
+     */
+    Duration pollTime(boolean hasPassword) {
         if (((Waiting) phase).head().index() - next >= URGENT) {
             return ChangeRate.MIN_POLL_TIME;
         }
-        return failures.count() > 0 ? AFTER_FAILURE : ChangeRate.MAX_POLL_TIME;
+        return failures.count() > 0 && !hasPassword ? AFTER_FAILURE : ChangeRate.MAX_POLL_TIME;
     }
 
     /** Whether the read of this phase needs everything below the key, too. */

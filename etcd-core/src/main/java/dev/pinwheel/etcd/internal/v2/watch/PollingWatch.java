@@ -135,7 +135,7 @@ final class PollingWatch implements EventSource {
         }
         Phase phase = state.phase();
         if (phase instanceof Phase.Waiting) {
-            exchange.waitFor(state.pollTime());
+            exchange.waitFor(state.pollTime(watches.hasPassword()));
         } else if (phase instanceof Phase.Opening opening) {
             exchange.poll(state.next(), opening.target(), state.failures());
         } else if (phase instanceof Phase.Reading) {

@@ -108,7 +108,7 @@ final class WatchExchange implements MessageStream.Listener {
         if (!options.settings().isTimeoutFlexible()) {
             return options.responseTimeout();
         }
-        Duration max = options.settings().credentials().isPresent() ? ChangeRate.MAX_POLL_TIME : MAX_HEAD_TIME;
+        Duration max = watches.hasPassword() ? ChangeRate.MAX_POLL_TIME : MAX_HEAD_TIME;
         return new BackOff(options.responseTimeout(), max).pause(timeouts + 1);
     }
 
@@ -146,7 +146,7 @@ final class WatchExchange implements MessageStream.Listener {
      * cannot fail sooner without, and would all reach a member at once when it returns.
      */
     private void inTurn(int failures, Runnable send) {
-        if (failures == 0 || !PasswordTurns.areNeeded(watches.polls())) {
+        if (failures == 0 || !watches.hasPassword()) {
             send.run();
             return;
         }

@@ -158,15 +158,15 @@ class RepeatedPollsTest {
     void restartWithPassword_watchesReturnAndEtcdServesOthers() {
         cluster.set(DOWN, "a");
         try (EtcdV2Client etcd = warm(withPassword("a"))) {
-            watch(etcd, 100);
+            watch(etcd, 200);
             pass(ofSeconds(1));
             int before = cluster.sent().size();
 
             cluster.set(HEALTHY, "a");
-            pass(ofSeconds(8));
+            pass(ofSeconds(15));
 
             assertThat(etcd.clientStats().oldestWatch()).isZero();
-            assertThat(cluster.sent().size() - before).as("polls").isBetween(100, 110);
+            assertThat(cluster.sent().size() - before).as("polls").isBetween(200, 210);
             assertThat(etcd.keys().get("/foo").node().value()).isEqualTo("bar");
         }
     }

@@ -115,18 +115,18 @@ class SilentPollTest {
 
     @Test
     void pollEndsAtOnce_beforeTheHistoryIsCleared() {
-        assertThat(open(watch, 605).pollTime()).isEqualTo(Duration.ofSeconds(55));
-        assertThat(open(watch, 606).pollTime()).isEqualTo(Duration.ofMillis(250));
+        assertThat(open(watch, 605).pollTime(false)).isEqualTo(Duration.ofSeconds(55));
+        assertThat(open(watch, 606).pollTime(false)).isEqualTo(Duration.ofMillis(250));
     }
 
     @Test
     void pollIsShorter_afterABrokenConnection() {
-        assertThat(open(watch, 9).pollTime()).isEqualTo(Duration.ofSeconds(55));
+        assertThat(open(watch, 9).pollTime(false)).isEqualTo(Duration.ofSeconds(55));
 
         PollingState broken = open(watch, 9)
                 .after(new PollEnd.Interrupted(Duration.ofSeconds(30)))
                 .state();
 
-        assertThat(open(broken, 9).pollTime()).isEqualTo(Duration.ofSeconds(10));
+        assertThat(open(broken, 9).pollTime(false)).isEqualTo(Duration.ofSeconds(10));
     }
 }
