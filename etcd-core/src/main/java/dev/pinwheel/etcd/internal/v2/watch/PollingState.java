@@ -54,12 +54,15 @@ record PollingState(
         return index > 0 && index <= MAX_INDEX;
     }
 
-    /** How long the open poll may last, counted from its head. */
-    Duration pollTime() {
+    /**
+     * How long the open poll may last, counted from its head. With a password, a failure does not shorten it: the first
+     * watches that return would poll again while the last ones still wait for their turns, and overload the member.
+     */
+    Duration pollTime(boolean hasPassword) {
         if (((Waiting) phase).head().index() - next >= URGENT) {
             return ChangeRate.MIN_POLL_TIME;
         }
-        return failures.count() > 0 ? AFTER_FAILURE : ChangeRate.MAX_POLL_TIME;
+        return failures.count() > 0 && !hasPassword ? AFTER_FAILURE : ChangeRate.MAX_POLL_TIME;
     }
 
     /** Whether the read of this phase needs everything below the key, too. */
@@ -96,7 +99,8 @@ record PollingState(
             return PollingStep.to(in(new Reading(Purpose.LOW_INDEX)));
         }
         String id = clusterId.isEmpty() ? head.clusterId() : clusterId;
-        return PollingStep.to(new PollingState(scope, onGap, id, next, searched, new Waiting(head), failures));
+        return PollingStep.to(
+                new PollingState(scope, onGap, id, next, searched, new Waiting(head), failures.afterHead()));
     }
 
     /** The poll has ended. */
@@ -109,6 +113,9 @@ record PollingState(
         }
         if (end instanceof PollEnd.TimeUp timeUp) {
             return PollingStep.to(afterSilence(timeUp.at()));
+        }
+        if (end instanceof PollEnd.HeadTimeout late) {
+            return PollingStep.to(with(Opening.at(Target.ANOTHER_ENDPOINT), failures.afterHeadTimeout(late.timeout())));
         }
         if (end instanceof PollEnd.Interrupted interrupted) {
             return PollingStep.to(interrupted(interrupted.at()));
