@@ -1,6 +1,76 @@
 /**
- * Which endpoint a call tries next, and what is known when it ends: pure decisions on immutable values, without I/O,
- * clock or thread (rules F).
+ * Decides which endpoint a call tries next, and whether a write that has failed may have been applied.
+ *
+ * <p>A call should succeed while any member works. But a member that does not respond may have applied a write, so
+ * sending it elsewhere could apply it twice. This package makes those decisions on values, without I/O, clock or
+ * thread. {@code engine.Call} acts on them, and {@code engine.Recovery} adds the pauses and the logins. How long an
+ * attempt waits for a member is the topic of {@link FailoverPolicy}.
+ *
+ * <p><b>The ring.</b> An {@link EndpointRing} has the endpoints in a fixed order, with one place for each address of a
+ * name ({@link Targets}). Calls begin at the <i>pin</i>, so they all use one member while it works. A <i>suspect</i> is
+ * an endpoint that has not answered in time. It is tried last, and never removed. {@link Rings} holds the current ring.
+ *
+ * <p><b>Rounds.</b> A {@link FailoverCall} takes a snapshot of the ring, and tries each endpoint at most once. That is
+ * a <i>round</i>. If all have failed, {@code Recovery} begins another round only where that can help: in an election,
+ * after a GOAWAY or a refused stream, for a moment at a single endpoint, or with {@code waitForReady}. The endpoint
+ * that responds gets the pin, and a refusal by etcd is a response, too. The pin moves on from an endpoint that has left
+ * a write in doubt or has missed a deadline, except in an election.
+ *
+ * <p><b>From a failure to the result.</b> The {@link CallKind} says whether a call is <i>repeatable</i>. Reads and
+ * exactly-once writes are, and a plain write such as {@code put} is not. A call throws if the table gives it no next
+ * step, or if no endpoint and no round is left.
+ *
+ * <table class="striped">
+ *   <caption>What follows from the failure of an attempt</caption>
+ *   <tr><th>failure</th><th>next step</th><th>exception</th><th>outcome of a write</th></tr>
+ *   <tr><td>{@code NotSent}: no connection, or a GOAWAY proves that the request was not processed</td>
+ *       <td>the next endpoint</td><td>{@code ClusterException}</td><td>{@code NOT_APPLIED}</td></tr>
+ *   <tr><td>{@code NotProcessed}: the member says so, as without a leader, or belongs to another cluster</td>
+ *       <td>the next endpoint</td><td>{@code ClusterException}</td><td>{@code NOT_APPLIED}</td></tr>
+ *   <tr><td>{@code Lagging}: a monotonic read has got an old state</td>
+ *       <td>the next endpoint</td><td>{@code ClusterException}</td><td>only for reads</td></tr>
+ *   <tr><td>{@code Interrupted}: the request was sent, and the connection broke or stayed silent</td>
+ *       <td>the next endpoint, if repeatable</td><td>{@code ClusterException}</td><td>{@code UNKNOWN}</td></tr>
+ *   <tr><td>{@code ServerFailure}: the member or a proxy could not finish the request</td>
+ *       <td>the next endpoint, if repeatable</td><td>{@code ClusterException}</td><td>{@code UNKNOWN}</td></tr>
+ *   <tr><td>{@code Invalid}: the response is not etcd's</td>
+ *       <td>the next endpoint, if repeatable</td>
+ *       <td>{@code InvalidResponseException} if all failures are of this kind, or else {@code ClusterException}</td>
+ *       <td>{@code UNKNOWN}, unless the response proves a refusal</td></tr>
+ *   <tr><td>the deadline passes</td><td>none</td>
+ *       <td>{@code DeadlineExceededException}; {@code ClusterException} in an outage</td>
+ *       <td>{@code UNKNOWN} if the request was sent</td></tr>
+ *   <tr><td>the caller cancels, or the client closes</td><td>none</td>
+ *       <td>{@code CallCancelledException}</td><td>{@code UNKNOWN} if the request was sent</td></tr>
+ * </table>
+ *
+ * <p><b>Invariants.</b>
+ *
+ * <ul>
+ *   <li><i>"Not applied" needs a proof from every attempt.</i> One attempt in doubt makes the outcome {@code UNKNOWN},
+ *       whatever later attempts or rounds bring, and however the call ends. {@link FailoverCall#outcome} decides that.
+ *   <li><i>A plain write has at most one attempt in doubt.</i> {@link FailoverCall#giveUp} ends the call after it.
+ *   <li><i>Old news does not move the pin.</i> {@link Rings#report} drops what a call has learned if the pin or the
+ *       endpoints have changed since it began. So a hundred calls that fail together move the pin once.
+ * </ul>
+ *
+ * <p><b>What {@code health} adds.</b> While something waits for a quiet connection, a {@code ConnectionCheck} sends
+ * probes and records them in a {@link ProbeLog}. If another endpoint answers and this one does not,
+ * {@code EndpointMonitor} makes this one suspect and gives the other the pin, so new calls go there. The attempts that
+ * still wait read the same facts as their {@link Evidence}, and end as {@code FailoverPolicy} says. A response or a
+ * successful probe ends a suspicion. {@code ForeignMembers} names the members of other clusters, which a call skips.
+ *
+ * <p><b>Threads.</b> The threads of calls and the timer change {@code Rings} without waiting for each other. A
+ * {@code FailoverCall} is immutable, and passes from the thread that ends one attempt to the next attempt.
+ *
+ * <p><b>Example: a put meets the members A, B and C, and A has the pin.</b>
+ *
+ * <ol>
+ *   <li>A has crashed, and refuses the connection. The put was not sent, so it goes to B.
+ *   <li>B receives the put, and freezes. Its probe stays unanswered while C answers, so C gets the pin.
+ *   <li>A read would now move to C. The put cannot, and after 2 s its attempt ends as {@code Interrupted}.
+ *   <li>The put throws a {@code ClusterException} with both failures, and with the outcome {@code UNKNOWN}.
+ * </ol>
  */
 @NullMarked
 package dev.pinwheel.etcd.internal.failover;

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * @param status the HTTP status, or 0 if the response is not HTTP
  * @param fault what is wrong, to follow "http://… answered GET …"
  * @param quote the status and the start of the response, to follow the fault in the exception
- * @param wasRefused whether it proves that the server did not process the request
+ * @param wasRefused whether it proves that no attempt of the call was processed
  */
 public record InvalidResponse(
         URI endpoint,
@@ -25,9 +25,10 @@ public record InvalidResponse(
         return new InvalidResponse(answer.endpoint(), answer.status(), fault, quote(answer), false, cause);
     }
 
-    /** Describes a response that proves that the server did not process the request. */
+    /** Describes a response of a server that did not process the request. An earlier attempt stays in doubt (F3.3). */
     public static InvalidResponse refusal(Response answer, String fault) {
-        return new InvalidResponse(answer.endpoint(), answer.status(), fault, quote(answer), true, null);
+        return new InvalidResponse(
+                answer.endpoint(), answer.status(), fault, quote(answer), !answer.isRepeated(), null);
     }
 
     /** Describes a response that is not HTTP. */

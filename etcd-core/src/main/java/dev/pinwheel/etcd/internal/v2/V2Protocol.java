@@ -191,16 +191,13 @@ public record V2Protocol(JsonFactory json, MembersOperations ofMembers, Redirect
         return false;
     }
 
-    /**
-     * A server without the API responds with a plain 404. A missing key is JSON. A diagnosis says that the call was not
-     * applied, so a call with an earlier attempt in doubt gets none (F3.3).
-     */
+    /** A server without the API responds with a plain 404. A missing key is JSON. */
     @Override
     public Optional<Diagnosis> diagnosis(Response invalid) {
         boolean isWithoutApi = invalid.status() == 404
                 && invalid.contentType().startsWith("text/plain")
                 && invalid.bodyStart().startsWith("404 page not found");
-        if (!isWithoutApi || invalid.isRepeated()) {
+        if (!isWithoutApi) {
             return Optional.empty();
         }
         return Optional.of(new Diagnosis(
