@@ -156,12 +156,41 @@ final class Http2Connection extends ClientH2IOEventHandler {
     @Override
     public void inputReady(IOSession ready, @Nullable ByteBuffer source) throws IOException {
         handle(ready, () -> {
-            super.inputReady(ready, source);
+            if (isBetweenFrames() || !hasStreamsToEnd()) {
+                super.inputReady(ready, source);
+            } else {
+                receiveWithStop(source, ready);
+            }
             if (state == State.CONNECTED && frames.maxStreams() > 0) {
                 state = State.KNOWN;
                 opening.ready(this);
             }
         });
+    }
+
+    /**
+     * Passes the input on, but stops at the end of the current frame to end streams. On a slow link, a read hardly ever
+     * ends there by itself. Only HttpCore knows the length of that frame, so it gets the rest byte by byte.
+     *
+     * @param source the input that TLS has decrypted, or null if it is still in the socket
+     */
+    private void receiveWithStop(@Nullable ByteBuffer source, IOSession ready) throws IOException {
+        ByteBuffer input = source;
+        if (input == null) {
+            input = ByteBuffer.allocate(Http2Frames.MAX_FRAME);
+            if (session.read(input) < 0) {
+                super.inputReady(ready, null); // HttpCore finds the end of the input, too.
+                return;
+            }
+            input.flip();
+        }
+        while (input.hasRemaining() && !isBetweenFrames()) {
+            show(ByteBuffer.wrap(new byte[] {input.get()}), ready);
+        }
+        if (isBetweenFrames()) {
+            endStreams(ready);
+            super.inputReady(ready, input.slice());
+        }
     }
 
     @Override
@@ -184,11 +213,20 @@ final class Http2Connection extends ClientH2IOEventHandler {
         }
     }
 
+    private boolean isBetweenFrames() {
+        return frames.isBetweenFrames(getEndpointDetails().getReceivedBytesCount());
+    }
+
+    private boolean hasStreamsToEnd() {
+        cancelled.removeIf(stream -> !frames.isOpen(stream.id())); // HttpClient also closes the completed ones.
+        return !cancelled.isEmpty() || frames.hasStreamsToForget();
+    }
+
     private void endStreams(IOSession ready) throws IOException {
         if (lastStream().isPresent()) {
             CommandSupport.failCommands(session, new RequestNotExecutedException());
         }
-        while (frames.isBetweenFrames(getEndpointDetails().getReceivedBytesCount())) {
+        while (isBetweenFrames()) {
             OptionalInt abandoned = frames.pollAbandoned();
             if (abandoned.isPresent()) {
                 forget(abandoned.getAsInt(), ready);
@@ -205,7 +243,7 @@ final class Http2Connection extends ClientH2IOEventHandler {
     /** Lets HttpCore fail the exchange of a stream as refused, unless it has ended, and forget the stream. */
     private void forget(int stream, IOSession ready) throws IOException {
         ByteBuffer reset = frame(FrameType.RST_STREAM, stream, Integer.BYTES);
-        super.inputReady(ready, reset.putInt(FrameConsts.HEAD_LEN, H2Error.REFUSED_STREAM.getCode()));
+        show(reset.putInt(FrameConsts.HEAD_LEN, H2Error.REFUSED_STREAM.getCode()), ready);
     }
 
     private void reset(int stream, IOSession ready) throws IOException {
@@ -217,7 +255,17 @@ final class Http2Connection extends ClientH2IOEventHandler {
     /** Sends a frame in order with HttpCore's own. HttpCore has no method for that, but it responds to pings. */
     private void send(RawFrame frame, IOSession ready) throws IOException {
         output.replaceNextPingAck(frame);
-        super.inputReady(ready, frame(FrameType.PING, 0, Long.BYTES));
+        show(frame(FrameType.PING, 0, Long.BYTES), ready);
+    }
+
+    /** Gives HttpCore only these bytes. By itself, it would go on with those in the socket. */
+    private void show(ByteBuffer bytes, IOSession ready) throws IOException {
+        session.hideInput(true);
+        try {
+            super.inputReady(ready, bytes);
+        } finally {
+            session.hideInput(false);
+        }
     }
 
     private static ByteBuffer frame(FrameType type, int stream, int length) {

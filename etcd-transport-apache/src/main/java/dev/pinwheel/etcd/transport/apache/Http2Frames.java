@@ -67,6 +67,15 @@ final class Http2Frames implements H2StreamListener {
         return lastStream.isEmpty() && maxStreams > 0 && open.count() >= maxStreams;
     }
 
+    boolean isOpen(int stream) {
+        return open.contains(stream);
+    }
+
+    /** Returns whether {@link #pollAbandoned} or {@link #beginConfirmation} has something to do. */
+    boolean hasStreamsToForget() {
+        return !abandoned.isEmpty() || resets.needsSettings();
+    }
+
     /** Returns whether a cancelled stream is still open. If so, the caller must reset it now. */
     boolean beginReset(int stream) {
         boolean isOpen = open.remove(stream);

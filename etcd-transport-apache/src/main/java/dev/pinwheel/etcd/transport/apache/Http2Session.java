@@ -29,6 +29,7 @@ final class Http2Session extends ForwardingSession implements ProtocolIOSession 
     private final ProtocolIOSession session;
     private final BooleanSupplier isAtStreamLimit;
     private final Lock lock;
+    private boolean isInputHidden; // Only for the I/O thread.
 
     // Guarded by the lock.
     private final ByteBuffer frames = ByteBuffer.allocate(CAPACITY);
@@ -96,6 +97,16 @@ final class Http2Session extends ForwardingSession implements ProtocolIOSession 
             session.write(frames.flip());
             frames.compact();
         }
+    }
+
+    /** Sets whether the socket appears to have no input. Only for the I/O thread. */
+    void hideInput(boolean isHidden) {
+        isInputHidden = isHidden;
+    }
+
+    @Override
+    public int read(ByteBuffer destination) throws IOException {
+        return isInputHidden ? 0 : session.read(destination);
     }
 
     /** Takes what fits. */

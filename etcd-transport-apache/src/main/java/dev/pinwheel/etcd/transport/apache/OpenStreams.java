@@ -36,6 +36,10 @@ final class OpenStreams {
         return streams.remove(stream) != null;
     }
 
+    boolean contains(int stream) {
+        return streams.containsKey(stream);
+    }
+
     int count() {
         return streams.size();
     }
