@@ -45,6 +45,7 @@ final class ApacheExchange implements SerialExchange.Stack, AsyncResponseConsume
     private final AtomicReference<Phase> phase = new AtomicReference<>(Phase.PREPARED);
     private volatile @Nullable AsyncExecRuntime runtime;
     private volatile boolean hasConnected;
+    private volatile boolean usesOurHttp2;
     private volatile @Nullable Http2Stream stream; // Null for HTTP/1.1, and with a customizer's pool.
     private volatile boolean hasHead;
     private volatile boolean complete;
@@ -148,8 +149,16 @@ final class ApacheExchange implements SerialExchange.Stack, AsyncResponseConsume
      */
     static void sending(HttpContext context) throws IOException {
         ApacheExchange exchange = of(context);
-        if (exchange != null && exchange.stream == null) { // Otherwise sendingOverHttp2() has decided.
+        if (exchange != null && !exchange.usesOurHttp2) { // Otherwise sendingOverHttp2() decides.
             exchange.markSent();
+        }
+    }
+
+    /** Called before the request interceptors if {@link #sendingOverHttp2} follows them. */
+    static void preparingForHttp2(HttpContext context) {
+        ApacheExchange exchange = of(context);
+        if (exchange != null) {
+            exchange.usesOurHttp2 = true;
         }
     }
 

@@ -10,8 +10,10 @@ import org.apache.hc.client5.http.nio.ManagedAsyncClientConnection;
 import org.apache.hc.core5.concurrent.Cancellable;
 import org.apache.hc.core5.concurrent.CancellableDependency;
 import org.apache.hc.core5.http.EndpointDetails;
+import org.apache.hc.core5.http.HttpException;
 import org.apache.hc.core5.http.ProtocolVersion;
 import org.apache.hc.core5.http.nio.command.RequestExecutionCommand;
+import org.apache.hc.core5.http.protocol.HttpCoreContext;
 import org.apache.hc.core5.io.CloseMode;
 import org.apache.hc.core5.net.NamedEndpoint;
 import org.apache.hc.core5.reactor.Command;
@@ -50,14 +52,19 @@ final class Http2Stream implements ManagedAsyncClientConnection, CancellableDepe
     public void submitCommand(Command command, Command.Priority priority) {
         isUsed = true;
         RequestExecutionCommand request = (RequestExecutionCommand) command;
+        HttpCoreContext context = HttpCoreContext.cast(request.getContext());
+        context.setEndpointDetails(getEndpointDetails()); // HttpCore sets these two only after the interceptors.
+        context.setSSLSession(getSSLSession());
+        IsolatedHandler handler;
         try {
-            ApacheExchange.sendingOverHttp2(request.getContext(), this);
-        } catch (IOException ended) {
-            request.failed(ended);
+            ApacheExchange.preparingForHttp2(context);
+            handler = IsolatedHandler.prepare(request.getExchangeHandler(), context);
+            ApacheExchange.sendingOverHttp2(context, this);
+        } catch (HttpException | IOException | RuntimeException unsent) {
+            request.failed(unsent);
             return;
         }
-        connection.submit(
-                new RequestExecutionCommand(request.getExchangeHandler(), null, this, request.getContext()), priority);
+        connection.submit(new RequestExecutionCommand(handler, null, this, context), priority);
     }
 
     /** Called when the request's headers have been sent. {@link Http2Connection} says why the argument is of no use. */

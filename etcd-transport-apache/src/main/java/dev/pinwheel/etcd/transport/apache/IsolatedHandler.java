@@ -1,0 +1,121 @@
+package dev.pinwheel.etcd.transport.apache;
+
+import static java.util.Objects.requireNonNull;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import org.apache.hc.core5.http.EntityDetails;
+import org.apache.hc.core5.http.Header;
+import org.apache.hc.core5.http.HttpException;
+import org.apache.hc.core5.http.HttpRequest;
+import org.apache.hc.core5.http.HttpResponse;
+import org.apache.hc.core5.http.nio.AsyncClientExchangeHandler;
+import org.apache.hc.core5.http.nio.CapacityChannel;
+import org.apache.hc.core5.http.nio.DataStreamChannel;
+import org.apache.hc.core5.http.nio.RequestChannel;
+import org.apache.hc.core5.http.protocol.HttpContext;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps the exceptions of a customizer's interceptors from HttpCore, which would end the shared HTTP/2 connection.
+ *
+ * <p>HttpClient's handler of an exchange runs the interceptors. Those for the request run before HttpCore knows the
+ * exchange, so a failure leaves no stream behind. If one for the response throws, the exchange fails, HttpClient closes
+ * its {@link Http2Stream}, and this class drops what still arrives.
+ */
+final class IsolatedHandler implements AsyncClientExchangeHandler {
+    private final AsyncClientExchangeHandler handler;
+    private @Nullable HttpRequest request;
+    private @Nullable EntityDetails body;
+    private boolean hasThrown; // Only for the I/O thread.
+
+    private IsolatedHandler(AsyncClientExchangeHandler handler) {
+        this.handler = handler;
+    }
+
+    /** Runs the request interceptors, and returns a handler that sends their result. Throws what they throw. */
+    static IsolatedHandler prepare(AsyncClientExchangeHandler handler, HttpContext context)
+            throws HttpException, IOException {
+        IsolatedHandler isolated = new IsolatedHandler(handler);
+        handler.produceRequest(isolated::keep, context);
+        return isolated;
+    }
+
+    private void keep(HttpRequest intercepted, @Nullable EntityDetails entity, HttpContext context) {
+        request = intercepted;
+        body = entity;
+    }
+
+    @Override
+    public void produceRequest(RequestChannel channel, HttpContext context) throws HttpException, IOException {
+        channel.sendRequest(requireNonNull(request), body, context);
+    }
+
+    @Override
+    public void consumeResponse(HttpResponse response, @Nullable EntityDetails entity, HttpContext context) {
+        try {
+            handler.consumeResponse(response, entity, context);
+        } catch (HttpException | IOException | RuntimeException thrown) {
+            hasThrown = true;
+            handler.failed(thrown);
+        }
+    }
+
+    // The other methods only forward, as long as nothing was thrown.
+
+    @Override
+    public int available() {
+        return hasThrown ? 0 : handler.available();
+    }
+
+    @Override
+    public void produce(DataStreamChannel channel) throws IOException {
+        if (!hasThrown) {
+            handler.produce(channel);
+        }
+    }
+
+    @Override
+    public void consumeInformation(HttpResponse response, HttpContext context) throws HttpException, IOException {
+        handler.consumeInformation(response, context);
+    }
+
+    @Override
+    public void updateCapacity(CapacityChannel channel) throws IOException {
+        if (!hasThrown) {
+            handler.updateCapacity(channel);
+        }
+    }
+
+    @Override
+    public void consume(ByteBuffer source) throws IOException {
+        if (!hasThrown) {
+            handler.consume(source);
+        }
+    }
+
+    @Override
+    public void streamEnd(@Nullable List<? extends Header> trailers) throws HttpException, IOException {
+        if (!hasThrown) {
+            handler.streamEnd(trailers);
+        }
+    }
+
+    @Override
+    public void failed(Exception cause) {
+        if (!hasThrown) {
+            handler.failed(cause);
+        }
+    }
+
+    @Override
+    public void cancel() {
+        handler.cancel();
+    }
+
+    @Override
+    public void releaseResources() {
+        handler.releaseResources();
+    }
+}
