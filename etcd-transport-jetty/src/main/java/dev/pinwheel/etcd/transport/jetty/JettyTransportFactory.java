@@ -51,9 +51,10 @@ public final class JettyTransportFactory implements TransportFactory {
      * the client has chosen. Several customizers run in the order in which they were added.
      *
      * <p>It is safe to set one of Jetty's connection pools, a SOCKS proxy, or for the v2 API an HTTP proxy, and to add
-     * listeners that observe or add headers. Redirects and the answers to authentication challenges stay off, whatever
-     * the customizer sets. It is not safe to add a protocol handler or a listener that sends a request again: the
-     * transport cannot prevent that, so a write could be applied twice.
+     * listeners that observe or add headers. If a listener throws, Jetty goes on with the request. Redirects and the
+     * answers to authentication challenges stay off, whatever the customizer sets. It is not safe to add a protocol
+     * handler or a listener that sends a request again: the transport cannot prevent that, so a write could be applied
+     * twice.
      *
      * @param customizer changes the client; called once for each transport, on the thread that calls {@link #create}
      */

@@ -8,11 +8,15 @@ import dev.pinwheel.etcd.spi.Http2;
 import dev.pinwheel.etcd.spi.Transport;
 import dev.pinwheel.etcd.spi.TransportException;
 import dev.pinwheel.etcd.tck.fixture.Fixture;
+import dev.pinwheel.etcd.tck.fixture.RecordingListener;
+import dev.pinwheel.etcd.tck.server.Http2Peer;
 import dev.pinwheel.etcd.tck.server.RawServer;
 import dev.pinwheel.etcd.tck.server.ReceivedRequest;
 import dev.pinwheel.etcd.tck.server.Script;
 import dev.pinwheel.etcd.tck.server.Scripts;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.eclipse.jetty.client.Authentication;
 import org.eclipse.jetty.client.BasicAuthentication;
@@ -20,8 +24,10 @@ import org.eclipse.jetty.client.ConnectionPool;
 import org.eclipse.jetty.client.DuplexConnectionPool;
 import org.eclipse.jetty.client.HttpClient;
 import org.eclipse.jetty.client.MultiplexConnectionPool;
+import org.eclipse.jetty.client.Request;
 import org.eclipse.jetty.client.RoundRobinConnectionPool;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -35,6 +41,8 @@ class CustomizersTest {
 
     @AutoClose
     private final Fixture fixture = Given.fixture();
+
+    private final AtomicInteger thrown = new AtomicInteger();
 
     @ParameterizedTest
     @EnumSource(names = {"OFF", "PRIOR_KNOWLEDGE"})
@@ -77,6 +85,47 @@ class CustomizersTest {
                         .status())
                 .isEqualTo(status);
         assertThat(server.requests()).hasSize(1);
+    }
+
+    @Test
+    void throwingListeners_failNoExchange() throws Exception {
+        RawServer server = fixture.plain(Http2Peer.speaking(peer -> {
+            int other = peer.awaitRequest();
+            peer.head(other, 0);
+            int stream = peer.awaitRequest();
+            for (; !peer.path(stream).equals("/last"); stream = peer.awaitRequest()) {
+                peer.emptyResponse(stream);
+            }
+            peer.data(other, Http2Peer.END_STREAM, "x");
+            peer.emptyResponse(stream);
+            peer.stall();
+        }));
+        Map<String, Consumer<Request>> throwing = Map.of(
+                "/begin", request -> request.onRequestBegin(unused -> fail()),
+                "/headers", request -> request.onRequestHeaders(unused -> fail()),
+                "/commit", request -> request.onRequestCommit(unused -> fail()),
+                "/response", request -> request.onResponseHeaders(unused -> fail()),
+                "/complete", request -> request.onComplete(unused -> fail()));
+        Transport transport = transport(
+                Http2.PRIOR_KNOWLEDGE,
+                client -> client.getRequestListeners()
+                        .addQueuedListener(request -> throwing.getOrDefault(request.getPath(), unused -> {})
+                                .accept(request)));
+        RecordingListener other = fixture.execute(transport, put(server.uri("/other"), "x"));
+        other.awaitHead();
+
+        for (String path : throwing.keySet()) {
+            fixture.execute(transport, put(server.uri(path), "x")).awaitBody("");
+        }
+
+        fixture.execute(transport, put(server.uri("/last"), "x")).awaitBody("");
+        other.awaitBody("x");
+        assertThat(thrown).hasValue(throwing.size());
+    }
+
+    private void fail() {
+        thrown.incrementAndGet();
+        throw new IllegalStateException("no token");
     }
 
     private RawServer serve(Http2 mode, Script script) {
