@@ -11,21 +11,24 @@
  * an endpoint that has not answered in time. It is tried last, and never removed. {@link Rings} holds the current ring.
  *
  * <p><b>Rounds.</b> A {@link FailoverCall} takes a snapshot of the ring, and tries each endpoint at most once. That is
- * a <i>round</i>. If all have failed, {@code Recovery} begins another round only where that can help: in an election,
- * after a GOAWAY or a refused stream, for a moment at a single endpoint, or with {@code waitForReady}. The endpoint
- * that responds gets the pin, and a refusal by etcd is a response, too. The pin moves on from an endpoint that has left
- * a write in doubt or has missed a deadline, except in an election.
+ * a <i>round</i>. If all have failed, {@code Recovery} begins another round where that can help. It does so in an
+ * election, for 2 s or until a deadline that the user has set; if a probe has found a connection that works; after a
+ * GOAWAY or a refused stream; for about a second if there is only one endpoint; and with {@code waitForReady}.
  *
- * <p><b>From a failure to the result.</b> The {@link CallKind} says whether a call is <i>repeatable</i>. Reads and
- * exactly-once writes are, and a plain write such as {@code put} is not. A call throws if the table gives it no next
- * step, or if no endpoint and no round is left.
+ * <p><b>The pin</b> goes to the endpoint that gives the call its response, even if that is a refusal such as
+ * "permission denied". It moves to the next endpoint after a missed deadline, an invalid response, or a write in doubt.
+ * It stays if the member has reported an election, because the next endpoint may be the leader that has stopped.
+ *
+ * <p><b>From a failure to the result.</b> The {@link CallKind} says whether a call is <i>repeatable</i>. Reads are, and
+ * so are writes whose repetition is harmless, such as exactly-once writes. A plain write such as {@code put} is not. A
+ * call throws if the table gives it no next step, or if no endpoint and no round is left.
  *
  * <table class="striped">
  *   <caption>What follows from the failure of an attempt</caption>
  *   <tr><th>failure</th><th>next step</th><th>exception</th><th>outcome of a write</th></tr>
- *   <tr><td>{@code NotSent}: no connection, or a GOAWAY proves that the request was not processed</td>
+ *   <tr><td>{@code NotSent}: the transport proves that the request was not processed, as without a connection</td>
  *       <td>the next endpoint</td><td>{@code ClusterException}</td><td>{@code NOT_APPLIED}</td></tr>
- *   <tr><td>{@code NotProcessed}: the member says so, as without a leader, or belongs to another cluster</td>
+ *   <tr><td>{@code NotProcessed}: the member says so, as without a leader, or the call has skipped it</td>
  *       <td>the next endpoint</td><td>{@code ClusterException}</td><td>{@code NOT_APPLIED}</td></tr>
  *   <tr><td>{@code Lagging}: a monotonic read has got an old state</td>
  *       <td>the next endpoint</td><td>{@code ClusterException}</td><td>only for reads</td></tr>
@@ -33,15 +36,16 @@
  *       <td>the next endpoint, if repeatable</td><td>{@code ClusterException}</td><td>{@code UNKNOWN}</td></tr>
  *   <tr><td>{@code ServerFailure}: the member or a proxy could not finish the request</td>
  *       <td>the next endpoint, if repeatable</td><td>{@code ClusterException}</td><td>{@code UNKNOWN}</td></tr>
- *   <tr><td>{@code Invalid}: the response is not etcd's</td>
- *       <td>the next endpoint, if repeatable</td>
+ *   <tr><td>{@code Invalid}: the response is not etcd's, or comes from another cluster</td>
+ *       <td>the next endpoint, if repeatable; none if only the reading of the body shows the fault</td>
  *       <td>{@code InvalidResponseException} if all failures are of this kind, or else {@code ClusterException}</td>
- *       <td>{@code UNKNOWN}, unless the response proves a refusal</td></tr>
+ *       <td>{@code UNKNOWN}, except at a member without the v2 API</td></tr>
  *   <tr><td>the deadline passes</td><td>none</td>
- *       <td>{@code DeadlineExceededException}; {@code ClusterException} in an outage</td>
- *       <td>{@code UNKNOWN} if the request was sent</td></tr>
+ *       <td>{@code DeadlineExceededException};
+ *           {@code ClusterException} if the connection has served nothing for 2 s</td>
+ *       <td>{@code UNKNOWN} if an attempt is in doubt</td></tr>
  *   <tr><td>the caller cancels, or the client closes</td><td>none</td>
- *       <td>{@code CallCancelledException}</td><td>{@code UNKNOWN} if the request was sent</td></tr>
+ *       <td>{@code CallCancelledException}</td><td>{@code UNKNOWN} if an attempt is in doubt</td></tr>
  * </table>
  *
  * <p><b>Invariants.</b>
@@ -55,15 +59,15 @@
  * </ul>
  *
  * <p><b>What {@code health} adds.</b> While something waits for a quiet connection, a {@code ConnectionCheck} sends
- * probes and records them in a {@link ProbeLog}. If another endpoint answers and this one does not,
- * {@code EndpointMonitor} makes this one suspect and gives the other the pin, so new calls go there. The attempts that
- * still wait read the same facts as their {@link Evidence}, and end as {@code FailoverPolicy} says. A response or a
- * successful probe ends a suspicion. {@code ForeignMembers} names the members of other clusters, which a call skips.
+ * probes and records them in a {@link ProbeLog}. If another endpoint answers and the quiet one does not,
+ * {@code EndpointMonitor} marks the quiet one as a suspect, and moves the pin. The attempts that still wait there are
+ * told, and end as {@code FailoverPolicy} says. A response or a successful probe ends a suspicion.
+ * {@code ForeignMembers} names the members of other clusters, which a call skips.
  *
  * <p><b>Threads.</b> The threads of calls and the timer change {@code Rings} without waiting for each other. A
  * {@code FailoverCall} is immutable, and passes from the thread that ends one attempt to the next attempt.
  *
- * <p><b>Example: a put meets the members A, B and C, and A has the pin.</b>
+ * <p><b>Example: a put meets the members A, B and C, and A has the pin.</b> The client has the defaults of v3.
  *
  * <ol>
  *   <li>A has crashed, and refuses the connection. The put was not sent, so it goes to B.
