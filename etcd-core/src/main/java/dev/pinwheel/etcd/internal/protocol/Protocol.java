@@ -104,8 +104,8 @@ public interface Protocol {
      */
     boolean isV3();
 
-    /** Returns whether a member has refused a request because it does not know the lease. Must be cheap. */
-    default boolean isMissingLease(Response response) {
+    /** Returns whether a response is a "lease not found" that a probe has to confirm (C10.4). Must be cheap. */
+    default boolean needsConfirmation(Request request, Response response) {
         return false;
     }
 

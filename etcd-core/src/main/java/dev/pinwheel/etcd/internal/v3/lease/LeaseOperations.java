@@ -67,20 +67,46 @@ public final class LeaseOperations {
         });
     }
 
-    /** Revokes a lease. Returns whether it existed, as far as that is known. */
+    /**
+     * Revokes a lease. Returns whether it existed, as far as that is known. A refusal does not name its cluster, so
+     * "not found" can come from another one (C10). A read, whose response names the cluster, has to confirm it.
+     */
     public static Steps<Boolean> revoke(long id) {
-        ApiCall<Boolean> revoke = GrpcCalls.of(
+        return requestEnd(id)
+                .then(first -> first == End.REVOKED
+                        ? Steps.done(true)
+                        : confirmEnd(id, first).map(second -> second != End.MISSING || first != End.MISSING));
+    }
+
+    /** What etcd has said to a revocation. */
+    private enum End {
+        REVOKED,
+        MISSING,
+        /** An earlier attempt may have revoked the lease. */
+        MISSING_AFTER_DOUBT
+    }
+
+    private static Steps<End> confirmEnd(long id, End first) {
+        return read(id, Namespace.NONE, false)
+                .then(found -> found.isPresent() ? requestEnd(id) : Steps.done(first))
+                .then(Steps::done, failure -> {
+                    throw first == End.MISSING ? failure : WorkFailures.unknown(failure);
+                });
+    }
+
+    private static ApiCall<End> requestEnd(long id) {
+        ApiCall<End> revoke = GrpcCalls.of(
                 V3Names.LEASE_RPC_REVOKE,
                 LeaseMessages.revoke(id),
                 CallKind.REPEATABLE_WRITE,
                 "the end of " + name(id),
-                message -> true);
+                message -> End.REVOKED);
         return new ApiCall<>(revoke.request(), (request, response) -> {
             try {
                 return revoke.reader().read(request, response);
             } catch (RefusedException refused) {
                 if (refused.reason() == Reason.LEASE_NOT_FOUND) {
-                    return response.isRepeated(); // An earlier attempt may have revoked the lease.
+                    return response.isRepeated() ? End.MISSING_AFTER_DOUBT : End.MISSING;
                 }
                 throw refused;
             }
