@@ -2,24 +2,24 @@ package dev.pinwheel.etcd.internal.engine;
 
 import dev.pinwheel.etcd.internal.runtime.Deadline;
 import dev.pinwheel.etcd.internal.runtime.Timer;
+import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps the queues of an overloaded client from sending each call too late (F22). <b>The client is overloaded once a
- * call that was sent in the second half of its deadline has missed it. A queued call is then held back if it is in its
- * second half, too, and has no time left for three responses.</b> It leaves its place to the next call, and fails
+ * call that was sent in the second half of its deadline has missed it. A queued call is then held back while it is in
+ * its second half, too, and has no time left for three responses.</b> It leaves its place to the next call, and fails
  * unsent at its deadline. The overload is over when no call was held back for a whole deadline.
  *
- * <p>The {@link ResponseTime} comes from the last seconds, and a stall does not count. So no call is held back when
- * etcd is quick again. A call that misses its deadline while its member answers others counts as a response that took
- * the whole deadline, because calls that are all sent too late have no responses to measure.
+ * <p>A grant needs that time twice, because its write follows. Grants and exactly-once writes also stay in their queue
+ * while they would lose that time in the wait for permits, behind those that have left it before.
  *
- * <p>The grant for a write with a time to live is held back if that write would be, three responses later.
+ * <p>Calls that are all sent too late have no {@link ResponseTime} to measure. So a missed deadline counts as a
+ * response of that length, unless probes show a stall. If etcd turns out to be quick, a call that was held back from a
+ * permit or a grant queues again.
  *
  * <p>Without this rule, a queue grows until each call is sent just before its deadline. Then every write ends in doubt,
- * although etcd applies it.
- *
- * <p>The queues for permits, for guards, for grants and of joined calls all ask this object. Thread-safe.
+ * although etcd applies it. Thread-safe.
  */
 public final class Overload {
     /** Leaves room for a response that is slower than usual, and for a write that needs several requests. */
@@ -51,24 +51,49 @@ public final class Overload {
 
     /** Returns whether a call that has reached the front of its queue has to stay unsent. */
     public boolean holdsBack(Deadline deadline) {
-        return isOn() && holdsBackAt(deadline.runtime().nanoTime(), deadline);
+        return holdsBack(deadline, 1);
     }
 
-    /** Returns the same for the grant of a lease. It is of no use if its write is held back afterwards. */
-    public boolean holdsBackGrant(Deadline deadline) {
-        return isOn() && holdsBackAt(deadline.runtime().nanoTime() + neededTime(), deadline);
-    }
-
-    private long neededTime() {
-        return RESPONSES * responseTime.estimate();
-    }
-
-    private boolean holdsBackAt(long time, Deadline deadline) {
-        boolean isHeldBack = isInSecondHalf(deadline, time) && deadline.endsAt() - time < neededTime();
+    /** Returns the same for a call that begins a row of this many calls, such as a grant and its write. */
+    public boolean holdsBack(Deadline deadline, int calls) {
+        boolean isHeldBack =
+                isOn() && isInSecondHalf(deadline, deadline.runtime().nanoTime()) && !hasTimeFor(deadline, calls);
         if (isHeldBack) {
             lastFor(deadline);
         }
         return isHeldBack;
+    }
+
+    /**
+     * Returns whether the front of the queue for grants or guards may go on, or else has to wait for a running one.
+     *
+     * @param calls see {@link #holdsBack(Deadline, int)}
+     * @param running how many have left that queue, and have not ended
+     * @param permits how many calls the client can have in flight
+     */
+    public boolean hasRoom(Deadline deadline, int calls, int running, int permits) {
+        double callsPerPermit = (double) running * calls / permits;
+        return callsPerPermit < 1 || !isOn() || hasTimeFor(deadline, calls * callsPerPermit);
+    }
+
+    /**
+     * Runs the action if a call that is held back has enough time again. Looks whenever half of its time has passed.
+     */
+    public void whenQuickEnough(Deadline deadline, int calls, Timer timer, Runnable action) {
+        Duration half = deadline.left().dividedBy(2);
+        if (half.toMillis() > 0) {
+            timer.after(half, () -> {
+                if (hasTimeFor(deadline, calls)) {
+                    action.run();
+                } else {
+                    whenQuickEnough(deadline, calls, timer, action);
+                }
+            });
+        }
+    }
+
+    private boolean hasTimeFor(Deadline deadline, double calls) {
+        return Timer.nanos(deadline.left()) >= calls * RESPONSES * responseTime.estimate();
     }
 
     public boolean isOn() {

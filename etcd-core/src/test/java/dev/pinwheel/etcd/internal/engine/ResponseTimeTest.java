@@ -14,7 +14,8 @@ class ResponseTimeTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
                     no second period yet   | 7 7               | 0
-                    mixed calls            | 1 9 1,9 1,1       | 9
+                    mixed calls            | 1 9 1,9 1,1 9     | 9
+                    a quick one at the end | 1 9 1,9 1,9 1     | 1
                     the end of a stall     | 2,2,900 800       | 2
                     a second after a stall | 2,900 800,2       | 2
                     two seconds after it   | 900 800,2,2       | 2

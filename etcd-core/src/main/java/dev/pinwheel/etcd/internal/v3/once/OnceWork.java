@@ -64,7 +64,9 @@ record OnceWork(
      * they get only the time before the fence, because that decides whether they are held back (F22).
      */
     private static Deadline forGrants(Deadline ofWrite, CallOptions options) {
-        return options.shared().overload().isOn() ? TimeLimits.beforeTheFence(ofWrite) : ofWrite.withReserve();
+        return options.shared().overload().isOn()
+                ? TimeLimits.of(Optional.of(ofWrite)).forWriting().orElseThrow()
+                : ofWrite.withReserve();
     }
 
     private void complete(CallFuture<Txn.Result> future, DeferredResult ending) {

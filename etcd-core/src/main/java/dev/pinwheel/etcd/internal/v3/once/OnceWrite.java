@@ -93,7 +93,7 @@ final class OnceWrite implements PendingWrite {
             return;
         }
         if (notGranted == null) {
-            guard.request(taken -> steps.execute(() -> begin(taken)));
+            guard.request(limits.forWriting(), taken -> steps.execute(() -> begin(taken)));
         } else {
             release(guard::discard);
             result.notApplied(failures.notGranted(notGranted));

@@ -33,13 +33,11 @@ record TimeLimits(Optional<Deadline> deadline) {
 
     /** Returns the time before the fence is due, as a deadline. */
     Optional<Deadline> forWriting() {
-        return deadline.map(TimeLimits::beforeTheFence);
-    }
-
-    static Deadline beforeTheFence(Deadline until) {
-        Duration fence = until.allowed().dividedBy(SHARE_OF_THE_FENCE);
-        long endsAt = until.endsAt() - Timer.nanos(fence);
-        return new Deadline(until.runtime(), until.allowed().minus(fence), endsAt, until.isChosen());
+        return deadline.map(until -> {
+            Duration fence = until.allowed().dividedBy(SHARE_OF_THE_FENCE);
+            long endsAt = until.endsAt() - Timer.nanos(fence);
+            return new Deadline(until.runtime(), until.allowed().minus(fence), endsAt, until.isChosen());
+        });
     }
 
     boolean isTimeForTheFence() {

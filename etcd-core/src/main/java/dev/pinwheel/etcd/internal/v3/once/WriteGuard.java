@@ -1,5 +1,6 @@
 package dev.pinwheel.etcd.internal.v3.once;
 
+import dev.pinwheel.etcd.internal.runtime.Deadline;
 import dev.pinwheel.etcd.internal.v3.lease.KeptLease;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -21,9 +22,9 @@ final class WriteGuard {
     }
 
     /** Asks the pool for a guard. The receiver has to take it, or to give it back. */
-    void request(Consumer<Optional<GuardKey>> receiver) {
+    void request(Optional<Deadline> deadline, Consumer<Optional<GuardKey>> receiver) {
         waiting = receiver;
-        pool.take(receiver);
+        pool.take(receiver, deadline);
     }
 
     /** Uses what the pool has given. Returns the state in which the write begins. */
