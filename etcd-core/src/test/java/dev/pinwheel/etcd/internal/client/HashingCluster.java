@@ -2,6 +2,7 @@ package dev.pinwheel.etcd.internal.client;
 
 import static dev.pinwheel.etcd.internal.client.ScriptedTransport.bar;
 import static dev.pinwheel.etcd.internal.client.ScriptedTransport.refuse;
+import static dev.pinwheel.etcd.internal.client.ScriptedTransport.reset;
 import static dev.pinwheel.etcd.internal.client.ScriptedTransport.silence;
 import static dev.pinwheel.etcd.internal.client.ScriptedTransport.text;
 import static dev.pinwheel.etcd.internal.client.VirtualTime.elapsed;
@@ -31,6 +32,8 @@ public final class HashingCluster {
         HEALTHY,
         /** It refuses connections. */
         DOWN,
+        /** It receives a request, and then resets the connection. */
+        RESETTING,
         /** It answers nothing. */
         STOPPED,
         /** It answers only probes, as a proxy does that holds back the head of a poll. */
@@ -85,6 +88,7 @@ public final class HashingCluster {
         return switch (states.getOrDefault(host, State.HEALTHY)) {
             case HEALTHY -> isProbe ? toProbe : afterHash(request, answer(request));
             case DOWN -> refuse();
+            case RESETTING -> reset();
             case STOPPED -> silence();
             case WITHHOLDING -> isProbe ? toProbe : silence();
         };

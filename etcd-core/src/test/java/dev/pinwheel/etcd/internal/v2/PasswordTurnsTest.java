@@ -2,6 +2,7 @@ package dev.pinwheel.etcd.internal.v2;
 
 import static dev.pinwheel.etcd.internal.client.HashingCluster.State.DOWN;
 import static dev.pinwheel.etcd.internal.client.HashingCluster.State.HEALTHY;
+import static dev.pinwheel.etcd.internal.client.HashingCluster.State.RESETTING;
 import static dev.pinwheel.etcd.internal.client.HashingCluster.State.STOPPED;
 import static dev.pinwheel.etcd.internal.client.HashingCluster.State.WITHHOLDING;
 import static dev.pinwheel.etcd.internal.client.ScriptedClients.warm;
@@ -113,6 +114,24 @@ class PasswordTurnsTest {
         }
     }
 
+    /** Without a quorum, the last member answers plain reads, but no write. */
+    @Test
+    void refusedConnections_needNoTurn() {
+        try (EtcdV2Client etcd = warm(withPassword())) {
+            cluster.set(DOWN, "a", "b");
+            cluster.set(WITHHOLDING, "c");
+            List<CompletableFuture<KeysResponse>> writes = Stream.generate(
+                            () -> etcd.async().keys().set("/foo", "bar"))
+                    .limit(64)
+                    .toList();
+            assertThat(cluster.millisAt("c")).hasSize(64);
+            cluster.set(HEALTHY, "c");
+
+            assertTakes(70, () -> etcd.keys().get("/foo"));
+            assertTakes(1_930, () -> awaitEnd(writes));
+        }
+    }
+
     @Test
     void deadlineInWait_countsAgainstNoEndpoint() {
         try (EtcdV2Client etcd = warm(withPassword())) {
@@ -121,9 +140,9 @@ class PasswordTurnsTest {
 
             assertTakes(
                     1_000,
-                    () -> assertThatThrownBy(() -> hurried.keys().set("/foo", "bar"))
+                    () -> assertThatThrownBy(() -> hurried.keys().get("/foo"))
                             .isInstanceOf(DeadlineExceededException.class)
-                            .hasMessageContaining("outcome NOT_APPLIED): not sent there yet"));
+                            .hasMessageContaining("not sent there yet"));
 
             assertThat(cluster.millisAt("b")).hasSize(8);
             cluster.set(HEALTHY, "a", "b", "c");
@@ -152,15 +171,15 @@ class PasswordTurnsTest {
     void interruptInWait_endsTheCallAtOnce() {
         try (EtcdV2Client etcd = warm(withPassword())) {
             occupyTurns(etcd);
-            CompletableFuture<KeysResponse> set = new CompletableFuture<>();
+            CompletableFuture<KeysResponse> get = new CompletableFuture<>();
             Thread caller =
-                    VirtualTime.start(() -> set.completeAsync(() -> etcd.keys().set("/foo", "bar"), Runnable::run));
+                    VirtualTime.start(() -> get.completeAsync(() -> etcd.keys().get("/foo"), Runnable::run));
             settle();
 
             caller.interrupt();
 
-            assertTakes(0, () -> awaitEnd(List.of(set)));
-            assertAllFail(List.of(set), CallCancelledException.class);
+            assertTakes(0, () -> awaitEnd(List.of(get)));
+            assertAllFail(List.of(get), CallCancelledException.class);
             assertThat(cluster.millisAt("b")).hasSize(8);
         }
     }
@@ -197,7 +216,7 @@ class PasswordTurnsTest {
 
     /** Lets eight reads fail at a, and then wait for b. */
     private List<CompletableFuture<KeysResponse>> occupyTurns(EtcdV2Client etcd) {
-        cluster.set(DOWN, "a");
+        cluster.set(RESETTING, "a");
         cluster.set(WITHHOLDING, "b");
         List<CompletableFuture<KeysResponse>> reads = read(etcd, 8);
         assertThat(cluster.millisAt("b")).hasSize(8);

@@ -101,14 +101,17 @@ final class WatchExchange implements MessageStream.Listener {
     /**
      * Doubles the default timeout each time that it has passed, because a proxy may hold back the head, or etcd may be
      * busy with passwords (F11.11). The first one stays short: probes take other sockets, and so do not find a dead
-     * one. With a password it grows further, because each poll costs etcd a hash.
+     * one. With a password it grows further, because each poll costs etcd a hash; but not in an outage, which may lose the poll.
      */
     private Duration headTimeoutAfter(int timeouts) {
         CallOptions options = watches.polls();
         if (!options.settings().isTimeoutFlexible()) {
             return options.responseTimeout();
         }
-        Duration max = watches.hasPassword() ? ChangeRate.MAX_POLL_TIME : MAX_HEAD_TIME;
+        Duration silence = Duration.ofNanos(options.shared().first().silence());
+        boolean isOutage = headWait.filter(last -> silence.compareTo(now().minus(last.since())) >= 0)
+                .isPresent();
+        Duration max = watches.hasPassword() && !isOutage ? ChangeRate.MAX_POLL_TIME : MAX_HEAD_TIME;
         return new BackOff(options.responseTimeout(), max).pause(timeouts + 1);
     }
 

@@ -68,7 +68,19 @@ class RepeatedPollsTest {
 
             pass(Duration.ofMinutes(3));
 
-            assertThat(timesBetweenPolls()).containsExactly(2_000L, 4_000L, 8_000L, 16_000L, 32_000L, 55_000L, 55_000L);
+            assertThat(timesBetweenPolls()).containsExactly(2_000L, 4_000L, 6_400L, 16_000L, 32_000L, 55_000L, 55_000L);
+        }
+    }
+
+    @Test
+    void silentOutageWithPassword_timeoutStaysShort() {
+        try (EtcdV2Client etcd = warm(withPassword("a"))) {
+            cluster.set(STOPPED, "a");
+            watch(etcd, 1);
+
+            pass(Duration.ofMinutes(3));
+
+            assertThat(timesBetweenPolls()).hasSizeGreaterThan(15).allMatch(millis -> millis <= 10_000);
         }
     }
 
