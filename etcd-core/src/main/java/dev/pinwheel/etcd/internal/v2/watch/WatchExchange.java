@@ -101,7 +101,8 @@ final class WatchExchange implements MessageStream.Listener {
     /**
      * Doubles the default timeout each time that it has passed, because a proxy may hold back the head, or etcd may be
      * busy with passwords (F11.11). The first one stays short: probes take other sockets, and so do not find a dead
-     * one. With a password it grows further, because each poll costs etcd a hash; but not in an outage, which may lose the poll.
+     * one. With a password it grows further, because each poll costs etcd a hash; but not in an outage, which may lose
+     * the poll.
      */
     private Duration headTimeoutAfter(int timeouts) {
         CallOptions options = watches.polls();
