@@ -149,8 +149,8 @@ public final class Get implements Operation {
     }
 
     /**
-     * Reads only keys that are greater than this one, for example than the last of the previous page. By default, a
-     * read starts at the first key of its range.
+     * Reads only keys that are greater than this one, such as the last key of the previous page. By default, a read
+     * starts at the first key of its range.
      *
      * <p>That holds whatever {@link #sortBy} says. So in any order but the default, pages that continue with this
      * method lose and repeat keys. {@linkplain Get The description of this class} shows how to page backwards.

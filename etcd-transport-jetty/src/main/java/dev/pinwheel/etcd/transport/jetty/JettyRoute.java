@@ -13,11 +13,17 @@ import org.jspecify.annotations.Nullable;
  * own.
  */
 final class JettyRoute implements RoutePools.Pool {
+    /**
+     * Initializes Jetty's {@code Transport} before any subclass of its {@code TCPIP}. Each of the two needs the other,
+     * so two threads that begin with different ones would wait for each other for ever.
+     */
+    private static final Transport BY_NAME = Transport.TCP_IP;
+
     private final Transport transport;
     private volatile @Nullable JettyDestination destination; // Jetty creates it for the first request.
 
     JettyRoute(Optional<InetAddress> address, int port) {
-        transport = address.isPresent() ? new ToAddress(new InetSocketAddress(address.get(), port)) : Transport.TCP_IP;
+        transport = address.isPresent() ? new ToAddress(new InetSocketAddress(address.get(), port)) : BY_NAME;
     }
 
     Transport transport() {
