@@ -15,16 +15,14 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
 
 /**
  * Finds out whether reads and writes work at an endpoint: whether it reaches a quorum, and then whether there is an
  * alarm, as {@code etcdctl endpoint health} does. Thread-safe.
  *
  * @param calls have no deadline
- * @param prepare finds the addresses of the endpoints, and perhaps their cluster
  */
-record HealthCheck(Calls calls, ClusterProtocol protocol, Probes probes, Supplier<CompletableFuture<Boolean>> prepare) {
+record HealthCheck(Calls calls, ClusterProtocol protocol, Probes probes) {
 
     /** Checks endpoints at the same time. */
     CompletableFuture<List<EndpointHealth>> check(List<URI> endpoints, Optional<Deadline> deadline) {
@@ -34,7 +32,7 @@ record HealthCheck(Calls calls, ClusterProtocol protocol, Probes probes, Supplie
 
     /** Waits for the addresses and the identity of the cluster, but leaves most of the time to the checks. */
     private CompletableFuture<Boolean> prepared(Optional<Deadline> until) {
-        CompletableFuture<Boolean> ready = prepare.get();
+        CompletableFuture<Boolean> ready = calls.options().prepare();
         Pauses pauses = calls.options().environment().pauses();
         return until.isEmpty() ? ready : pauses.completeAfter(until.get().left().dividedBy(4), ready, true);
     }
