@@ -36,7 +36,7 @@ public enum Fault {
     }),
     /** One member of three hangs, stops, is cut off or is a learner, also after the other faults have ended. */
     LOSE_MEMBER(LastingFaults::loseMember),
-    /** The address of one member of three leads to another cluster, for good. */
+    /** The address of one member of three leads to another cluster, for good. New clients meet an empty member. */
     OTHER_CLUSTER(LastingFaults::replaceMember),
     RESTORE(LastingFaults::restore),
     MOVE_MEMBERS(LastingFaults::moveMembers),

@@ -31,7 +31,7 @@ public final class RandomScripts {
             Troubles.NONE, Troubles.ONE_MEMBER, Troubles.ONE_MEMBER, Troubles.MANY, Troubles.MANY, Troubles.MANY);
 
     private static final List<Fault> OF_ONE_MEMBER =
-            List.of(Fault.STOP_MEMBER, Fault.FREEZE_MEMBER, Fault.CUT_OFF_MEMBER, Fault.LOSE_MEMBER);
+            List.of(Fault.STOP_MEMBER, Fault.FREEZE_MEMBER, Fault.CUT_OFF_MEMBER, Fault.LOSE_MEMBER, Fault.OTHER_CLUSTER);
 
     private static final List<String> CLIENTS = List.of("a", "b", "c");
 
@@ -168,10 +168,15 @@ public final class RandomScripts {
         return new Script(world, List.copyOf(steps)).on(days);
     }
 
-    /** The member fails at one of the first requests of a usage. */
+    /** The member fails at one of the first requests of a usage, or has lost its volume before the clients start. */
     private void failOneMember() {
         Script.Trigger trigger = new Script.AtRequestAfter(millis, random.nextInt(3));
-        steps.add(new Step(trigger, client, new Script.Disturb(one(OF_ONE_MEMBER), random.nextInt(1000))));
+        Script.Disturb fault = new Script.Disturb(one(OF_ONE_MEMBER), random.nextInt(1000));
+        if (fault.fault() == Fault.OTHER_CLUSTER) {
+            steps.add(0, new Step(new At(0), client, fault));
+        } else {
+            steps.add(new Step(trigger, client, fault));
+        }
         use(one(usages));
     }
 

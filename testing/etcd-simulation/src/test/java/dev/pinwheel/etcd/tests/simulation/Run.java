@@ -152,6 +152,11 @@ public final class Run {
         }
     }
 
+    /** Returns whether the whole script has only one mishap or fault that troubles the clients. */
+    boolean hasOneTrouble() {
+        return script.troubles() == 1;
+    }
+
     List<String> openClients() {
         return clients.keySet().stream()
                 .filter(client -> !journal.closingOf(client).hasCome())

@@ -96,6 +96,15 @@ public record Script(WorldOptions world, List<Step> steps) {
         return step;
     }
 
+    /** Counts the mishaps, and the faults that trouble the clients wherever they happen. */
+    long troubles() {
+        return steps.stream()
+                .map(Step::action)
+                .filter(action -> action instanceof Hit
+                        || (action instanceof Disturb disturb && disturb.fault().isTrouble()))
+                .count();
+    }
+
     Script with(Step step) {
         return new Script(world, Stream.concat(steps.stream(), Stream.of(step)).toList());
     }

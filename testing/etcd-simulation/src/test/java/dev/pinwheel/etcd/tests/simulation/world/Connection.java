@@ -15,6 +15,7 @@ final class Connection {
     private final Queue<Runnable> stalled = new ArrayDeque<>();
     private final Link upstream;
     private final Link downstream;
+    private final long connectedAt;
     private boolean isSilent;
     private boolean isForgotten;
     private boolean isReset;
@@ -27,6 +28,12 @@ final class Connection {
         this.member = member;
         this.upstream = new Link(network, client, false);
         this.downstream = new Link(network, client, true);
+        this.connectedAt = network.scheduler().nanos() + network.timeToConnect(cluster).toNanos();
+    }
+
+    /** Returns the time before which nothing leaves for the member. */
+    long connectedAt() {
+        return connectedAt;
     }
 
     Link upstream() {

@@ -40,7 +40,15 @@ public record Request(
     /** Returns whether this looks like a probe. Some probes read a key of the application, and are not recognized. */
     public boolean isProbe() {
         return method.equals("Cluster/MemberList")
+                || isEmptyTransaction()
                 || (operation.orElse(null) instanceof Range range && range.key().equals(Bytes.utf8("health")));
+    }
+
+    boolean isEmptyTransaction() {
+        return operation.orElse(null) instanceof Transaction txn
+                && txn.comparisons().isEmpty()
+                && txn.success().isEmpty()
+                && txn.failure().isEmpty();
     }
 
     /** Returns the keys that this request names. A range counts as its first key. */
