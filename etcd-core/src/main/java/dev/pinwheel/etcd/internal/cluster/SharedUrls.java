@@ -18,7 +18,8 @@ public final class SharedUrls {
 
     /** Takes the client URLs of each member. */
     public SharedUrls(Stream<List<URI>> ofMembers) {
-        this.advertisers = ofMembers.flatMap(urls -> urls.stream().distinct()).collect(groupingBy(url -> url, counting()));
+        this.advertisers =
+                ofMembers.flatMap(urls -> urls.stream().distinct()).collect(groupingBy(url -> url, counting()));
     }
 
     /** Returns the URLs of one member with the shared ones last, and otherwise in the same order. */

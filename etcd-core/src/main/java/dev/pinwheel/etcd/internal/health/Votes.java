@@ -54,7 +54,9 @@ final class Votes {
                 .reduce((one, other) -> byStrength.compare(other.cluster(), one.cluster()) > 0 ? other : one);
     }
 
-    /** Returns whether the client has to leave its present cluster for the winner. One vote only beats a lone member. */
+    /**
+     * Returns whether the client has to leave its present cluster for the winner. One vote only beats a lone member.
+     */
     boolean outvotes(long winner, long present) {
         return count(winner) > Math.max(1, count(present)) || (isLone(present) && !isLone(winner));
     }

@@ -42,7 +42,8 @@ class GrpcStreamTest {
     }
 
     private GrpcStream open(GrpcStreams streams) {
-        GrpcStream stream = streams.open(streams.endpoints().get(0), GrpcCalls.stream("Watch/Watch", "the watches"), received);
+        GrpcStream stream =
+                streams.open(streams.endpoints().get(0), GrpcCalls.stream("Watch/Watch", "the watches"), received);
         stream.send(HELLO);
         return stream;
     }

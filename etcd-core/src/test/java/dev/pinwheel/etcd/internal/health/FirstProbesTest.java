@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pinwheel.etcd.ClusterException;
-import dev.pinwheel.etcd.Credentials;
 import dev.pinwheel.etcd.EtcdException;
 import dev.pinwheel.etcd.internal.client.FakeMember;
 import dev.pinwheel.etcd.internal.client.FakeNetwork;
@@ -103,7 +102,8 @@ class FirstProbesTest {
                 ? new Reaction.Late(Duration.ofMillis(1500), withUsers(request))
                 : withUsers(request);
         FakeNetwork network = new FakeNetwork(at -> at.equals("a") ? this::withoutUsers : slowLogin);
-        try (EtcdClient client = network.client(ABC).credentials("ann", "secret").build()) {
+        try (EtcdClient client =
+                network.client(ABC).credentials("ann", "secret").build()) {
             assertTakes(1500, () -> assertThat(clusterOf(client)).isEqualTo("a"));
         }
         assertThat(network.transport().count("b", "/etcdserverpb.KV/Txn")).isOne();
@@ -136,7 +136,8 @@ class FirstProbesTest {
 
     private Reaction withUsers(HttpRequest request) {
         if (FakeMember.is(request, "Authenticate") && ours.refusal.isEmpty()) {
-            return new Reaction.Grpc(ours.message((byte) (2 << 3 | 2), (byte) 1, (byte) 't'), Headers.of("grpc-status", "0"));
+            return new Reaction.Grpc(
+                    ours.message((byte) (2 << 3 | 2), (byte) 1, (byte) 't'), Headers.of("grpc-status", "0"));
         }
         String token = request.headers().first("token").orElse("");
         boolean lacksLeader =

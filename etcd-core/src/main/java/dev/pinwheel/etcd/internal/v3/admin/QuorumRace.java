@@ -36,7 +36,8 @@ final class QuorumRace {
     private final CompletableFuture<Choice> result = new CompletableFuture<>();
 
     private QuorumRace(Calls calls, List<URI> targets) {
-        RequestBody body = requireNonNull(calls.options().protocol().probe(Probe.QUORUM).body());
+        RequestBody body =
+                requireNonNull(calls.options().protocol().probe(Probe.QUORUM).body());
         this.calls = calls;
         this.targets = targets;
         this.read = GrpcCalls.of(V3Names.KV_RANGE, body.bytes(), CallKind.READ, SnapshotDownload.NAME, message -> true);
@@ -59,7 +60,8 @@ final class QuorumRace {
     private void ask(URI target) {
         CompletableFuture<Boolean> call =
                 calls.among(List.of(target), Purpose.CLUSTER).startForCaller(read, Optional.empty());
-        Futures.whenDone(call, (passed, failure) -> ended(target, Optional.ofNullable(failure)), result::completeExceptionally);
+        Futures.whenDone(
+                call, (passed, failure) -> ended(target, Optional.ofNullable(failure)), result::completeExceptionally);
         Futures.whenDone(result, (choice, failure) -> call.cancel(false));
     }
 

@@ -30,8 +30,8 @@ public final class RandomScripts {
     private static final List<Troubles> TROUBLES = List.of(
             Troubles.NONE, Troubles.ONE_MEMBER, Troubles.ONE_MEMBER, Troubles.MANY, Troubles.MANY, Troubles.MANY);
 
-    private static final List<Fault> OF_ONE_MEMBER =
-            List.of(Fault.STOP_MEMBER, Fault.FREEZE_MEMBER, Fault.CUT_OFF_MEMBER, Fault.LOSE_MEMBER, Fault.OTHER_CLUSTER);
+    private static final List<Fault> OF_ONE_MEMBER = List.of(
+            Fault.STOP_MEMBER, Fault.FREEZE_MEMBER, Fault.CUT_OFF_MEMBER, Fault.LOSE_MEMBER, Fault.OTHER_CLUSTER);
 
     private static final List<String> CLIENTS = List.of("a", "b", "c");
 

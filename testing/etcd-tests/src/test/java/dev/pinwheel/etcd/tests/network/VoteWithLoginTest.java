@@ -32,19 +32,22 @@ class VoteWithLoginTest {
     void memberWithoutLeader_outvotesAnEmptyOne(String version) {
         try (RealEtcd ours = RealEtcd.startVersion(version, 3, Timeouts.STABLE_LEADER);
                 EmbeddedEtcd empty = EmbeddedEtcd.start(1);
-                EtcdClient ofEmpty = V3Clients.builder().endpoints(empty.endpoints()).build()) {
-            List<URI> members = ours.members().stream().map(RealEtcd.Member::endpoint).toList();
+                EtcdClient ofEmpty =
+                        V3Clients.builder().endpoints(empty.endpoints()).build()) {
+            List<URI> members =
+                    ours.members().stream().map(RealEtcd.Member::endpoint).toList();
             enableAuthentication(members.get(1));
             assertNamesItsClusterWithoutToken(members.get(1));
             ours.members().get(0).kill();
             ours.members().get(2).kill();
 
-            try (EtcdClient client = asRoot()
-                    .endpoints(List.of(empty.endpoints().get(0), members.get(1), members.get(2)))
+            try (EtcdClient client = asRoot().endpoints(
+                            List.of(empty.endpoints().get(0), members.get(1), members.get(2)))
                     .keepEndpointOrder()
                     .build()) {
                 eventually().until(() -> !V3Clients.isHealthy(members.get(1)));
-                assertThatThrownBy(() -> client.withDeadline(Duration.ofSeconds(6)).kv().put("order", "paid"))
+                assertThatThrownBy(() ->
+                                client.withDeadline(Duration.ofSeconds(6)).kv().put("order", "paid"))
                         .isInstanceOfAny(ClusterException.class, DeadlineExceededException.class);
             }
             assertThat(ofEmpty.kv().get("order")).isEmpty();
@@ -66,8 +69,12 @@ class VoteWithLoginTest {
     @Tag("slow")
     void runningClient_followsAuthDisable_alsoPastADeadMember(String version) {
         try (RealEtcd cluster = RealEtcd.startVersion(version, 3, Timeouts.STABLE_LEADER);
-                EtcdClient first = asRoot().endpoints(cluster.endpoints()).keepEndpointOrder().build();
-                EtcdClient second = asRoot().endpoints(cluster.endpoints()).keepEndpointOrder().build();
+                EtcdClient first = asRoot().endpoints(cluster.endpoints())
+                        .keepEndpointOrder()
+                        .build();
+                EtcdClient second = asRoot().endpoints(cluster.endpoints())
+                        .keepEndpointOrder()
+                        .build();
                 EtcdClient admin = asRoot().endpoints(cluster.endpoints()[1]).build()) {
             enableAuthentication(cluster.members().get(1).endpoint());
             first.kv().get("key");
@@ -81,7 +88,8 @@ class VoteWithLoginTest {
     }
 
     private static void assertNamesItsClusterWithoutToken(URI member) {
-        try (EtcdClient anonymous = V3Clients.builder().endpoints(List.of(member)).build()) {
+        try (EtcdClient anonymous =
+                V3Clients.builder().endpoints(List.of(member)).build()) {
             assertThatThrownBy(() -> anonymous.kv().get("key")).isInstanceOf(RefusedException.class);
             assertThat(anonymous.kv().commit(Txn.when()).header().clusterId()).isNotEqualTo("0");
         }

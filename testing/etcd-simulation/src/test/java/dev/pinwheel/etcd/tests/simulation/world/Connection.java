@@ -28,7 +28,8 @@ final class Connection {
         this.member = member;
         this.upstream = new Link(network, client, false);
         this.downstream = new Link(network, client, true);
-        this.connectedAt = network.scheduler().nanos() + network.timeToConnect(cluster).toNanos();
+        this.connectedAt =
+                network.scheduler().nanos() + network.timeToConnect(cluster).toNanos();
     }
 
     /** Returns the time before which nothing leaves for the member. */
