@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 
 /**
  * The targets at which one engine has met another cluster than the client's (C10). They get no calls, until
@@ -27,6 +28,7 @@ final class ForeignMembers implements Health.Membership {
     private final Map<URI, Mark> marks = new ConcurrentHashMap<>();
     private final ClusterProbes rounds;
     private volatile Optional<ForeignMembers> sibling = Optional.empty();
+    private volatile Predicate<URI> isInDoubt = target -> false; // In the latest vote.
 
     /** A foreign id, which counts only while the client's identity is the same. */
     private record Mark(long cluster, Known known) {}
@@ -73,6 +75,9 @@ final class ForeignMembers implements Health.Membership {
 
     @Override
     public Optional<String> exclusionReason(URI target) {
+        if (isInDoubt.test(target)) {
+            return Optional.of("is the only member of its cluster, and the other endpoints have not answered yet");
+        }
         return marks.isEmpty() ? Optional.empty() : markOf(target).map(ForeignMembers::describe);
     }
 
@@ -85,7 +90,9 @@ final class ForeignMembers implements Health.Membership {
     @Override
     public CompletableFuture<Boolean> askTargets() {
         List<URI> targets = rings.current().fromPin();
-        return new FirstProbes(environment.timer(), probes, identity, this, targets).send(environment.pauses());
+        FirstProbes vote = new FirstProbes(environment.timer(), probes, identity, this, targets);
+        isInDoubt = vote::isInDoubt;
+        return vote.send(environment.pauses());
     }
 
     private Optional<Mark> markOf(URI target) {

@@ -38,10 +38,6 @@ final class Votes {
         return votes.containsKey(target);
     }
 
-    boolean hasLoneMember() {
-        return votes.values().stream().anyMatch(Vote::isLone);
-    }
-
     boolean hasMajority() {
         return winner().filter(most -> 2 * count(most.cluster()) > servers).isPresent();
     }

@@ -84,6 +84,17 @@ class FirstProbesTest {
         }
     }
 
+    @Test
+    void health_thatCannotWaitForTheVote_doubtsTheLoneMember() {
+        FakeNetwork network = new FakeNetwork(at -> serverOf(at.equals("a") ? "empty" : "slow"));
+        try (EtcdClient client = network.client(ABC).build()) {
+            assertThat(client.withDeadline(Duration.ofSeconds(2)).health().endpoints())
+                    .filteredOn(endpoint -> !endpoint.isHealthy())
+                    .singleElement()
+                    .satisfies(lone -> assertThat(lone.description()).startsWith("is the only member of its cluster"));
+        }
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void trueMembers_whoseListNeedsALogin_stillVote(boolean hasPassword) {

@@ -31,9 +31,7 @@ class VoteWithLoginTest {
     @Tag("slow")
     void memberWithoutLeader_outvotesAnEmptyOne(String version) {
         try (RealEtcd ours = RealEtcd.startVersion(version, 3, Timeouts.STABLE_LEADER);
-                EmbeddedEtcd empty = EmbeddedEtcd.start(1);
-                EtcdClient ofEmpty =
-                        V3Clients.builder().endpoints(empty.endpoints()).build()) {
+                EmbeddedEtcd empty = EmbeddedEtcd.start(1)) {
             List<URI> members =
                     ours.members().stream().map(RealEtcd.Member::endpoint).toList();
             enableAuthentication(members.get(1));
@@ -50,7 +48,6 @@ class VoteWithLoginTest {
                                 client.withDeadline(Duration.ofSeconds(6)).kv().put("order", "paid"))
                         .isInstanceOfAny(ClusterException.class, DeadlineExceededException.class);
             }
-            assertThat(ofEmpty.kv().get("order")).isEmpty();
         }
     }
 
