@@ -12,10 +12,15 @@ import java.net.HttpURLConnection;
 import java.net.URL;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.platform.testkit.engine.EngineExecutionResults;
 import org.junit.platform.testkit.engine.EngineTestKit;
 
 final class EmbeddedEtcdExtensionTest {
@@ -43,6 +48,14 @@ final class EmbeddedEtcdExtensionTest {
     }
 
     @Test
+    void nestedClasses_haveOwnClustersAndRestoreTheOuterOne() {
+        run(Grouped.class, 2);
+
+        assertThat(Grouped.SEEN).hasSize(3).doesNotHaveDuplicates().allMatch(member -> isClosed(member));
+        assertThatThrownBy(Grouped.ETCD::cluster).isInstanceOf(IllegalStateException.class);
+    }
+
+    @Test
     void extendWith_injectsClusterAsParameter() {
         run(ByAnnotation.class, 1);
     }
@@ -55,12 +68,12 @@ final class EmbeddedEtcdExtensionTest {
     }
 
     private static void run(Class<?> tests, int count) {
-        EngineTestKit.engine("junit-jupiter")
+        EngineExecutionResults results = EngineTestKit.engine("junit-jupiter")
                 .selectors(selectClass(tests))
                 .configurationParameter("junit.jupiter.conditions.deactivate", "*")
-                .execute()
-                .testEvents()
-                .assertStatistics(stats -> stats.started(count).succeeded(count));
+                .execute();
+        results.containerEvents().assertStatistics(stats -> stats.failed(0));
+        results.testEvents().assertStatistics(stats -> stats.started(count).succeeded(count));
     }
 
     /** Asks the member, because the next cluster or another process may have got its port. */
@@ -130,6 +143,47 @@ final class EmbeddedEtcdExtensionTest {
         void other() {
             SEEN.forEach(member -> assertThat(isClosed(member)).isTrue());
             SEEN.add(etcd.cluster().members().get(0));
+        }
+    }
+
+    @Tag("run-by-another-test")
+    static final class Grouped {
+        private static final List<EmbeddedMember> SEEN = new CopyOnWriteArrayList<>();
+
+        @RegisterExtension
+        private static final EmbeddedEtcdExtension ETCD = EmbeddedEtcdExtension.withMembers(1);
+
+        @BeforeAll
+        static void noteOuterCluster(EmbeddedEtcd cluster) {
+            SEEN.add(cluster.members().get(0));
+        }
+
+        @BeforeEach
+        void noteNestedCluster(EmbeddedEtcd cluster) {
+            SEEN.add(cluster.members().get(0));
+        }
+
+        @AfterAll
+        static void findOuterCluster() {
+            EmbeddedMember member = ETCD.cluster().members().get(0);
+            assertThat(member).isEqualTo(SEEN.get(0));
+            assertThat(isClosed(member)).isFalse();
+        }
+
+        @Nested
+        final class One {
+            @Test
+            void one(EmbeddedEtcd cluster) {
+                assertThat(SEEN).endsWith(cluster.members().get(0));
+            }
+        }
+
+        @Nested
+        final class Other {
+            @Test
+            void other() {
+                assertThat(SEEN).endsWith(ETCD.cluster().members().get(0));
+            }
         }
     }
 
