@@ -125,11 +125,12 @@ class LeaseOutcomesTest {
     }
 
     @Test
-    void grant_afterALostResponse_keepsAnotherLease() {
+    void grant_afterALostResponse_revokesItsLeaseAndKeepsAnother() {
         once(GRANT, Fault.resetAfterApplying());
         try (EtcdClient repeating = withTwoEndpoints();
                 var lease = repeating.leases().grant(TTL)) {
-            assertThat(client.leases().list()).hasSize(2).contains(lease.id());
+            await().until(() -> client.leases().list(), List.of(lease.id())::equals);
+            assertThat(etcd.journal().applied(named(GRANT))).hasSize(2);
         }
     }
 
