@@ -12,14 +12,19 @@ import dev.pinwheel.etcd.embedded.fault.Fault;
 import dev.pinwheel.etcd.embedded.request.Requests;
 import dev.pinwheel.etcd.spring.internal.locks.JobRun;
 import dev.pinwheel.etcd.v3.EtcdClient;
+import java.lang.reflect.Proxy;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
+import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import net.javacrumbs.shedlock.core.ClockProvider;
 import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.SimpleLock;
@@ -133,6 +138,39 @@ class JobExtensionTest extends ApplicationFixture {
         assertThatThrownBy(lock::unlock).isInstanceOf(LockException.class);
 
         assertFails(extension, ClusterException.class);
+    }
+
+    @Test
+    void extend_thatTheUnlockOvertakes_leavesTheLockFree() {
+        AtomicReference<Runnable> beforeCall = new AtomicReference<>(() -> {});
+        try (EtcdClient observed = builder(member.uri().toString())
+                .observer(call -> {
+                    beforeCall.getAndSet(() -> {}).run();
+                    return CallObserver.Observation.NONE;
+                })
+                .build()) {
+            SimpleLock lock = lock(new EtcdLockProvider(observed, "jobs/"));
+            beforeCall.set(() -> CompletableFuture.runAsync(lock::unlock).join());
+
+            assertThat(lock.extend(DAY, Duration.ZERO)).isEmpty();
+        }
+        assertThat(storedEnd()).isBeforeOrEqualTo(Instant.now());
+    }
+
+    @Test
+    void extend_withAWrappedClient_keepsItsDeadline() {
+        List<String> called = new CopyOnWriteArrayList<>();
+        EtcdClient wrapper = (EtcdClient) Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {EtcdClient.class}, (proxy, method, arguments) -> {
+                    called.add(method.getName());
+                    return method.invoke(client, arguments);
+                });
+        Extension extension = extendInOutage(lock(new EtcdLockProvider(wrapper, "jobs/")));
+
+        member.restart();
+
+        assertThat(extension.result()).succeedsWithin(LIMIT).matches(Optional::isPresent);
+        assertThat(called).doesNotContain("withDeadline");
     }
 
     private static SimpleLock lock(EtcdLockProvider from) {
