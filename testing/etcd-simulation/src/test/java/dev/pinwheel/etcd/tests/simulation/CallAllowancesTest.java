@@ -7,18 +7,27 @@ import dev.pinwheel.etcd.Outcome;
 import dev.pinwheel.etcd.RefusedException;
 import dev.pinwheel.etcd.tests.simulation.Script.At;
 import dev.pinwheel.etcd.tests.simulation.Script.AtRequest;
+import dev.pinwheel.etcd.tests.simulation.Script.AtRequestAfter;
 import dev.pinwheel.etcd.tests.simulation.Script.Disturb;
+import dev.pinwheel.etcd.tests.simulation.Script.Hit;
 import dev.pinwheel.etcd.tests.simulation.Script.Step;
 import dev.pinwheel.etcd.tests.simulation.Script.Use;
+import dev.pinwheel.etcd.tests.simulation.world.Day;
+import dev.pinwheel.etcd.tests.simulation.world.Mishap;
+import dev.pinwheel.etcd.tests.simulation.world.WorldOptions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** The failures and results of calls that no client can prevent. */
 class CallAllowancesTest extends AllowanceScenarios {
+    private static final WorldOptions LOGINS = WorldOptions.of(1).withLogin(true);
 
     @Test
     void mirror_mayMissItsDeadlineOnlyIfItsLoadWasCompacted() {
@@ -52,6 +61,40 @@ class CallAllowancesTest extends AllowanceScenarios {
                     .extracting(Judge.Violation::rule)
                     .contains(FAILS);
         }
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"SLOW", "SILENT_LOGIN"})
+    void login_mayOutlastTheFaultsOnlyIfLostOnASlowDay(Disturbance.Kind cause) {
+        Run.Result result = allowed(LOGINS.withDays(Set.of(Day.SLOW_RESPONSES)), lostLogin());
+        assertUses(result, Allowance.LOST_LOGIN);
+        assertThat(result.journal().recovered.time()).isBetween(Duration.ofSeconds(79), Duration.ofSeconds(81));
+
+        result.journal().disturbances.removeIf(one -> one.kind() == cause);
+
+        assertThat(result.violations()).extracting(Judge.Violation::rule).contains("a login outlasts the faults");
+    }
+
+    @Test
+    void lostLogin_onAQuickDay_doesNotDelayTheRecovery() {
+        Run.Result result = allowed(LOGINS, lostLogin());
+
+        assertThat(result.journal().disturbances).anyMatch(one -> one.kind() == Disturbance.Kind.SILENT_LOGIN);
+        assertThat(result.journal().notes(LoginRules.Awaited.class)).isEmpty();
+    }
+
+    /** The connection of a login gets a GOAWAY, and falls silent for good. Probes take a new one, which works. */
+    private static Step[] lostLogin() {
+        Use get = new Use(Usage.named("get"), View.PLAIN, 0);
+        return new Step[] {
+            new Step(new At(0), "a", get),
+            new Step(new At(4_000), "a", new Disturb(Fault.EXPIRE_TOKENS, 0)),
+            new Step(new At(4_100), "a", new Hit(Mishap.REQUEST_SWALLOWED, 1)),
+            new Step(new At(4_100), "a", get),
+            new Step(new At(5_000), "a", new Hit(Mishap.GOAWAY, 0)),
+            new Step(new At(5_000), "a", get),
+            new Step(new AtRequestAfter(5_001, 0), "a", new Disturb(Fault.SILENCE_CONNECTIONS, 0))
+        };
     }
 
     @Test

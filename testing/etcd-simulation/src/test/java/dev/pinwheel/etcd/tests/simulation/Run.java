@@ -27,6 +27,9 @@ public final class Run {
     /** How long the faults go on after the last step. A call can use up its deadline in that time. */
     private static final Duration AFTERMATH = DEADLINE.plusSeconds(1);
 
+    /** After this time a client gives up a login. */
+    private static final Duration LOGIN_TIMEOUT = Duration.ofMinutes(1);
+
     private static final Duration CATCHING_UP = Duration.ofSeconds(4);
 
     /** Longer than any time to live, for which a contender may have to wait. */
@@ -142,14 +145,40 @@ public final class Run {
         journal.uncaught.addAll(stage.uncaught());
     }
 
-    /** Some faults stay. A client that sends nothing cannot notice them, so each reads now and then. */
+    /** A login that outlasts the first third lets the recovery begin again. {@link LoginRules} demands a reason. */
     private void recover() {
-        for (int i = 0; i < 3; i++) {
-            if (journal.hadTrouble && i < 2) {
-                openClients().forEach(client -> start(client, new Script.Use(Usage.named("get"), View.PLAIN, 0)));
-            }
-            stage.sleep(RECOVERY.dividedBy(3));
+        readAndWait();
+        if (awaitOldLogins()) {
+            readAndWait();
         }
+        readAndWait();
+        stage.sleep(RECOVERY.dividedBy(3));
+    }
+
+    /** Some faults stay. A client that sends nothing cannot notice them, so each reads now and then. */
+    private void readAndWait() {
+        if (journal.hadTrouble) {
+            openClients().forEach(client -> start(client, new Script.Use(Usage.named("get"), View.PLAIN, 0)));
+        }
+        stage.sleep(RECOVERY.dividedBy(3));
+    }
+
+    /** Waits until the logins from before the end of the faults have ended. Returns whether there were any. */
+    private boolean awaitOldLogins() {
+        List<LoginRules.Awaited> logins = oldLogins();
+        logins.forEach(journal::note);
+        Duration end = journal.healed.time().plus(LOGIN_TIMEOUT);
+        while (!oldLogins().isEmpty() && stage.now().compareTo(end) < 0) {
+            stage.sleep(Duration.ofSeconds(1));
+        }
+        return !logins.isEmpty();
+    }
+
+    private List<LoginRules.Awaited> oldLogins() {
+        return openClients().stream()
+                .flatMap(client -> stage.openLoginOf(client).map(at -> new LoginRules.Awaited(client, at)).stream())
+                .filter(login -> journal.healed.isAfter(login.sentAt()))
+                .toList();
     }
 
     List<String> openClients() {

@@ -4,6 +4,7 @@ import dev.pinwheel.etcd.tests.simulation.world.Mishap;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -60,6 +61,11 @@ public interface Stage {
 
     /** Ends all faults, and waits until all late requests have arrived and the cluster works. */
     void settle();
+
+    /** Returns when a client sent the login for which it waits, if any. A stage need not know that. */
+    default Optional<Duration> openLoginOf(String client) {
+        return Optional.empty();
+    }
 
     /** Returns the exchanges, threads and timers that the clients still have. */
     List<String> remains();
