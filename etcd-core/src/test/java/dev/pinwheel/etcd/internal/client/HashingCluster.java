@@ -37,7 +37,9 @@ public final class HashingCluster {
         /** It answers nothing. */
         STOPPED,
         /** It answers only probes, as a proxy does that holds back the head of a poll. */
-        WITHHOLDING
+        WITHHOLDING,
+        /** It has no quorum, and so answers only the probes that show life. */
+        CUT_OFF
     }
 
     /** A request for a key, and when it was sent. */
@@ -47,6 +49,7 @@ public final class HashingCluster {
     private final Map<String, State> states = new HashMap<>();
     private final Map<String, Duration> busyUntil = new HashMap<>();
     private final List<Sent> sent = new ArrayList<>();
+    private int probes;
 
     /** Returns a builder with the default timeouts and probes, which tries the hosts in their order. */
     public EtcdV2Client.Builder builder(String... hosts) {
@@ -76,11 +79,19 @@ public final class HashingCluster {
                 .toList();
     }
 
+    /** Returns how many other requests the members have got. */
+    public int probes() {
+        transport.settle();
+        return probes;
+    }
+
     private Reaction react(HttpRequest request) {
         String host = request.uri().getHost();
         String path = request.uri().getPath();
         boolean isProbe = !path.startsWith("/v2/keys");
-        if (!isProbe) {
+        if (isProbe) {
+            probes++;
+        } else {
             sent.add(new Sent(
                     host, path.substring("/v2/keys".length()), elapsed().toMillis()));
         }
@@ -91,6 +102,7 @@ public final class HashingCluster {
             case RESETTING -> reset();
             case STOPPED -> silence();
             case WITHHOLDING -> isProbe ? toProbe : silence();
+            case CUT_OFF -> path.equals("/version") ? toProbe : silence();
         };
     }
 

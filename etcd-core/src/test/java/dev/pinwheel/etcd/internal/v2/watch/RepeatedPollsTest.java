@@ -1,11 +1,11 @@
 package dev.pinwheel.etcd.internal.v2.watch;
 
+import static dev.pinwheel.etcd.internal.client.HashingCluster.State.CUT_OFF;
 import static dev.pinwheel.etcd.internal.client.HashingCluster.State.DOWN;
 import static dev.pinwheel.etcd.internal.client.HashingCluster.State.HEALTHY;
 import static dev.pinwheel.etcd.internal.client.HashingCluster.State.STOPPED;
 import static dev.pinwheel.etcd.internal.client.HashingCluster.State.WITHHOLDING;
 import static dev.pinwheel.etcd.internal.client.ScriptedClients.warm;
-import static dev.pinwheel.etcd.internal.client.VirtualTime.assertTakes;
 import static dev.pinwheel.etcd.internal.client.VirtualTime.await;
 import static dev.pinwheel.etcd.internal.client.VirtualTime.inBackground;
 import static dev.pinwheel.etcd.internal.client.VirtualTime.pass;
@@ -26,14 +26,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.NullSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * When a watch polls again after a failure: the timeout for a head (F11.11, F11.12), and turns with a password (F23).
- */
+/** How long a poll waits for its head, and when a watch polls again after a failure (F11.11 to F11.15). */
 class RepeatedPollsTest {
     private static final WatchOptions FROM_7 = WatchOptions.from(new WatchPosition(ApiVersion.V2, "", 7));
 
@@ -184,72 +185,103 @@ class RepeatedPollsTest {
     }
 
     @Test
-    void fortyWatchesBehindProxy_waitForTurnsOnlyAtFirst() {
+    void watchesWithPasswordBehindProxy_alwaysHaveAnOpenPoll() {
         cluster.set(WITHHOLDING, "a");
         try (EtcdV2Client etcd = warm(withPassword("a"))) {
-            watch(etcd, 40);
+            watch(etcd, 100);
 
-            pass(ofSeconds(100));
+            pass(Duration.ofMinutes(3));
 
-            // The polls of the last watch are open for 2, 4, 8, 16 and 32 s.
-            assertThat(differences(millisOf("/39"))).containsExactly(10_000L, 10_000L, 10_000L, 16_000L, 32_000L);
+            // Each poll follows the timeout of the one before, which is at least 250 ms for each watch that waits.
+            assertThat(timesBetweenPolls()).startsWith(2_000L, 25_000L, 25_000L, 25_000L, 32_000L, 55_000L);
+            assertThat(differences(millisOf("/99"))).startsWith(25_000L, 25_000L, 25_000L, 25_000L, 32_000L);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, 40, 10000", "true, 300, 55000", "false, 40, 2000"})
+    void timeoutOfUser_growsOnlyForPasswords(boolean hasPassword, int watches, long millis) {
+        cluster.set(WITHHOLDING, "a");
+        EtcdV2Client.Builder builder = hasPassword ? withPassword("a") : cluster.builder("a");
+        try (EtcdV2Client etcd = warm(builder.responseTimeout(ofSeconds(2)))) {
+            watch(etcd, watches);
+
+            pass(ofSeconds(60));
+
+            assertThat(last(timesBetweenPolls())).isEqualTo(millis);
         }
     }
 
     @Test
-    void repeatedReadsOfWatches_takeTurns() {
-        WatchOptions ahead = WatchOptions.from(new WatchPosition(ApiVersion.V2, "", 100)); // Each poll leads to a read.
+    void noTimeoutOfUser_staysUnlimitedWithPassword() {
+        cluster.set(WITHHOLDING, "a");
+        try (EtcdV2Client etcd = warm(withPassword("a").responseTimeout(Duration.ZERO))) {
+            watch(etcd, 3);
+
+            pass(Duration.ofMinutes(3));
+
+            assertThat(cluster.millisAt("a")).containsExactly(0L, 0L, 0L);
+        }
+    }
+
+    @Test
+    void watchesThatHaveTheirHeads_leaveTheTimeoutShort() {
         try (EtcdV2Client etcd = warm(withPassword("a"))) {
-            for (int i = 0; i < 20; i++) {
-                firstEvents.add(inBackground(etcd.keys().watcher("/foo", ahead)::next));
-            }
+            watch(etcd, 20);
+            pass(ofSeconds(2));
             cluster.set(WITHHOLDING, "a");
-            pass(ofSeconds(2));
-            int before = cluster.sent().size();
 
-            pass(ofSeconds(2));
+            firstEvents.add(inBackground(etcd.keys().watcher("/late", FROM_7)::next));
+            pass(ofSeconds(3));
 
-            assertThat(cluster.sent()).hasSize(before + 8);
+            assertThat(differences(millisOf("/late"))).containsExactly(2_000L);
         }
     }
 
     @Test
-    void watchesThatWaitForTurns_doNotDelayCalls() {
+    void watchesWithPassword_leaveAMemberThatIsDownAtOnce() {
         cluster.set(DOWN, "a");
         cluster.set(WITHHOLDING, "b");
         try (EtcdV2Client etcd = warm(withPassword("a", "b"))) {
             watch(etcd, 20);
-            cluster.set(HEALTHY, "b");
 
-            assertTakes(70, () -> etcd.keys().get("/foo"));
+            assertThat(cluster.millisAt("b")).hasSize(20).containsOnly(0L);
+        }
+    }
+
+    @ParameterizedTest // F11.15
+    @NullSource
+    @ValueSource(longs = {0, 55})
+    void longWaitForHead_leavesAMemberThatIsCutOff(@Nullable Long timeoutOfUser) {
+        cluster.set(WITHHOLDING, "a", "b");
+        EtcdV2Client.Builder builder = withPassword("a", "b");
+        try (EtcdV2Client etcd =
+                warm(timeoutOfUser == null ? builder : builder.responseTimeout(ofSeconds(timeoutOfUser)))) {
+            watch(etcd, 1);
+            pass(ofSeconds(66));
+            Sent open = last(cluster.sent());
+
+            cluster.set(CUT_OFF, open.host());
+            pass(ofSeconds(5));
+
+            assertThat(last(cluster.sent()).host()).isNotEqualTo(open.host());
         }
     }
 
     @Test
-    void closedWatchers_sendNothingAndLoseNoTurn() {
-        cluster.set(DOWN, "a");
-        cluster.set(WITHHOLDING, "b");
+    void longWaitForHead_needsNoProbeAfterItsWatchIsClosed() {
+        cluster.set(WITHHOLDING, "a", "b");
         try (EtcdV2Client etcd = warm(withPassword("a", "b"))) {
-            List<Watcher> watchers = watch(etcd, 20);
+            List<Watcher> watchers = watch(etcd, 1);
+            pass(ofSeconds(66));
+            watchers.forEach(Watcher::close);
+            pass(ofSeconds(5));
+            int before = cluster.probes();
 
-            watchers.subList(8, 20).forEach(Watcher::close);
-            watchers.subList(0, 8).forEach(Watcher::close);
+            pass(ofSeconds(60));
 
-            assertThat(cluster.millisAt("b")).hasSize(8);
-            watch(etcd, 9);
-            assertThat(cluster.millisAt("b")).hasSize(16);
+            assertThat(cluster.probes()).isPositive().isEqualTo(before);
         }
-    }
-
-    @Test
-    void closedClient_sendsNoPollThatWaits() {
-        cluster.set(DOWN, "a");
-        cluster.set(WITHHOLDING, "b");
-        try (EtcdV2Client etcd = warm(withPassword("a", "b"))) {
-            watch(etcd, 20);
-        }
-
-        assertThat(cluster.millisAt("b")).hasSize(8);
     }
 
     private EtcdV2Client.Builder withPassword(String... hosts) {
