@@ -49,6 +49,18 @@ class PasswordTurnsTest {
         }
     }
 
+    @Test
+    void burstOfReads_atTheOnlyEndpoint_isNotRepeated() {
+        try (EtcdV2Client etcd = warm(cluster.builder("a").credentials("ann", "secret"))) {
+            List<CompletableFuture<KeysResponse>> reads = read(etcd, 64);
+
+            awaitEnd(reads);
+
+            assertThat(cluster.millisAt("a")).hasSize(64);
+            assertAllFail(reads.subList(32, 64), ClusterException.class);
+        }
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"a", "b"})
     void burstWithOneStoppedMember_succeeds(String stopped) {
