@@ -20,10 +20,11 @@ import dev.pinwheel.etcd.tck.server.Http2Peer;
 import dev.pinwheel.etcd.tck.server.RawServer;
 import dev.pinwheel.etcd.tck.server.Script;
 import dev.pinwheel.etcd.tck.server.ServerConnection;
+import java.net.InetSocketAddress;
+import java.net.Proxy;
 import java.net.URI;
 import java.time.Duration;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
 import okhttp3.Interceptor;
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Rule T2.8: demand, cancellations and interrupts that come from other threads. */
@@ -183,18 +185,12 @@ class CallerThreadTest {
     void interruptionWhileAnInterceptorWaits_sendsNothing(boolean isOnTheNetwork) throws Exception {
         Semaphore isWaiting = new Semaphore(0);
         Semaphore mayGoOn = new Semaphore(0);
-        Semaphore hasEnded = new Semaphore(0);
         Interceptor waiting = chain -> {
-            if (!chain.request().method().equals("PUT")) {
-                return chain.proceed(chain.request());
+            if (chain.request().method().equals("PUT")) {
+                isWaiting.release();
+                mayGoOn.acquireUninterruptibly();
             }
-            isWaiting.release();
-            mayGoOn.acquireUninterruptibly();
-            try {
-                return chain.proceed(chain.request());
-            } finally {
-                hasEnded.release();
-            }
+            return chain.proceed(chain.request());
         };
         try (Fixture slow = Given.fixture(
                 builder -> (isOnTheNetwork ? builder.networkInterceptors() : builder.interceptors()).add(waiting))) {
@@ -210,32 +206,31 @@ class CallerThreadTest {
             slow.timeouts().await(isWaiting, "the interceptor waits");
 
             caller.interrupt();
+            mayGoOn.release();
 
             assertThat(listener.awaitFailure(Kind.CANCELLED).requestNotSent()).isTrue();
             assertReturns(caller, listener);
-            mayGoOn.release();
-            slow.timeouts().await(hasEnded, "the interceptor has ended");
             slow.execute(transport, get(server.uri("/next"))).awaitBody("/next");
         }
     }
 
-    /** An interrupt could stop the caller within a frame. */
-    @Test
-    void requestOnHttp2_isNotWrittenByTheCaller() throws Exception {
-        Set<Thread> writers = ConcurrentHashMap.newKeySet();
-        try (Fixture observed = Given.fixture(builder -> builder.addNetworkInterceptor(chain -> {
-            writers.add(Thread.currentThread());
-            return chain.proceed(chain.request());
-        }))) {
-            RawServer server = observed.plain(Http2Peer.speaking(peer -> {
-                peer.emptyResponse(peer.awaitRequest());
-                peer.stall();
-            }));
-            RecordingListener listener = observed.unlimited();
-            observed.transport(options -> options.http2(Http2.PRIOR_KNOWLEDGE))
-                    .executeOnCaller(get(server.uri("/")), listener);
-            listener.awaitBody("");
-            assertThat(writers).hasSize(1).doesNotContain(Thread.currentThread());
+    @ParameterizedTest
+    @EnumSource(names = {"SOCKS", "HTTP"})
+    void interruptionWhileAProxyIsSilent_isCancelled(Proxy.Type type) throws Exception {
+        RawServer silent = fixture.plain(ServerConnection::stall);
+        Proxy proxy = new Proxy(type, new InetSocketAddress(silent.uri("/").getHost(), silent.uri("/").getPort()));
+        try (Fixture proxied = Given.fixture(builder -> builder.proxy(proxy))) {
+            Transport transport = proxied.transport(options -> options.http2(Http2.PRIOR_KNOWLEDGE)
+                    .tls(proxied.certificates().client())
+                    .connectTimeout(Given.LONG_TIMEOUT.multipliedBy(2)));
+            RecordingListener listener = proxied.unlimited();
+            Thread caller = call(transport, get(URI.create("https://" + silent.authority())), listener);
+            proxied.timeouts().await(silent.accepted(), "the exchange connects");
+
+            caller.interrupt();
+
+            assertThat(listener.awaitFailure(Kind.CANCELLED).requestNotSent()).isTrue();
+            assertReturns(caller, listener);
         }
     }
 

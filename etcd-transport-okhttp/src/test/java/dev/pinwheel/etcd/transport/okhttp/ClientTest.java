@@ -14,6 +14,7 @@ import dev.pinwheel.etcd.v3.watch.Watcher;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import okhttp3.Interceptor;
 import okhttp3.logging.HttpLoggingInterceptor;
 import okhttp3.logging.HttpLoggingInterceptor.Level;
 import org.junit.jupiter.api.AutoClose;
@@ -58,6 +59,28 @@ class ClientTest {
                     .filteredOn(line -> line.startsWith("<-- END"))
                     .hasSizeGreaterThan(1)
                     .allMatch(line -> line.contains("encoded body omitted"));
+        }
+    }
+
+    @Test
+    void blockingV3Call_showsItsThreadLocalsToInterceptors() {
+        ThreadLocal<String> tenant = ThreadLocal.withInitial(() -> "none");
+        List<String> seen = new CopyOnWriteArrayList<>();
+        Interceptor reading = chain -> {
+            if (chain.request().url().encodedPath().endsWith("/Put")) {
+                seen.add(tenant.get());
+            }
+            return chain.proceed(chain.request());
+        };
+        try (EtcdClient client = configured(EtcdClient.builder())
+                .transport(new OkHttpTransportFactory()
+                        .customize(okHttp -> okHttp.addInterceptor(reading).addNetworkInterceptor(reading)))
+                .build()) {
+            tenant.set("blue");
+
+            client.kv().put("key", "value");
+
+            assertThat(seen).containsExactly("blue", "blue");
         }
     }
 
