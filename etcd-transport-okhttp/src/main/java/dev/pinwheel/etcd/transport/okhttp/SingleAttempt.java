@@ -4,11 +4,13 @@ import java.io.IOException;
 import java.net.ProtocolException;
 import okhttp3.Call;
 import okhttp3.Interceptor;
+import okhttp3.Request;
 import okhttp3.Response;
 
 /**
  * Keeps a customizer from sending a request twice, with {@code retryOnConnectionFailure} or with an interceptor. It may
- * repeat a GET, and a request of which no byte was written.
+ * repeat a GET, and a request of which no byte was written. Before a write, an interceptor may also send a GET of its
+ * own, which does not count as sending the write.
  */
 final class SingleAttempt implements Interceptor {
 
@@ -20,7 +22,7 @@ final class SingleAttempt implements Interceptor {
             // OkHttp does not try again after an exception of this type.
             throw giveUp(call, progress, new ProtocolException("an interceptor has tried to send the request twice"));
         }
-        progress.forgetHead();
+        progress.beginAttempt(!isGet(chain.request()) || isGet(call.request()));
         try {
             return chain.proceed(chain.request());
         } catch (IOException failure) {
@@ -29,7 +31,11 @@ final class SingleAttempt implements Interceptor {
     }
 
     private static boolean isSpent(Call call, ExchangeProgress progress) {
-        return progress.isSent() && !call.request().method().equals("GET");
+        return progress.isSent() && !isGet(call.request());
+    }
+
+    private static boolean isGet(Request request) {
+        return request.method().equals("GET");
     }
 
     /** Cancels the call, so that OkHttp does not even connect for a repetition. */

@@ -1,10 +1,13 @@
 package dev.pinwheel.etcd.transport.okhttp;
 
+import static dev.pinwheel.etcd.tck.server.Scripts.answering;
+import static dev.pinwheel.etcd.tck.server.Scripts.ok;
 import static dev.pinwheel.etcd.transport.okhttp.Given.LONG_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pinwheel.etcd.ClientBuilder;
 import dev.pinwheel.etcd.embedded.EmbeddedEtcd;
+import dev.pinwheel.etcd.tck.server.RawServer;
 import dev.pinwheel.etcd.v2.EtcdV2Client;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import dev.pinwheel.etcd.v3.kv.KeyRange;
@@ -15,6 +18,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import okhttp3.Interceptor;
+import okhttp3.Request;
 import okhttp3.logging.HttpLoggingInterceptor;
 import okhttp3.logging.HttpLoggingInterceptor.Level;
 import org.junit.jupiter.api.AutoClose;
@@ -91,6 +95,24 @@ class ClientTest {
 
             assertThat(client.keys().get("/key").node().value()).isEqualTo("value");
             assertThat(client.async().keys().get("/key").get().node().value()).isEqualTo("value");
+        }
+    }
+
+    @Test
+    void v2Write_afterAGetOfAnInterceptor_succeeds() {
+        try (RawServer tokens = RawServer.plain(answering(ok("secret")))) {
+            Request forToken = new Request.Builder().url(tokens.uri("/").toString()).build();
+            Interceptor withToken = chain -> {
+                String token = chain.proceed(forToken).body().string();
+                return chain.proceed(chain.request().newBuilder().header("Token", token).build());
+            };
+            try (EtcdV2Client client = configured(EtcdV2Client.builder())
+                    .transport(new OkHttpTransportFactory().customize(okHttp -> okHttp.addInterceptor(withToken)))
+                    .build()) {
+                client.keys().set("/key", "value");
+
+                assertThat(client.keys().get("/key").node().value()).isEqualTo("value");
+            }
         }
     }
 

@@ -4,6 +4,7 @@ import static dev.pinwheel.etcd.tck.fixture.Requests.get;
 import static dev.pinwheel.etcd.tck.fixture.Requests.put;
 import static dev.pinwheel.etcd.tck.server.Scripts.answering;
 import static dev.pinwheel.etcd.tck.server.Scripts.ok;
+import static dev.pinwheel.etcd.tck.server.Scripts.responseHead;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pinwheel.etcd.spi.Http2;
@@ -13,6 +14,8 @@ import dev.pinwheel.etcd.spi.TransportException.Kind;
 import dev.pinwheel.etcd.tck.fixture.Fixture;
 import dev.pinwheel.etcd.tck.server.Http2Peer;
 import dev.pinwheel.etcd.tck.server.RawServer;
+import dev.pinwheel.etcd.tck.server.ReceivedRequest;
+import dev.pinwheel.etcd.tck.server.ServerConnection;
 import java.io.IOException;
 import java.net.URI;
 import java.net.UnknownHostException;
@@ -24,6 +27,7 @@ import okhttp3.Interceptor;
 import okhttp3.MediaType;
 import okhttp3.OkHttpClient;
 import okhttp3.Protocol;
+import okhttp3.Request;
 import okhttp3.Response;
 import okhttp3.ResponseBody;
 import org.junit.jupiter.api.Named;
@@ -134,6 +138,73 @@ class RetriesTest {
 
             assertThat(failure.getCause()).hasMessageContaining("instead of the server");
         }
+    }
+
+    @Test
+    void put_afterAGetOfAnInterceptor_isSentOnce() throws Exception {
+        try (Fixture fixture = Given.fixture(
+                builder -> builder.addInterceptor(RetriesTest::withToken).addInterceptor(RetriesTest::retry))) {
+            RawServer server = losingSecondResponse(fixture);
+
+            TransportException failure = fixture.execute(fixture.transport(), put(server.uri("/"), "value=1"))
+                    .awaitFailure(Kind.CONNECTION_LOST);
+
+            assertThat(failure.provesUnprocessed()).isFalse();
+            assertThat(server.requests()).extracting(ReceivedRequest::method).containsExactly("GET", "PUT");
+        }
+    }
+
+    @Test
+    void put_ifTheGetOfAnInterceptorFails_wasNotSent() throws Exception {
+        try (Fixture fixture = Given.fixture(builder -> builder.addInterceptor(RetriesTest::withToken))) {
+            RawServer server = fixture.plain(ServerConnection::readRequest);
+
+            TransportException failure = fixture.execute(fixture.transport(), put(server.uri("/"), "value=1"))
+                    .awaitFailure();
+
+            assertThat(failure.requestNotSent()).isTrue();
+            assertThat(server.requests()).extracting(ReceivedRequest::method).containsExactly("GET");
+        }
+    }
+
+    @Test
+    void put_doesNotGetTheResponseToAGetOfAnInterceptor() throws Exception {
+        try (Fixture fixture =
+                Given.fixture(builder -> builder.addInterceptor(chain -> chain.proceed(tokenRequest(chain))))) {
+            RawServer server = fixture.plain(answering(ok("x")));
+
+            TransportException failure = fixture.execute(fixture.transport(), put(server.uri("/"), "value=1"))
+                    .awaitFailure(Kind.OTHER);
+
+            assertThat(failure.requestNotSent()).isTrue();
+            assertThat(failure.getCause()).hasMessageContaining("instead of the server");
+        }
+    }
+
+    @Test
+    void put_afterAnInterceptorHasConnected_getsNoSurplusResponse() throws Exception {
+        try (RawServer tokens = RawServer.plain(answering(responseHead("200 OK", "Connection: close", "Content-Length: 0")));
+                Fixture fixture = Given.fixture(builder -> builder.addInterceptor(chain -> {
+                    chain.proceed(new Request.Builder().url(tokens.uri("/").toString()).build()).close();
+                    return chain.proceed(chain.request());
+                }))) {
+            RawServer server = fixture.plain(answering(ok("asked") + ok("surplus")));
+            Transport transport = fixture.transport();
+            fixture.execute(transport, put(server.uri("/"), "value=1")).awaitBody("asked");
+
+            fixture.execute(transport, put(server.uri("/"), "value=2")).awaitBody("asked");
+        }
+    }
+
+    private static Response withToken(Interceptor.Chain chain) throws IOException {
+        String token = chain.proceed(tokenRequest(chain)).body().string();
+        return chain.proceed(chain.request().newBuilder().header("Token", token).build());
+    }
+
+    private static Request tokenRequest(Interceptor.Chain chain) {
+        return new Request.Builder()
+                .url(chain.request().url().newBuilder().encodedPath("/token").build())
+                .build();
     }
 
     /** Each connection answers one request, and ends after the next. */
