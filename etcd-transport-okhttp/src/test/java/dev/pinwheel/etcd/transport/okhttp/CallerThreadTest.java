@@ -218,7 +218,9 @@ class CallerThreadTest {
     @EnumSource(names = {"SOCKS", "HTTP"})
     void interruptionWhileAProxyIsSilent_isCancelled(Proxy.Type type) throws Exception {
         RawServer silent = fixture.plain(ServerConnection::stall);
-        Proxy proxy = new Proxy(type, new InetSocketAddress(silent.uri("/").getHost(), silent.uri("/").getPort()));
+        Proxy proxy = new Proxy(
+                type,
+                new InetSocketAddress(silent.uri("/").getHost(), silent.uri("/").getPort()));
         try (Fixture proxied = Given.fixture(builder -> builder.proxy(proxy))) {
             Transport transport = proxied.transport(options -> options.http2(Http2.PRIOR_KNOWLEDGE)
                     .tls(proxied.certificates().client())

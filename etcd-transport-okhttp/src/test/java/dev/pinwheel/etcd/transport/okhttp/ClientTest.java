@@ -101,10 +101,12 @@ class ClientTest {
     @Test
     void v2Write_afterAGetOfAnInterceptor_succeeds() {
         try (RawServer tokens = RawServer.plain(answering(ok("secret")))) {
-            Request forToken = new Request.Builder().url(tokens.uri("/").toString()).build();
+            Request forToken =
+                    new Request.Builder().url(tokens.uri("/").toString()).build();
             Interceptor withToken = chain -> {
                 String token = chain.proceed(forToken).body().string();
-                return chain.proceed(chain.request().newBuilder().header("Token", token).build());
+                return chain.proceed(
+                        chain.request().newBuilder().header("Token", token).build());
             };
             try (EtcdV2Client client = configured(EtcdV2Client.builder())
                     .transport(new OkHttpTransportFactory().customize(okHttp -> okHttp.addInterceptor(withToken)))

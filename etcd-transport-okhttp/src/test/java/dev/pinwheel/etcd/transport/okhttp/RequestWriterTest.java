@@ -127,18 +127,27 @@ class RequestWriterTest {
         };
         try (Fixture fixture = Given.fixture(builder -> builder.addNetworkInterceptor(beforeWriter))) {
             RawServer server = fixture.plain(answering);
-            Transport transport = fixture.transport(options -> options.http2(Http2.PRIOR_KNOWLEDGE).threads(threads));
+            Transport transport = fixture.transport(
+                    options -> options.http2(Http2.PRIOR_KNOWLEDGE).threads(threads));
             // A lookup would leave an idle thread, which would become the writer.
             Route withoutLookup = new Route(Optional.of(InetAddress.getLoopbackAddress()), 0);
             RecordingListener listener = fixture.executeOnCaller(
-                    transport, HttpRequest.builder("PUT", server.uri("/late")).route(withoutLookup).build());
+                    transport,
+                    HttpRequest.builder("PUT", server.uri("/late"))
+                            .route(withoutLookup)
+                            .build());
             fixture.timeouts().await(isLate, "the writer is late");
 
             giveUp(listener, isInterrupted);
 
             assertThat(listener.awaitFailure(Kind.CANCELLED).requestNotSent()).isTrue();
             mayWrite.release();
-            fixture.execute(transport, HttpRequest.builder("GET", server.uri("/next")).route(withoutLookup).build()).awaitBody("");
+            fixture.execute(
+                            transport,
+                            HttpRequest.builder("GET", server.uri("/next"))
+                                    .route(withoutLookup)
+                                    .build())
+                    .awaitBody("");
             assertThat(arrived).containsExactly("/next");
             assertThat(server.accepted().availablePermits()).isOne();
         }

@@ -183,9 +183,13 @@ class RetriesTest {
 
     @Test
     void put_afterAnInterceptorHasConnected_getsNoSurplusResponse() throws Exception {
-        try (RawServer tokens = RawServer.plain(answering(responseHead("200 OK", "Connection: close", "Content-Length: 0")));
+        try (RawServer tokens =
+                        RawServer.plain(answering(responseHead("200 OK", "Connection: close", "Content-Length: 0")));
                 Fixture fixture = Given.fixture(builder -> builder.addInterceptor(chain -> {
-                    chain.proceed(new Request.Builder().url(tokens.uri("/").toString()).build()).close();
+                    chain.proceed(new Request.Builder()
+                                    .url(tokens.uri("/").toString())
+                                    .build())
+                            .close();
                     return chain.proceed(chain.request());
                 }))) {
             RawServer server = fixture.plain(answering(ok("asked") + ok("surplus")));
