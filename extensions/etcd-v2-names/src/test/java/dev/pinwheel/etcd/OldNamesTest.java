@@ -64,6 +64,15 @@ class OldNamesTest {
                         "caught: DeadlineExceededException");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"target/test-classes", "src/test/resources/released/programs-eca8a9c.jar"})
+    void restoredNames_workAgain(String programs) throws IOException, InterruptedException {
+        try (EmbeddedEtcd cluster = EmbeddedEtcd.start(1)) {
+            assertThat(run(programs, "RestoredNames", cluster.endpoints().get(0).toString()))
+                    .contains("next change: second", "caught: text/html <p>Welcome</p>", "made: text/plain hi");
+        }
+    }
+
     private String run(String programs, String name, String... arguments) throws IOException, InterruptedException {
         Path output = dir.resolve("output");
         List<String> java = List.of(
