@@ -1,10 +1,13 @@
 package dev.pinwheel.etcd.transport.okhttp;
 
+import static dev.pinwheel.etcd.tck.server.Scripts.answering;
+import static dev.pinwheel.etcd.tck.server.Scripts.ok;
 import static dev.pinwheel.etcd.transport.okhttp.Given.LONG_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pinwheel.etcd.ClientBuilder;
 import dev.pinwheel.etcd.embedded.EmbeddedEtcd;
+import dev.pinwheel.etcd.tck.server.RawServer;
 import dev.pinwheel.etcd.v2.EtcdV2Client;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import dev.pinwheel.etcd.v3.kv.KeyRange;
@@ -14,6 +17,8 @@ import dev.pinwheel.etcd.v3.watch.Watcher;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import okhttp3.Interceptor;
+import okhttp3.Request;
 import okhttp3.logging.HttpLoggingInterceptor;
 import okhttp3.logging.HttpLoggingInterceptor.Level;
 import org.junit.jupiter.api.AutoClose;
@@ -62,12 +67,54 @@ class ClientTest {
     }
 
     @Test
+    void blockingV3Call_showsItsThreadLocalsToInterceptors() {
+        ThreadLocal<String> tenant = ThreadLocal.withInitial(() -> "none");
+        List<String> seen = new CopyOnWriteArrayList<>();
+        Interceptor reading = chain -> {
+            if (chain.request().url().encodedPath().endsWith("/Put")) {
+                seen.add(tenant.get());
+            }
+            return chain.proceed(chain.request());
+        };
+        try (EtcdClient client = configured(EtcdClient.builder())
+                .transport(new OkHttpTransportFactory()
+                        .customize(okHttp -> okHttp.addInterceptor(reading).addNetworkInterceptor(reading)))
+                .build()) {
+            tenant.set("blue");
+
+            client.kv().put("key", "value");
+
+            assertThat(seen).containsExactly("blue", "blue");
+        }
+    }
+
+    @Test
     void v2OverHttp1_writesAndReads() throws Exception {
         try (EtcdV2Client client = configured(EtcdV2Client.builder()).build()) {
             client.keys().set("/key", "value");
 
             assertThat(client.keys().get("/key").node().value()).isEqualTo("value");
             assertThat(client.async().keys().get("/key").get().node().value()).isEqualTo("value");
+        }
+    }
+
+    @Test
+    void v2Write_afterAGetOfAnInterceptor_succeeds() {
+        try (RawServer tokens = RawServer.plain(answering(ok("secret")))) {
+            Request forToken =
+                    new Request.Builder().url(tokens.uri("/").toString()).build();
+            Interceptor withToken = chain -> {
+                String token = chain.proceed(forToken).body().string();
+                return chain.proceed(
+                        chain.request().newBuilder().header("Token", token).build());
+            };
+            try (EtcdV2Client client = configured(EtcdV2Client.builder())
+                    .transport(new OkHttpTransportFactory().customize(okHttp -> okHttp.addInterceptor(withToken)))
+                    .build()) {
+                client.keys().set("/key", "value");
+
+                assertThat(client.keys().get("/key").node().value()).isEqualTo("value");
+            }
         }
     }
 
