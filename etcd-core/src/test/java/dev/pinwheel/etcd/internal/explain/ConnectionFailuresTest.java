@@ -42,6 +42,14 @@ class ConnectionFailuresTest {
                 .isEqualTo("cannot connect: ConnectException");
     }
 
+    /** These have the same type as a broken pipe, but no server has accepted a connection. */
+    @ParameterizedTest
+    @ValueSource(strings = {"Network is unreachable", "Too many open files", "Das Netzwerk ist nicht erreichbar"})
+    void localSocketError_isNoLostConnection(String message) {
+        assertThat(explain(PLAIN, Kind.CONNECT_FAILED, new SocketException(message)))
+                .isEqualTo("cannot connect: " + message);
+    }
+
     @Test
     void refusedConnectionWithoutPort_suggestsOne() {
         TransportException refused =
