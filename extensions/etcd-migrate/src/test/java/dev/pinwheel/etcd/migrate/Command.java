@@ -31,7 +31,7 @@ final class Command {
     /** Interrupts the command, as a signal does, once it has printed this text. */
     Command stopAfter(String text) {
         try {
-            WithCluster.eventually(() -> assertThat(printed.toString(UTF_8)).contains(text));
+            WithCluster.eventually(() -> assertThat(printedSoFar()).contains(text));
         } finally {
             thread.interrupt();
         }
@@ -45,6 +45,11 @@ final class Command {
 
     String output() {
         status();
-        return printed.toString(UTF_8);
+        return printedSoFar();
+    }
+
+    /** Returns the output with the line ends of Unix. */
+    private String printedSoFar() {
+        return printed.toString(UTF_8).replace(System.lineSeparator(), "\n");
     }
 }

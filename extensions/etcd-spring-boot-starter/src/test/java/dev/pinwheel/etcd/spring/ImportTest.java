@@ -116,9 +116,10 @@ class ImportTest extends ApplicationFixture {
         enableAuthentication();
         Path secrets = Files.createDirectory(dir.resolve("secrets"));
         Files.writeString(secrets.resolve("pinwheel.etcd.password"), SECRET + "\n");
+        String tree = secrets.toString().replace('\\', '/'); // A backslash begins an escape in this file.
         Files.writeString(
                 dir.resolve("application.properties"),
-                "shop.color=file\nspring.config.import=etcd:${folder}/,configtree:" + secrets + "/");
+                "shop.color=file\nspring.config.import=etcd:${folder}/,configtree:" + tree + "/");
         Files.writeString(dir.resolve("application-eu.properties"), "folder=app\npinwheel.etcd.username=root");
 
         Shop shop = start("spring.config.location=" + dir + "/", "spring.profiles.active=eu")

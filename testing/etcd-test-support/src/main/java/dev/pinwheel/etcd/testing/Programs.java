@@ -5,8 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.opentest4j.TestAbortedException;
@@ -45,9 +43,9 @@ public final class Programs {
     static Optional<String> find(String name) {
         String folders = System.getenv().getOrDefault("PATH", "") + File.pathSeparator + "/usr/sbin";
         return Stream.of(folders.split(File.pathSeparator))
-                .map(folder -> Path.of(folder, name))
-                .filter(file -> Files.isRegularFile(file) && Files.isExecutable(file))
-                .map(Path::toString)
+                .map(folder -> new File(folder, name)) // Path refuses the quotes that the PATH may have on Windows.
+                .filter(file -> file.isFile() && file.canExecute())
+                .map(File::getPath)
                 .findFirst();
     }
 

@@ -1,7 +1,12 @@
 package dev.pinwheel.etcd.testing;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.stream.Stream;
 
 /** The files of the project, for tests that run in the folder of any module. */
@@ -23,6 +28,23 @@ public final class Project {
                 .filter(folder -> Files.exists(folder.resolve("pom.xml")))
                 .findFirst()
                 .orElseThrow(() -> new IllegalArgumentException("there is no module " + artifact + " in " + ROOT));
+    }
+
+    /** Returns the commands in {@code bin}. Their first line tells, because Windows has no permission to execute. */
+    public static List<Path> commands() {
+        try (Stream<Path> files = Files.list(file("bin"))) {
+            return files.filter(Files::isRegularFile).filter(Project::isScript).toList();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private static boolean isScript(Path file) {
+        try {
+            return Files.readString(file, ISO_8859_1).startsWith("#!"); // Also reads files such as .DS_Store.
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     private static Path findRoot() {

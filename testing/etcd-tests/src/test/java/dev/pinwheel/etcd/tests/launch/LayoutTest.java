@@ -24,7 +24,7 @@ class LayoutTest {
     @Test
     void foldersThatCommandsName_exist() throws IOException {
         List<Path> folders = new ArrayList<>();
-        for (Path command : CommandsTest.commands()) {
+        for (Path command : Project.commands()) {
             PATH_IN_COMMAND
                     .matcher(Files.readString(command))
                     .results()

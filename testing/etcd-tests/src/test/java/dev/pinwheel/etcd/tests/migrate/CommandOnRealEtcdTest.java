@@ -71,6 +71,6 @@ class CommandOnRealEtcdTest {
         assertThat(MigrateCommand.run(words, stream, stream))
                 .as(() -> printed.toString(UTF_8))
                 .isEqualTo(status);
-        return printed.toString(UTF_8);
+        return printed.toString(UTF_8).replace(System.lineSeparator(), "\n");
     }
 }

@@ -90,7 +90,7 @@ record Program(Process process, Path log) implements AutoCloseable {
     }
 
     void awaitCaughtUp() throws IOException {
-        awaitOutput("following: [^\n]* 0 changes behind, 0 keys/s\n\\z");
+        awaitOutput("following: [^\n]* 0 changes behind, 0 keys/s\\R\\z");
     }
 
     @Override

@@ -34,7 +34,7 @@ final class CurrentApi {
     static PublicApi collect() {
         CurrentApi api = new CurrentApi();
         matches(MODULE, read(PROJECT.resolve("pom.xml"))).forEach(module -> api.addArtifact(PROJECT.resolve(module)));
-        list(PROJECT.resolve("bin")).filter(Files::isExecutable).forEach(api::addCommand);
+        Project.commands().forEach(api::addCommand);
         return new PublicApi(api.subjects);
     }
 

@@ -134,7 +134,9 @@ class MixedVersionsTest {
             Process java = new ProcessBuilder(command)
                     .redirectError(ProcessBuilder.Redirect.INHERIT)
                     .start();
-            return new String(java.getInputStream().readAllBytes(), UTF_8);
+            String output = new String(java.getInputStream().readAllBytes(), UTF_8);
+            java.waitFor(); // Windows cannot delete the jars while they are open.
+            return output;
         }
     }
 

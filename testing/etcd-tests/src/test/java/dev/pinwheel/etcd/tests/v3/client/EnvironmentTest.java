@@ -46,7 +46,7 @@ class EnvironmentTest {
             assertThat(read)
                     .contains("value: hello")
                     .contains("fromEnvironment() uses ETCDCTL_ENDPOINTS, ETCDCTL_USER, ETCDCTL_CACERT, ETCDCTL_CERT,"
-                            + " ETCDCTL_KEY\n")
+                            + " ETCDCTL_KEY" + System.lineSeparator())
                     .doesNotContain("root:root");
         }
     }
