@@ -22,11 +22,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.atomic.AtomicBoolean;
+import javax.net.SocketFactory;
 import okhttp3.Call;
 import okhttp3.EventListener;
 import okhttp3.Interceptor;
@@ -166,14 +168,7 @@ class RequestWriterTest {
             }
         };
         try (Fixture fixture = Given.fixture(builder -> builder.eventListener(writes))) {
-            Frame largeWindow = Frame.ofSetting(Frame.INITIAL_WINDOW_SIZE, Http2Peer.MAX_WINDOW);
-            RawServer server = fixture.plain(Http2Peer.speaking(largeWindow, peer -> {
-                peer.send(Frame.ofNumbers(Frame.WINDOW_UPDATE, Frame.CONNECTION, Http2Peer.MAX_WINDOW));
-                peer.head(peer.awaitRequest(), 0);
-                peer.await(Frame.DATA);
-                isDeaf.release();
-                new Semaphore(0).acquire();
-            }));
+            RawServer server = fixture.plain(deafInAnUpload(false, isDeaf));
             Transport transport = http2(fixture);
             RecordingListener watch = fixture.execute(transport, get(server.uri("/")));
             watch.awaitHead();
@@ -192,6 +187,45 @@ class RequestWriterTest {
             watch.cancel();
             fixture.timeouts().await(hasFailed, "the writer has ended");
         }
+    }
+
+    @Test
+    void blockedWriter_onACustomizersSocket_doesNotHoldTheClose() throws Exception {
+        Semaphore isDeaf = new Semaphore(0);
+        try (Fixture fixture = Given.fixture(builder -> builder.socketFactory(SocketFactory.getDefault()))) {
+            RawServer server =
+                    fixture.tls(fixture.certificates().server().agreeingTo("h2"), deafInAnUpload(true, isDeaf));
+            Transport transport = fixture.transport(options -> options.http2(Http2.PRIOR_KNOWLEDGE)
+                    .tls(fixture.certificates().client()));
+            fixture.execute(transport, get(server.uri("/"))).awaitBody("");
+            RecordingListener upload = fixture.executeOnCaller(
+                    transport,
+                    HttpRequest.builder("POST", server.uri("/"))
+                            .body(new byte[Http2Peer.MAX_WINDOW])
+                            .build());
+            fixture.timeouts().await(isDeaf, "the upload has begun");
+            fixture.timeouts().pause(Duration.ofMillis(500)); // Nothing shows when the buffers are full.
+            upload.cancel();
+            upload.awaitFailure(Kind.CANCELLED);
+
+            assertThat(CompletableFuture.runAsync(transport::close)).succeedsWithin(Duration.ofSeconds(20));
+        }
+    }
+
+    /** Returns a server that answers its first request, and stops reading at the first part of a body. */
+    private static Script deafInAnUpload(boolean endsFirstResponse, Semaphore isDeaf) {
+        Frame largeWindow = Frame.ofSetting(Frame.INITIAL_WINDOW_SIZE, Http2Peer.MAX_WINDOW);
+        return Http2Peer.speaking(largeWindow, peer -> {
+            peer.send(Frame.ofNumbers(Frame.WINDOW_UPDATE, Frame.CONNECTION, Http2Peer.MAX_WINDOW));
+            if (endsFirstResponse) {
+                peer.emptyResponse(peer.awaitRequest());
+            } else {
+                peer.head(peer.awaitRequest(), 0);
+            }
+            peer.await(Frame.DATA);
+            isDeaf.release();
+            new Semaphore(0).acquire();
+        });
     }
 
     private static void giveUp(RecordingListener onCaller, boolean isInterrupted) {
