@@ -5,7 +5,7 @@ import java.util.Collections;
 import java.util.List;
 
 /**
- * Starts the {@link Quickstart} without a shell, with the same options as {@code bin/quickstart}: {@code java -jar
+ * Starts the {@link Quickstart} without a shell, and passes its options on: {@code java -jar
  * etcd-examples/target/pinwheel-tour.jar}.
  */
 final class Tour {

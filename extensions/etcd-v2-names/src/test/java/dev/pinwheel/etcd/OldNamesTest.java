@@ -44,7 +44,7 @@ class OldNamesTest {
         try (EmbeddedEtcd cluster = EmbeddedEtcd.start(1)) {
             String endpoint = cluster.endpoints().get(0).toString();
 
-            assertThat(run(programs, "ReadmeExample", endpoint)).contains("hello\n");
+            assertThat(run(programs, "ReadmeExample", endpoint)).contains("hello" + System.lineSeparator());
             assertThat(run(programs, "ReadmeExample", endpoint)).contains("led by me");
         }
     }
