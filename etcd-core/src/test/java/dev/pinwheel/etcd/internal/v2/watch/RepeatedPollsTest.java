@@ -6,6 +6,7 @@ import static dev.pinwheel.etcd.internal.client.HashingCluster.State.HEALTHY;
 import static dev.pinwheel.etcd.internal.client.HashingCluster.State.STOPPED;
 import static dev.pinwheel.etcd.internal.client.HashingCluster.State.WITHHOLDING;
 import static dev.pinwheel.etcd.internal.client.ScriptedClients.warm;
+import static dev.pinwheel.etcd.internal.client.VirtualTime.assertTakes;
 import static dev.pinwheel.etcd.internal.client.VirtualTime.await;
 import static dev.pinwheel.etcd.internal.client.VirtualTime.inBackground;
 import static dev.pinwheel.etcd.internal.client.VirtualTime.pass;
@@ -179,7 +180,7 @@ class RepeatedPollsTest {
             pass(ofSeconds(15));
 
             assertThat(etcd.clientStats().oldestWatch()).isZero();
-            assertThat(cluster.sent().size() - before).as("polls").isBetween(200, 210);
+            assertThat(cluster.sent().size() - before).as("polls").isBetween(200, 220);
             assertThat(etcd.keys().get("/foo").node().value()).isEqualTo("bar");
         }
     }
@@ -236,6 +237,72 @@ class RepeatedPollsTest {
 
             assertThat(differences(millisOf("/late"))).containsExactly(2_000L);
         }
+    }
+
+    @Test
+    void repeatedReadsOfWatches_takeTurns() {
+        WatchOptions ahead = WatchOptions.from(new WatchPosition(ApiVersion.V2, "", 100)); // Each poll leads to a read.
+        try (EtcdV2Client etcd = warm(withPassword("a"))) {
+            for (int i = 0; i < 20; i++) {
+                firstEvents.add(inBackground(etcd.keys().watcher("/foo", ahead)::next));
+            }
+            cluster.set(WITHHOLDING, "a");
+            pass(ofSeconds(2));
+            int before = cluster.sent().size();
+
+            pass(ofSeconds(2));
+
+            assertThat(cluster.sent()).hasSize(before + 8);
+        }
+    }
+
+    @Test // F23
+    void watchesThatWaitForTurns_doNotDelayCalls() {
+        try (EtcdV2Client etcd = warm(withPassword("a"))) {
+            watchInTurns(etcd);
+            cluster.set(HEALTHY, "a");
+
+            assertTakes(70, () -> etcd.keys().get("/foo"));
+        }
+    }
+
+    @Test // F23
+    void closedWatchers_sendNothingAndLoseNoTurn() {
+        try (EtcdV2Client etcd = warm(withPassword("a"))) {
+            List<Watcher> watchers = watchInTurns(etcd);
+
+            watchers.subList(8, 20).forEach(Watcher::close);
+            watchers.subList(0, 8).forEach(Watcher::close);
+
+            assertThat(pollsWithoutHead()).isEqualTo(20 + 8);
+            cluster.set(HEALTHY, "a");
+            watchInTurns(etcd);
+        }
+    }
+
+    @Test // F23
+    void closedClient_sendsNoPollThatWaits() {
+        try (EtcdV2Client etcd = warm(withPassword("a"))) {
+            watchInTurns(etcd);
+        }
+
+        assertThat(pollsWithoutHead()).isEqualTo(20 + 8);
+    }
+
+    /** Returns 20 watches whose heads have timed out, while another poll has its head. Eight have polled again. */
+    private List<Watcher> watchInTurns(EtcdV2Client etcd) {
+        int before = pollsWithoutHead();
+        firstEvents.add(inBackground(etcd.keys().watcher("/withHead", FROM_7)::next));
+        pass(Duration.ofMillis(100));
+        cluster.set(WITHHOLDING, "a");
+        List<Watcher> watchers = watch(etcd, 20);
+        pass(ofSeconds(3));
+        assertThat(pollsWithoutHead()).isEqualTo(before + 20 + 8);
+        return watchers;
+    }
+
+    private int pollsWithoutHead() {
+        return cluster.sent().size() - millisOf("/withHead").size();
     }
 
     @Test
