@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Which puts are applied in the order in which they were made, although their caller does not wait (F22.6). */
 class PutOrderTest {
-    private static final Duration TTL = ofSeconds(600);
+    private static final Duration TTL = Duration.ofMinutes(10);
 
     enum Write {
         PLAIN,
