@@ -113,7 +113,8 @@ final class ForeignMembers implements Health.Membership {
 
     private void report(URI target, String why) {
         environment.events().foreignMember(target, why);
-        sibling.ifPresent(other -> other.rings.moveOnFrom(target)); // It could refuse a stream's login without an id.
+        // Streams leave the target, too. It could refuse their login, and a refusal does not name its cluster.
+        sibling.ifPresent(other -> other.rings.moveOnFrom(target));
         if (rings.current().endpointCount() > 1 && rings.suspect(target).isPresent()) {
             environment.events().suspected(target, "a response", Duration.ZERO, why);
         }
